@@ -12,6 +12,10 @@
 #if __cplusplus < 202002L
 #error "<troupe/troupe.hpp> needs C++20: compile with -std=c++20"
 #else
+/* The macros of the C headers are written in C. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wold-style-cast"
+#pragma GCC diagnostic ignored "-Wzero-as-null-pointer-constant"
 /* Each part comes after those that it needs, so that a compiler's errors list no chain of includes. */
 /* clang-format off */
 #include <troupe/cpp/error.hpp>
@@ -39,6 +43,7 @@
 #include <troupe/cpp/program.hpp>
 #include <troupe/cpp/hub.hpp>
 /* clang-format on */
+#pragma GCC diagnostic pop
 #endif
 
 #endif

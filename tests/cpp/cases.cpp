@@ -657,6 +657,10 @@ static void settings_reach_their_variables()
     program.setting("my.tax", tax, "");
     program.setting("my.floor", floor, "", {.is_required = true});
     EXPECT_ERROR(TROUPE_EINVAL, program.setting("my.wait", wait, ""));
+    EXPECT_ERROR(TROUPE_EINVAL, program.setting("my.keys", banks, "", {.is_secret = true}));
+    EXPECT_ERROR(TROUPE_EINVAL, program.setting("my.peers", banks, "", {.is_address = true}));
+    uint16_t pause_ms = 0;
+    program.setting("my.pause_ms", pause_ms, "");
     const auto check = [&](std::vector<const char *> words) {
         words.insert(words.begin(), {"cases", "--check"});
         return program.run(int(words.size()), const_cast<char **>(words.data()),
@@ -667,6 +671,19 @@ static void settings_reach_their_variables()
     EXPECT(banks == std::vector<std::string>{"b", "c"} && name == "kept" && wait.count() == 2000);
     EXPECT(is_open && tax == 0.5 && floor == -3);
     EXPECT(check({"--my.floor=128"}) == 2 && check({}) == 2);
+    EXPECT(check({"--my.floor=1", "--my.pause_ms=5s"}) == 0 && pause_ms == 5000);
+    EXPECT(check({"--my.floor=1", "--my.pause_ms=65536"}) == 2);
+    EXPECT(check({"--my.floor=1", "--my.tax=nan"}) == 2);
+}
+
+static void a_local_type_is_known_in_the_spelling_of_another_compiler()
+{
+    using troupe::detail::local_type_of;
+    auto foreign = local_type_of<std::vector<long>>;
+    foreign.spelling = "std::vector<signed long>";
+    foreign.home = nullptr;
+    EXPECT(foreign == local_type_of<std::vector<long>>);
+    EXPECT(foreign != local_type_of<std::vector<int>>);
 }
 
 #define RUN(name) run(#name, name)
@@ -682,6 +699,7 @@ int main(int argc, char **argv) // NOLINT(bugprone-exception-escape): an excepti
         return troupe::run(argc, argv, [](troupe::node &node) { return Program(node); });
     }
     settings_reach_their_variables();
+    a_local_type_is_known_in_the_spelling_of_another_compiler();
     RUN(a_shared_object_shares_messages_and_no_state);
     RUN(any_struct_is_a_message_within_its_node);
     RUN(an_expected_error_fails_only_its_request);

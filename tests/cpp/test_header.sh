@@ -85,7 +85,8 @@ a_program_serves_clients_and_metrics() {
 
 # Each of the following takes COMPILER OPTION...
 cases_pass() {
-    run 0 "$1" "${language[@]}" -shared -fPIC -fvisibility=hidden -fno-rtti "$here/plugin.cpp" -o plugin.so
+    run 0 "$1" "${language[@]}" -shared -fPIC -fvisibility=hidden -fno-rtti "$here/plugin.cpp" -o plugin.so \
+        -Wold-style-cast -Wzero-as-null-pointer-constant ${TROUPE_TEST_WERROR:+-Werror}
     compile "$here/cases.cpp" "$@" "$WORK/plugin.so" "${library[@]}" || return
     run 0 ./cases && has ERR thrown
     run 7 ./cases exit

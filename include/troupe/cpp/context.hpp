@@ -12,11 +12,11 @@
 namespace troupe
 {
 
-namespace detail
+namespace detail::inline v0_4
 {
 template <class A, class... Args> class recipe;
 template <class A, class... Es> void expect_handlers(takes<Es...>);
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* A handler returns this in place of its reply, and answers with context::reply or context::fail. */
 struct later {
@@ -25,8 +25,9 @@ struct later {
 class context : public detail::handler_context
 {
 public:
+    TROUPE_ABI ~context() = default;
     /* `self.ref_of(this)` is the actor's own reference. */
-    template <class A> ref<detail::protocol_t<A>> ref_of(const A *) const
+    template <class A> TROUPE_ABI ref<detail::protocol_t<A>> ref_of(const A *) const
     {
         return ref<detail::protocol_t<A>>(troupe_self(raw()));
     }
@@ -34,12 +35,13 @@ public:
     /* ---- life ---- */
 
     /* Makes a child from copies of the arguments, and again at each restart. */
-    template <class A, class... Args> ref<detail::protocol_t<A>> spawn(Args... args)
+    template <class A, class... Args> TROUPE_ABI ref<detail::protocol_t<A>> spawn(Args... args)
     {
         return spawn_with<A>(TROUPE_SPAWN_OPTIONS_INIT, std::move(args)...);
     }
     template <class A, class... Args>
-    ref<detail::protocol_t<A>> spawn_with(const troupe_spawn_options_t &options, Args... args)
+    TROUPE_ABI ref<detail::protocol_t<A>> spawn_with(const troupe_spawn_options_t &options,
+                                                     Args... args)
     {
         detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(&options, std::move(args)...);
@@ -50,37 +52,38 @@ public:
         }
         return ref<detail::protocol_t<A>>(child);
     }
-    void stop() { troupe_stop(raw()); }
-    void poison(ref<> who) { troupe_poison(raw(), who.raw()); }
-    void kill(ref<> who) { troupe_kill(raw(), who.raw()); }
-    void watch(ref<> who) { check(troupe_watch(raw(), who.raw())); }
+    TROUPE_ABI void stop() { troupe_stop(raw()); }
+    TROUPE_ABI void poison(ref<> who) { troupe_poison(raw(), who.raw()); }
+    TROUPE_ABI void kill(ref<> who) { troupe_kill(raw(), who.raw()); }
+    TROUPE_ABI void watch(ref<> who) { check(troupe_watch(raw(), who.raw())); }
 
     /* ---- sending ---- */
 
-    template <class P, class M> void tell(ref<P> to, const M &message)
+    template <class P, class M> TROUPE_ABI void tell(ref<P> to, const M &message)
     {
         detail::expect<P, M>();
         core_.types.expect_reach<M>(to.raw());
         send(message, troupe_tell, to.raw());
     }
-    template <class P, detail::local M> void tell(ref<P> to, M &&message)
+    template <class P, detail::local M> TROUPE_ABI void tell(ref<P> to, M &&message)
     {
         tell(to, moved(message));
     }
-    template <class P, class M> void tell(const entity<P> &to, const M &message)
+    template <class P, class M> TROUPE_ABI void tell(const entity<P> &to, const M &message)
     {
         detail::expect<P, M>();
         send_portable(message, troupe_entity_tell, to.raw());
     }
     template <class P, class M>
-    future<detail::reply_to<P, M>> ask(ref<P> to, const M &message, duration timeout)
+    TROUPE_ABI future<detail::reply_to<P, M>> ask(ref<P> to, const M &message, duration timeout)
     {
         detail::expect<P, M, true>();
         core_.types.expect_reach<M>(to.raw());
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_ask, to.raw());
     }
     template <class P, class M>
-    future<detail::reply_to<P, M>> ask(const entity<P> &to, const M &message, duration timeout)
+    TROUPE_ABI future<detail::reply_to<P, M>> ask(const entity<P> &to, const M &message,
+                                                  duration timeout)
     {
         detail::expect<P, M, true>();
         detail::expect_portable<M>();
@@ -88,15 +91,18 @@ public:
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_entity_ask, to.raw());
     }
     /* These answer an earlier `sender()`. They do nothing if nobody waits for an answer. */
-    template <class M> void reply(ref<> to, const M &message)
+    template <class M> TROUPE_ABI void reply(ref<> to, const M &message)
     {
         if (to) {
             core_.types.expect_reach<M>(to.raw());
             send(message, troupe_tell, to.raw());
         }
     }
-    template <detail::local M> void reply(ref<> to, M &&message) { reply(to, moved(message)); }
-    void fail(ref<> asker, troupe_err_t err, const char *text = nullptr)
+    template <detail::local M> TROUPE_ABI void reply(ref<> to, M &&message)
+    {
+        reply(to, moved(message));
+    }
+    TROUPE_ABI void fail(ref<> asker, troupe_err_t err, const char *text = nullptr)
     {
         if (troupe_ref_is_ask(asker.raw())) {
             check(troupe_ask_refuse(raw(), asker.raw(), err, text));
@@ -104,8 +110,8 @@ public:
     }
 
     template <class S, class M>
-    future<detail::call_reply<M>> call(const proxy<S> &to, const M &method,
-                                       troupe_call_options_t options = detail::call_defaults)
+    TROUPE_ABI future<detail::call_reply<M>>
+    call(const proxy<S> &to, const M &method, troupe_call_options_t options = detail::call_defaults)
     {
         using R = detail::call_reply<M>;
         if (options.within == nullptr && core_.handler && core_.due.id != 0) {
@@ -127,7 +133,8 @@ public:
     template <class S, detail::owning M, class... Rest>
     void call(const proxy<S> &, const M &&, Rest...) = delete; // gcc 12: pass a variable
 #else
-    template <class P, detail::local M> auto ask(ref<P> to, M &&message, duration timeout)
+    template <class P, detail::local M>
+    TROUPE_ABI auto ask(ref<P> to, M &&message, duration timeout)
     {
         return ask(to, moved(message), timeout);
     }
@@ -135,18 +142,19 @@ public:
 
     /* ---- topics ---- */
 
-    template <class M> void publish(std::string_view name, const M &message)
+    template <class M> TROUPE_ABI void publish(std::string_view name, const M &message)
     {
         send(message, troupe_publish_name, name.data(), name.size());
     }
     template <class M>
-    void publish(std::string_view name, const M &message, const troupe_publish_options_t &options)
+    TROUPE_ABI void publish(std::string_view name, const M &message,
+                            const troupe_publish_options_t &options)
     {
         send(message, troupe_publish_with, detail::open_topic(raw_node(), name).raw, &options);
     }
     /* The first answer, which is an R, or by default the message's `reply`. */
     template <class R = void, class M>
-    future<detail::reply_or<R, M>>
+    TROUPE_ABI future<detail::reply_or<R, M>>
     request(const std::string &name, const M &message, duration timeout,
             const troupe_request_options_t &options = TROUPE_REQUEST_OPTIONS_INIT)
     {
@@ -156,22 +164,22 @@ public:
     }
     /* If M is a contract's message, texts and bytes on the topic are read as its JSON. */
     template <class M = void>
-    detail::subscription_id subscribe(const std::string &name,
-                                      const subscribe_options &options = {})
+    TROUPE_ABI detail::subscription_id subscribe(const std::string &name,
+                                                 const subscribe_options &options = {})
     {
         return detail::subscription_id{&core_, {}, name, false, options}.begin(json_type<M>());
     }
     template <class M = void>
-    detail::subscription_id subscribe_pattern(const std::string &pattern,
-                                              const subscribe_options &options = {})
+    TROUPE_ABI detail::subscription_id subscribe_pattern(const std::string &pattern,
+                                                         const subscribe_options &options = {})
     {
         return detail::subscription_id{&core_, {}, pattern, true, options}.begin(json_type<M>());
     }
     /* Makes the actor a worker of a durable topic, until it restarts or the returned child stops. M is as above, but
      * holds for all consumers of the actor. Since 0.4. */
     template <class M = void>
-    ref<> consume(const std::string &durable_topic, const std::string &name,
-                  const consumer_options &given = {})
+    TROUPE_ABI ref<> consume(const std::string &durable_topic, const std::string &name,
+                             const consumer_options &given = {})
     {
         const troupe_type_t json = json_type<M>();
         if (json.id != 0 && core_.json_entries.id != 0 && json.id != core_.json_entries.id) {
@@ -194,16 +202,16 @@ public:
 
     /* ---- timers ---- */
 
-    template <class M> detail::timer_id after(duration delay, const M &message)
+    template <class M> TROUPE_ABI detail::timer_id after(duration delay, const M &message)
     {
         send(message, troupe_timer_once, ++timer_key_, detail::long_ms(delay));
         return {raw(), timer_key_};
     }
-    template <detail::local M> detail::timer_id after(duration delay, M &&message)
+    template <detail::local M> TROUPE_ABI detail::timer_id after(duration delay, M &&message)
     {
         return after(delay, moved(message));
     }
-    template <class M> detail::timer_id every(duration period, const M &message)
+    template <class M> TROUPE_ABI detail::timer_id every(duration period, const M &message)
     {
         send(message, troupe_timer_every, ++timer_key_, detail::long_ms(period));
         return {raw(), timer_key_};
@@ -211,25 +219,34 @@ public:
 
     /* ---- inside an entity: see <troupe/entity.h> ---- */
 
-    std::string_view key() const
+    TROUPE_ABI std::string_view key() const
     {
         const troupe_text_t text = troupe_entity_self(raw()).key;
         return {text.data, text.size};
     }
-    template <class M> void save(const M &state) { send_state(state, troupe_entity_save); }
-    template <class M> void append(const M &event) { send_portable(event, troupe_entity_append); }
-    template <class M> void compact(const M &state) { send_state(state, troupe_entity_compact); }
-    void erase() { check(troupe_entity_delete(raw())); }
-    template <class M> void durable_after(uint64_t id, duration delay, const M &message)
+    template <class M> TROUPE_ABI void save(const M &state)
+    {
+        send_state(state, troupe_entity_save);
+    }
+    template <class M> TROUPE_ABI void append(const M &event)
+    {
+        send_portable(event, troupe_entity_append);
+    }
+    template <class M> TROUPE_ABI void compact(const M &state)
+    {
+        send_state(state, troupe_entity_compact);
+    }
+    TROUPE_ABI void erase() { check(troupe_entity_delete(raw())); }
+    template <class M> TROUPE_ABI void durable_after(uint64_t id, duration delay, const M &message)
     {
         send_portable(message, troupe_entity_timer_once, id, detail::long_ms(delay));
     }
-    template <class M> void durable_every(uint64_t id, duration period, const M &message)
+    template <class M> TROUPE_ABI void durable_every(uint64_t id, duration period, const M &message)
     {
         send_portable(message, troupe_entity_timer_every, id, detail::long_ms(period));
     }
     /* False: there was no such timer. */
-    bool durable_cancel(uint64_t id)
+    TROUPE_ABI bool durable_cancel(uint64_t id)
     {
         const troupe_err_t err = troupe_entity_timer_cancel(raw(), id);
         check(err == TROUPE_ENOENT ? TROUPE_OK : err);
@@ -237,30 +254,32 @@ public:
     }
     /* Appends to a durable topic, together with the entity's other writes. Since 0.4. */
     template <class M>
-    void outbox(const std::string &durable_topic, const M &message, std::string_view id = {})
+    TROUPE_ABI void outbox(const std::string &durable_topic, const M &message,
+                           std::string_view id = {})
     {
         const troupe_entry_options_t options{sizeof(options), detail::to_text(id), nullptr, 0};
         send_portable(message, troupe_entity_publish, durable_topic.c_str(), &options);
     }
     /* Publishes to a plain topic, once the entity's writes are committed. Since 0.4. */
     template <class M>
-    void publish_committed(const std::string &name, const M &message,
-                           const troupe_publish_options_t &options = TROUPE_PUBLISH_OPTIONS_INIT)
+    TROUPE_ABI void
+    publish_committed(const std::string &name, const M &message,
+                      const troupe_publish_options_t &options = TROUPE_PUBLISH_OPTIONS_INIT)
     {
         send(message, troupe_publish_committed, name.c_str(), &options);
     }
 
 private:
     template <class A> friend struct detail::instance;
-    explicit context(troupe_actor_t *actor) : handler_context(actor) {}
+    TROUPE_ABI explicit context(troupe_actor_t *actor) : handler_context(actor) {}
 
-    template <class M> troupe_type_t json_type()
+    template <class M> TROUPE_ABI troupe_type_t json_type()
     {
         return detail::generated<M> ? core_.types.get<M>() : troupe_type_t{};
     }
 
     /* An entity with any other state could never be loaded again. */
-    template <class M, class F> void send_state(const M &state, F function)
+    template <class M, class F> TROUPE_ABI void send_state(const M &state, F function)
     {
         const troupe_type_t type = core_.types.get<detail::stored<M>>();
         if (core_.snapshot.id != 0 && type.id != core_.snapshot.id &&

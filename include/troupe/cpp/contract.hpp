@@ -45,7 +45,7 @@ private:
     std::unique_ptr<T> value_;
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 template <class... Ts> struct list {
@@ -218,7 +218,7 @@ template <class M, class F> M read(std::string_view packed, F unpack)
     return own<M>(&view);
 }
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* The contract's MessagePack encoding. EBODY and ETOOBIG come with a text that names the field. */
 template <detail::generated M> std::string pack(const M &message)

@@ -10,7 +10,7 @@
 
 #include <troupe/cpp/task.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 /* A function object that, unlike std::function, need not be copyable. */
@@ -261,6 +261,6 @@ struct actor_core : pinned {
     }
 };
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

@@ -13,6 +13,12 @@
 
 #include <troupe/troupe.h>
 
+/* A process may hold code from the headers of several releases, and the linker keeps one function of each name. So the
+ * release is part of the names in `detail`, and of the member functions that depend on them. Public classes keep their
+ * names, because programs declare them. Except for `context`, they must also keep their size, and the way in which they
+ * are copied and destroyed. */
+#define TROUPE_ABI [[gnu::abi_tag("v0_4")]]
+
 namespace troupe
 {
 
@@ -21,11 +27,13 @@ using duration = std::chrono::milliseconds;
 class error : public std::runtime_error
 {
 public:
-    explicit error(troupe_err_t err, const char *text = "")
+    TROUPE_ABI explicit error(troupe_err_t err, const char *text = "")
         : std::runtime_error(*text != '\0' ? text : troupe_err_text(err)),
           code(err == TROUPE_OK ? TROUPE_EFAILED : err)
     {
     }
+    TROUPE_ABI error(const error &) = default;
+    TROUPE_ABI error &operator=(const error &) = default;
     troupe_err_t code;
     /* Set if an actor's ask or call has failed. If a handler lets such an error pass, only its request fails. */
     bool is_expected = false;
@@ -38,7 +46,7 @@ public:
     using error::error;
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 [[noreturn, gnu::noinline, gnu::cold]] inline void fail(troupe_err_t err, const char *text = "")
@@ -51,7 +59,7 @@ namespace detail
 {
     error made(err, text);
     made.is_expected = true;
-    throw error(made);
+    throw error{made};
 }
 
 inline troupe_text_t to_text(std::string_view text) { return {text.data(), text.size()}; }
@@ -137,7 +145,7 @@ struct pinned {
     pinned &operator=(const pinned &) = delete;
 };
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* Throws unless a C function has succeeded. */
 inline void check(troupe_err_t err)

@@ -16,12 +16,14 @@ namespace troupe
 template <class R> class [[nodiscard]] future
 {
 public:
-    explicit future(std::shared_ptr<detail::pending_reply<R>> ask) : ask_(std::move(ask)) {}
+    TROUPE_ABI explicit future(std::shared_ptr<detail::pending_reply<R>> ask) : ask_(std::move(ask))
+    {
+    }
     future(future &&) noexcept = default;
     future &operator=(future &&) noexcept = default;
 
     /* Calls `callback(result<R>)` in the actor, which handles other messages meanwhile. */
-    template <class F> void then(F callback)
+    template <class F> TROUPE_ABI void then(F callback)
     {
         const bool is_done = await_ready();
         const auto ask = std::move(ask_);
@@ -36,17 +38,17 @@ public:
             });
     }
 
-    bool await_ready() const
+    TROUPE_ABI bool await_ready() const
     {
         check(ask_ ? TROUPE_OK : TROUPE_EINVAL);
         return ask_->is_done;
     }
-    void await_suspend(std::coroutine_handle<> waiter)
+    TROUPE_ABI void await_suspend(std::coroutine_handle<> waiter)
     {
         ask_->core->hold();
         ask_->waiter = waiter;
     }
-    R await_resume() { return ask_->outcome.get(); }
+    TROUPE_ABI R await_resume() { return ask_->outcome.get(); }
 
 private:
     std::shared_ptr<detail::pending_reply<R>> ask_;

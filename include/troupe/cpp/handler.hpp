@@ -8,7 +8,7 @@
 
 #include <troupe/cpp/proxy.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 template <class A> struct instance;
@@ -243,6 +243,6 @@ protected:
     actor_core core_;
 };
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

@@ -19,18 +19,19 @@ inline constexpr duration send_timeout{10000};
 class letter
 {
 public:
-    letter(troupe_letter_t *taken, detail::shared_node node) : node_(std::move(node)), raw_(taken)
+    TROUPE_ABI letter(troupe_letter_t *taken, detail::shared_node node)
+        : node_(std::move(node)), raw_(taken)
     {
     }
-    troupe_letter_t *raw() const { return raw_.get(); }
-    explicit operator bool() const { return raw() != nullptr; }
-    template <class M> bool is() const
+    TROUPE_ABI troupe_letter_t *raw() const { return raw_.get(); }
+    TROUPE_ABI explicit operator bool() const { return raw() != nullptr; }
+    template <class M> TROUPE_ABI bool is() const
     {
         return raw_ &&
                detail::holds<M>(message(), detail::type_cache(node_.get()).get<M>(), node_.get());
     }
     /* Also reads a contract's message from JSON. ETYPE: it is another message. ETIMEOUT: there is none. */
-    template <class M> M as() const
+    template <class M> TROUPE_ABI M as() const
     {
         if constexpr (!std::is_void_v<M>) {
             const troupe_type_t type = detail::type_cache(node_.get()).get<M>();
@@ -38,15 +39,15 @@ public:
             return detail::decode<M>(message(), node_.get());
         }
     }
-    ref<> sender() const { return ref<>(message().sender); }
+    TROUPE_ABI ref<> sender() const { return ref<>(message().sender); }
     /* Empty if the message was not published. */
-    std::string topic() const
+    TROUPE_ABI std::string topic() const
     {
         size_t size = 0;
         const char *name = raw_ ? troupe_letter_topic(raw(), &size) : nullptr;
         return name != nullptr ? std::string(name, size) : std::string();
     }
-    std::optional<std::string> header(const std::string &name) const
+    TROUPE_ABI std::optional<std::string> header(const std::string &name) const
     {
         troupe_text_t value;
         return troupe_letter_header(raw(), name.c_str(), &value)
@@ -58,7 +59,7 @@ private:
     struct deleter {
         void operator()(troupe_letter_t *taken) const { troupe_letter_free(&taken); }
     };
-    const troupe_message_t &message() const
+    TROUPE_ABI const troupe_message_t &message() const
     {
         check(raw_ ? TROUPE_OK : TROUPE_ETIMEOUT);
         return *troupe_letter_message(raw());
@@ -71,44 +72,46 @@ class port
 {
 public:
     /* See node::open_port. */
-    explicit port(const detail::shared_node &node) : types_(node.get())
+    TROUPE_ABI explicit port(const detail::shared_node &node) : types_(node.get())
     {
         troupe_port_t *made = nullptr;
         check(troupe_port_open(node.get(), &made));
         raw_ = detail::share(made, troupe_port_close, node);
     }
-    troupe_port_t *raw() const { return raw_.get(); }
+    TROUPE_ABI troupe_port_t *raw() const { return raw_.get(); }
     template <class P, class M>
-    void tell(ref<P> to, const M &message, duration timeout = send_timeout)
+    TROUPE_ABI void tell(ref<P> to, const M &message, duration timeout = send_timeout)
     {
         detail::expect<P, M>();
         types_.expect_reach<M>(to.raw());
         send(message, timeout, troupe_port_tell, to.raw(), troupe_ref_none());
     }
     template <class P, detail::local M>
-    void tell(ref<P> to, M &&message, duration timeout = send_timeout)
+    TROUPE_ABI void tell(ref<P> to, M &&message, duration timeout = send_timeout)
     {
         tell(to, moved(message), timeout);
     }
     template <class M>
-    void publish(const std::string &topic, const M &message, duration timeout = send_timeout)
+    TROUPE_ABI void publish(const std::string &topic, const M &message,
+                            duration timeout = send_timeout)
     {
         send(message, timeout, troupe_port_publish, topic.c_str());
     }
     template <class M>
-    void publish(std::string_view topic, const M &message, const troupe_publish_options_t &options,
-                 duration timeout = send_timeout)
+    TROUPE_ABI void publish(std::string_view topic, const M &message,
+                            const troupe_publish_options_t &options,
+                            duration timeout = send_timeout)
     {
         send(message, timeout, troupe_port_publish_with,
              detail::open_topic(types_.node(), topic).raw, &options);
     }
     /* Stops the actor after what this port has told it. */
-    void poison(ref<> who) { troupe_port_poison(raw(), who.raw()); }
-    void kill(ref<> who) { troupe_port_kill(raw(), who.raw()); }
+    TROUPE_ABI void poison(ref<> who) { troupe_port_poison(raw(), who.raw()); }
+    TROUPE_ABI void kill(ref<> who) { troupe_port_kill(raw(), who.raw()); }
 
 private:
     template <class M, class F, class... Target>
-    void send(const M &message, duration timeout, F function, Target... target)
+    TROUPE_ABI void send(const M &message, duration timeout, F function, Target... target)
     {
         const auto body = types_.encode(message);
         body.check(
@@ -122,8 +125,8 @@ class inbox
 {
 public:
     /* See node::open_inbox. */
-    explicit inbox(const detail::shared_node &node,
-                   const troupe_inbox_options_t &options = TROUPE_INBOX_OPTIONS_INIT)
+    TROUPE_ABI explicit inbox(const detail::shared_node &node,
+                              const troupe_inbox_options_t &options = TROUPE_INBOX_OPTIONS_INIT)
         : node_(node), types_(node.get())
     {
         troupe_inbox_t *made = nullptr;
@@ -131,15 +134,15 @@ public:
         raw_ = detail::share(made, troupe_inbox_close, node);
         troupe_inbox_keep_refusals(made);
     }
-    troupe_inbox_t *raw() const { return raw_.get(); }
+    TROUPE_ABI troupe_inbox_t *raw() const { return raw_.get(); }
     /* Registers the messages, so that they can arrive from other nodes, and gives a reference that takes them. */
-    template <class... Ms> ref<takes<Ms...>> accept()
+    template <class... Ms> TROUPE_ABI ref<takes<Ms...>> accept()
     {
         detail::type_numbers<takes<Ms...>>{types_};
         return ref<takes<Ms...>>(troupe_inbox_ref(raw()));
     }
     /* The letter is false if no message came in time. */
-    letter receive(duration timeout)
+    TROUPE_ABI letter receive(duration timeout)
     {
         troupe_letter_t *taken = nullptr;
         const troupe_err_t err = troupe_inbox_receive(raw(), detail::ms(timeout), &taken);
@@ -148,52 +151,53 @@ public:
     }
     /* Both also accept the messages. */
     template <class... Ms>
-    detail::subscription_id subscribe(const std::string &topic,
-                                      const subscribe_options &options = {})
+    TROUPE_ABI detail::subscription_id subscribe(const std::string &topic,
+                                                 const subscribe_options &options = {})
     {
         accept<Ms...>();
         return detail::subscription_id{nullptr, raw_, topic, false, options}.begin();
     }
     template <class... Ms>
-    detail::subscription_id subscribe_pattern(const std::string &pattern,
-                                              const subscribe_options &options = {})
+    TROUPE_ABI detail::subscription_id subscribe_pattern(const std::string &pattern,
+                                                         const subscribe_options &options = {})
     {
         accept<Ms...>();
         return detail::subscription_id{nullptr, raw_, pattern, true, options}.begin();
     }
 
     template <class P, class M>
-    void tell(ref<P> to, const M &message, duration timeout = send_timeout)
+    TROUPE_ABI void tell(ref<P> to, const M &message, duration timeout = send_timeout)
     {
         detail::expect<P, M>();
         types_.expect_reach<M>(to.raw());
         send(message, timeout, troupe_inbox_tell, to.raw());
     }
     template <class P, detail::local M>
-    void tell(ref<P> to, M &&message, duration timeout = send_timeout)
+    TROUPE_ABI void tell(ref<P> to, M &&message, duration timeout = send_timeout)
     {
         tell(to, moved(message), timeout);
     }
     template <class P, class M>
-    void tell(const entity<P> &to, const M &message, duration timeout = send_timeout)
+    TROUPE_ABI void tell(const entity<P> &to, const M &message, duration timeout = send_timeout)
     {
         detail::expect<P, M>();
         detail::expect_portable<M>();
         send(message, timeout, troupe_inbox_entity_tell, to.raw());
     }
     template <class P, class M>
-    detail::reply_to<P, M> ask(ref<P> to, const M &message, duration timeout)
+    TROUPE_ABI detail::reply_to<P, M> ask(ref<P> to, const M &message, duration timeout)
     {
         detail::expect<P, M, true>();
         types_.expect_reach<M>(to.raw());
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_inbox_ask, to.raw());
     }
-    template <class P, detail::local M> auto ask(ref<P> to, M &&message, duration timeout)
+    template <class P, detail::local M>
+    TROUPE_ABI auto ask(ref<P> to, M &&message, duration timeout)
     {
         return ask(to, moved(message), timeout);
     }
     template <class P, class M>
-    detail::reply_to<P, M> ask(const entity<P> &to, const M &message, duration timeout)
+    TROUPE_ABI detail::reply_to<P, M> ask(const entity<P> &to, const M &message, duration timeout)
     {
         detail::expect<P, M, true>();
         detail::expect_portable<M>();
@@ -203,7 +207,7 @@ public:
     }
     /* The first answer, which is an R, or by default the message's `reply`. */
     template <class R = void, class M>
-    detail::reply_or<R, M>
+    TROUPE_ABI detail::reply_or<R, M>
     request(const std::string &topic, const M &message, duration timeout,
             const troupe_request_options_t &options = TROUPE_REQUEST_OPTIONS_INIT)
     {
@@ -214,18 +218,20 @@ public:
         return send_ask<detail::reply_or<R, M>>(message, timeout, first, topic.c_str());
     }
     /* These answer the sender of a letter. They do nothing if nobody waits for an answer. */
-    template <class M> void reply(ref<> to, const M &message, duration timeout = send_timeout)
+    template <class M>
+    TROUPE_ABI void reply(ref<> to, const M &message, duration timeout = send_timeout)
     {
         if (to) {
             types_.expect_reach<M>(to.raw());
             send(message, timeout, troupe_inbox_reply, to.raw());
         }
     }
-    template <detail::local M> void reply(ref<> to, M &&message, duration timeout = send_timeout)
+    template <detail::local M>
+    TROUPE_ABI void reply(ref<> to, M &&message, duration timeout = send_timeout)
     {
         reply(to, moved(message), timeout);
     }
-    void fail(ref<> asker, troupe_err_t err)
+    TROUPE_ABI void fail(ref<> asker, troupe_err_t err)
     {
         if (troupe_ref_is_ask(asker.raw())) {
             check(troupe_inbox_reply_error(raw(), asker.raw(), err));
@@ -234,14 +240,14 @@ public:
 
 private:
     template <class M, class F, class Target>
-    void send(const M &message, duration timeout, F function, Target target)
+    TROUPE_ABI void send(const M &message, duration timeout, F function, Target target)
     {
         const auto body = types_.encode(message);
         body.check(
             function(raw(), target, body.type, body.data(), body.size(), detail::ms(timeout)));
     }
     template <class R, class M, class F, class Target>
-    R send_ask(const M &message, duration timeout, F function, Target target)
+    TROUPE_ABI R send_ask(const M &message, duration timeout, F function, Target target)
     {
         types_.get<R>(); /* A node drops a reply whose type it does not know. */
         const auto body = types_.encode(message);

@@ -8,7 +8,7 @@
 
 #include <troupe/cpp/members.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 /* The state of the C actor. */
@@ -268,6 +268,6 @@ template <class A> struct instance {
     }
 };
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

@@ -7,6 +7,7 @@
 #define TROUPE_CPP_LOCAL_HPP
 
 #include <atomic>
+#include <typeinfo>
 
 #include <troupe/cpp/contract.hpp>
 
@@ -19,7 +20,7 @@ template <class M> struct moved {
     M &value;
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 [[gnu::visibility("hidden")]] inline const char this_shared_object = 0;
@@ -29,26 +30,43 @@ struct local_type {
     char name[TROUPE_TYPE_NAME_SIZE_MAX + 1] = "";
     std::string_view spelling;
     size_t size;
+    const std::type_info
+        *info; /* May be null. Compilers agree on its name, but not on the spelling. */
     const char *home = &this_shared_object;
 
     /* The signature ends in "[M = name]". */
-    constexpr local_type(std::string_view signature, size_t bytes)
-        : spelling(signature.substr(signature.find('=') + 2)), size(bytes)
+    constexpr local_type(std::string_view signature, size_t bytes, const std::type_info *id)
+        : spelling(signature.substr(signature.find('=') + 2)), size(bytes), info(id)
     {
         spelling.remove_suffix(1);
         spelling.copy(name, sizeof(name) - 1);
     }
+    bool has_name_of(const local_type &other) const
+    {
+        return spelling == other.spelling || (info != nullptr && other.info != nullptr &&
+                                              std::string_view(info->name()) == other.info->name());
+    }
     bool operator==(const local_type &other) const
     {
-        return this == &other ||
-               (home != other.home && spelling == other.spelling && size == other.size &&
-                spelling.find("{anonymous}") == spelling.npos &&
-                spelling.find("(anonymous ") == spelling.npos);
+        return this == &other || (home != other.home && has_name_of(other) && size == other.size &&
+                                  spelling.find("{anonymous}") == spelling.npos &&
+                                  spelling.find("(anonymous ") == spelling.npos);
     }
 };
 
+/* The tag needs no RTTI of M itself, which a library may lack. */
+template <class M> constexpr const std::type_info *info_of()
+{
+#ifdef __cpp_rtti
+    return &typeid(std::type_identity<M>);
+#else
+    return nullptr;
+#endif
+}
+
 template <class M> constexpr const char *signature() { return __PRETTY_FUNCTION__; }
-template <class M> inline constexpr local_type local_type_of{signature<M>(), sizeof(M)};
+template <class M>
+inline constexpr local_type local_type_of{signature<M>(), sizeof(M), info_of<M>()};
 
 /* Each receiver gets a copy of a value that was copied in. A value that was moved in moves on to one receiver. */
 template <class M> class local_box : public troupe_local_t
@@ -107,7 +125,7 @@ struct local_release {
     void operator()(const troupe_local_t *box) const { box->release(box); }
 };
 
-} // namespace detail
+} // namespace detail::inline v0_4
 } // namespace troupe
 
 #endif

@@ -8,7 +8,7 @@
 
 #include <troupe/cpp/context.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 template <class A, class M>
@@ -103,6 +103,6 @@ template <class... Es> struct type_numbers<takes<Es...>> {
     }
 };
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

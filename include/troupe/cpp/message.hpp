@@ -8,7 +8,7 @@
 
 #include <troupe/cpp/type.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 /* FNV-1a. */
@@ -196,6 +196,6 @@ M decode(const troupe_message_t &message, [[maybe_unused]] troupe_node_t *node =
     }
 }
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

@@ -11,7 +11,7 @@
 
 namespace troupe
 {
-namespace detail
+namespace detail::inline v0_4
 {
 
 using labels = std::initializer_list<troupe_label_t>;
@@ -42,7 +42,7 @@ private:
     troupe_meter_t *raw_ = nullptr;
 };
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 struct counter : detail::meter {
     counter(troupe_node_t *node, const std::string &name, const char *help,

@@ -28,22 +28,22 @@ public:
     static constexpr duration stop_timeout{10000};
 
     /* Starts a node, and waits until it is up, unless `timeout` is 0. Without `options.log`, warnings go to stderr. */
-    explicit node(const troupe_node_options_t &options = TROUPE_NODE_OPTIONS_INIT,
-                  duration timeout = join_timeout)
+    TROUPE_ABI explicit node(const troupe_node_options_t &options = TROUPE_NODE_OPTIONS_INIT,
+                             duration timeout = join_timeout)
         : node(start(options, timeout), true)
     {
     }
     /* ECONFIG comes with a text that names the option. */
-    node(std::initializer_list<setting> settings, duration timeout = join_timeout)
+    TROUPE_ABI node(std::initializer_list<setting> settings, duration timeout = join_timeout)
         : node(start(settings, timeout), true)
     {
     }
     /* Borrows a started node, such as one of the test kit. Its actors may outlive this object. */
-    explicit node(troupe_node_t *borrowed)
+    TROUPE_ABI explicit node(troupe_node_t *borrowed)
         : node(detail::shared_node(detail::shared_node(), borrowed), false)
     {
     }
-    ~node()
+    TROUPE_ABI ~node()
     {
         if (is_owner_ && troupe_node_stop(raw(), detail::ms(stop_timeout)) == TROUPE_ETHREAD) {
             /* A handler has called exit(). The node's threads still run, so its memory must stay. */
@@ -54,12 +54,12 @@ public:
     }
 
     /* Returns false if the stop was cut short. */
-    bool stop(duration timeout = stop_timeout) noexcept
+    TROUPE_ABI bool stop(duration timeout = stop_timeout) noexcept
     {
         return troupe_node_stop(raw(), detail::ms(timeout)) == TROUPE_OK;
     }
-    troupe_node_t *raw() const { return handle_.get(); }
-    const char *address() const { return troupe_node_address(raw()); }
+    TROUPE_ABI troupe_node_t *raw() const { return handle_.get(); }
+    TROUPE_ABI const char *address() const { return troupe_node_address(raw()); }
 
     using inbox::ask;
     using inbox::request;
@@ -67,22 +67,24 @@ public:
     using port::kill;
     using port::publish;
 
-    troupe::port open_port() { return troupe::port(handle_); }
-    troupe::inbox open_inbox(const troupe_inbox_options_t &options = TROUPE_INBOX_OPTIONS_INIT)
+    TROUPE_ABI troupe::port open_port() { return troupe::port(handle_); }
+    TROUPE_ABI troupe::inbox
+    open_inbox(const troupe_inbox_options_t &options = TROUPE_INBOX_OPTIONS_INIT)
     {
         return troupe::inbox(handle_, options);
     }
-    producer open_producer(const std::string &topic) { return {handle_, topic}; }
+    TROUPE_ABI producer open_producer(const std::string &topic) { return {handle_, topic}; }
     /* For messages that only clients of this node receive. Actors register their own. Since 0.4. */
-    template <class... Ms> void register_types() { accept<Ms...>(); }
+    template <class... Ms> TROUPE_ABI void register_types() { accept<Ms...>(); }
 
     /* Makes an actor from copies of the arguments, and again at each restart. */
-    template <class A, class... Args> ref<detail::protocol_t<A>> spawn(Args... args)
+    template <class A, class... Args> TROUPE_ABI ref<detail::protocol_t<A>> spawn(Args... args)
     {
         return spawn_with<A>(TROUPE_SPAWN_OPTIONS_INIT, std::move(args)...);
     }
     template <class A, class... Args>
-    ref<detail::protocol_t<A>> spawn_with(const troupe_spawn_options_t &options, Args... args)
+    TROUPE_ABI ref<detail::protocol_t<A>> spawn_with(const troupe_spawn_options_t &options,
+                                                     Args... args)
     {
         detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(&options, std::move(args)...);
@@ -94,7 +96,7 @@ public:
 
     /* Offers entities of class A. They are durable if A has a `snapshot` or `events`. */
     template <class A, class... Args>
-    kind<detail::protocol_t<A>> offer(const std::string &name, Args... args)
+    TROUPE_ABI kind<detail::protocol_t<A>> offer(const std::string &name, Args... args)
     {
         troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
         options.name = name.c_str();
@@ -102,7 +104,7 @@ public:
         return offer_with<A>(options, std::move(args)...);
     }
     template <class A, class... Args>
-    kind<detail::protocol_t<A>> offer_with(troupe_kind_options_t options, Args... args)
+    TROUPE_ABI kind<detail::protocol_t<A>> offer_with(troupe_kind_options_t options, Args... args)
     {
         detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(options.spawn, std::move(args)...);
@@ -115,7 +117,7 @@ public:
         return kind<detail::protocol_t<A>>(made);
     }
     /* A kind that any node may offer. The caller vouches for the protocol. */
-    template <class Protocol> kind<Protocol> open_kind(const std::string &name)
+    template <class Protocol> TROUPE_ABI kind<Protocol> open_kind(const std::string &name)
     {
         troupe_kind_t *found = nullptr;
         check(troupe_kind_open(raw(), name.c_str(), &found));
@@ -123,12 +125,12 @@ public:
     }
 
     /* Serves `A::service`. If A has a `snapshot` or `events`, the service is keyed and durable. */
-    template <class A, class... Args> ref<detail::protocol_t<A>> serve(Args... args)
+    template <class A, class... Args> TROUPE_ABI ref<detail::protocol_t<A>> serve(Args... args)
     {
         return serve_with<A>(TROUPE_SERVE_OPTIONS_INIT, std::move(args)...);
     }
     template <class A, class... Args>
-    ref<detail::protocol_t<A>> serve_with(troupe_serve_options_t options, Args... args)
+    TROUPE_ABI ref<detail::protocol_t<A>> serve_with(troupe_serve_options_t options, Args... args)
     {
         using service = detail::service_of<typename A::service>;
         detail::expect_handlers<A>(detail::protocol_t<A>());
@@ -153,14 +155,15 @@ public:
         return ref<detail::protocol_t<A>>(made);
     }
     template <class Service>
-    proxy<Service> connect(const troupe_proxy_options_t &options = TROUPE_PROXY_OPTIONS_INIT)
+    TROUPE_ABI proxy<Service>
+    connect(const troupe_proxy_options_t &options = TROUPE_PROXY_OPTIONS_INIT)
     {
         return proxy<Service>(options, handle_);
     }
 
 private:
     /* Nobody reads the inbox, so it discards the replies to tells, and never holds up their senders. */
-    node(const detail::shared_node &handle, bool is_owner)
+    TROUPE_ABI node(const detail::shared_node &handle, bool is_owner)
         : port(handle), inbox(handle, {sizeof(troupe_inbox_options_t), nullptr, 1, 0}),
           handle_(handle), is_owner_(is_owner)
     {
@@ -168,7 +171,7 @@ private:
     }
 
     /* C options cannot tell false from unset. Without a store, their state survives a move but no crash. */
-    template <class A> void describe(troupe_kind_options_t &options)
+    template <class A> TROUPE_ABI void describe(troupe_kind_options_t &options)
     {
         if (detail::is_durable<A>() && !options.is_durable) {
             troupe_store_info_t store{};
@@ -184,14 +187,14 @@ private:
         detail::instance<A>::describe(raw(), options);
     }
 
-    static void print(const troupe_log_record_t *record, void *)
+    TROUPE_ABI static void print(const troupe_log_record_t *record, void *)
     {
         char line[1024];
         troupe_log_format_text(record, line, sizeof(line));
         (void)std::fprintf(stderr, "%s\n", line);
     }
 
-    static detail::shared_node start(troupe_node_options_t options, duration timeout)
+    TROUPE_ABI static detail::shared_node start(troupe_node_options_t options, duration timeout)
     {
         if (options.log == nullptr) {
             options.log = print;
@@ -205,7 +208,8 @@ private:
         return handle;
     }
 
-    static detail::shared_node start(std::initializer_list<setting> settings, duration timeout)
+    TROUPE_ABI static detail::shared_node start(std::initializer_list<setting> settings,
+                                                duration timeout)
     {
         troupe_config_t *config = nullptr;
         check(troupe_config_create(&config));
@@ -224,7 +228,7 @@ private:
     }
 
     template <class Recipe, class Owner = detail::arguments_owner>
-    void keep_arguments(Recipe &recipe, troupe_ref_t user)
+    TROUPE_ABI void keep_arguments(Recipe &recipe, troupe_ref_t user)
     {
         if constexpr (!Recipe::is_bytes) {
             const detail::arguments_id id = recipe.owner.release();

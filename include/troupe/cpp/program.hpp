@@ -7,7 +7,9 @@
 #define TROUPE_CPP_PROGRAM_HPP
 
 #include <charconv>
+#include <cmath>
 #include <deque>
+#include <limits>
 
 #include <troupe/cpp/run.hpp>
 
@@ -30,6 +32,11 @@ public:
     template <class T>
     void setting(std::string key, T &variable, std::string help, setting_options options = {})
     {
+        if (options.is_secret + options.is_address > (std::is_same_v<T, std::string> ? 1 : 0)) {
+            detail::fail(
+                TROUPE_EINVAL,
+                (key + ": only a string can be a secret or an address, and not both").c_str());
+        }
         binding bound{{}, &variable};
         troupe_setting_t made{keep(std::move(key)),
                               TROUPE_SETTING_TEXT,
@@ -62,6 +69,10 @@ public:
             }
             made.kind = TROUPE_SETTING_NUMBER;
             bound.value.number = detail::ms(variable);
+        } else if constexpr (is_c_number<T>) {
+            made.kind = TROUPE_SETTING_NUMBER;
+            made.max = std::numeric_limits<T>::max();
+            bound.value.number = variable;
         } else {
             static_assert(std::is_arithmetic_v<T>,
                           "troupe: a setting is a string, a vector of strings, a bool, a number or "
@@ -89,6 +100,10 @@ public:
     }
 
 private:
+    /* The library parses these. It takes other numbers as text. */
+    template <class T>
+    static constexpr bool is_c_number = std::is_unsigned_v<T> && sizeof(T) <= sizeof(uint32_t);
+
     /* The library writes the first member, and then `take` converts it. */
     struct binding {
         union {
@@ -112,13 +127,14 @@ private:
             variable.assign(value.list.items, value.list.items + value.list.len);
         } else if constexpr (std::is_same_v<T, bool>) {
             variable = value.flag;
-        } else if constexpr (std::is_same_v<T, duration>) {
-            variable = duration(value.number);
+        } else if constexpr (std::is_same_v<T, duration> || is_c_number<T>) {
+            variable = static_cast<T>(value.number);
         } else {
             const std::string_view text = value.text != nullptr ? value.text : "";
             const auto [end, problem] =
                 std::from_chars(text.data(), text.data() + text.size(), variable);
-            if (problem != std::errc() || end != text.data() + text.size()) {
+            if (problem != std::errc() || end != text.data() + text.size() ||
+                std::isnan(variable)) {
                 return std::is_integral_v<T> ? "is no whole number, or is out of range"
                                              : "is no number";
             }

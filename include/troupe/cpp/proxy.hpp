@@ -15,14 +15,14 @@ namespace troupe
 template <class E> class raised : public error
 {
 public:
-    explicit raised(E given)
+    TROUPE_ABI explicit raised(E given)
         : error(TROUPE_ERAISED, detail::message_of<E>::name), data(std::move(given))
     {
     }
     E data;
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 inline constexpr troupe_call_options_t call_defaults = TROUPE_CALL_OPTIONS_INIT;
@@ -71,6 +71,11 @@ template <class M> call_reply<M> read_result(const troupe_result_t &result)
     }
 }
 
+struct proxy_target {
+    std::shared_ptr<troupe_proxy_t> raw;
+    std::string key;
+};
+
 struct thread_call : pinned {
     to_c convert;
     troupe_result_t result = TROUPE_RESULT_INIT;
@@ -82,34 +87,37 @@ struct thread_call : pinned {
     }
 };
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* Copies share one C proxy, and may go to any thread or actor of the node. An actor calls with context::call. */
 template <class Service> class proxy
 {
 public:
     /* Without a node, the address must be an endpoint's. See also node::connect. */
-    explicit proxy(troupe_proxy_options_t options, const detail::shared_node &node = {})
+    TROUPE_ABI explicit proxy(troupe_proxy_options_t options, const detail::shared_node &node = {})
     {
         troupe_proxy_t *made = nullptr;
         options.service = detail::service_of<Service>::table;
         check(troupe_proxy_open(node.get(), &options, &made));
-        raw_ = detail::share(made, troupe_proxy_close, node);
+        aim(detail::share(made, troupe_proxy_close, node), {});
     }
-    troupe_proxy_t *raw() const { return raw_.get(); }
+    TROUPE_ABI troupe_proxy_t *raw() const { return target_ ? target_->raw.get() : nullptr; }
     /* A proxy for one key of a keyed service. Since 0.4. */
-    proxy operator[](std::string_view key) const
+    TROUPE_ABI proxy operator[](std::string_view key) const
     {
         proxy keyed = *this;
-        keyed.key_ = key;
+        keyed.aim(target_ ? target_->raw : nullptr, key);
         return keyed;
     }
-    const std::string &key() const { return key_; }
-    void wait(duration timeout) const { check(troupe_proxy_wait(raw(), detail::ms(timeout))); }
+    TROUPE_ABI std::string_view key() const { return target_ ? target_->key : std::string_view(); }
+    TROUPE_ABI void wait(duration timeout) const
+    {
+        check(troupe_proxy_wait(raw(), detail::ms(timeout)));
+    }
 
     template <class M>
-    detail::call_reply<M> call(const M &method,
-                               troupe_call_options_t options = detail::call_defaults) const
+    TROUPE_ABI detail::call_reply<M>
+    call(const M &method, troupe_call_options_t options = detail::call_defaults) const
     {
         detail::thread_call state;
         const auto request =
@@ -120,7 +128,8 @@ public:
 
     /* Calls a one-way method, also from an actor. */
     template <class M>
-    void send(const M &method, troupe_call_options_t options = detail::call_defaults) const
+    TROUPE_ABI void send(const M &method,
+                         troupe_call_options_t options = detail::call_defaults) const
     {
         detail::to_c convert;
         const auto request =
@@ -130,8 +139,8 @@ public:
 
     /* Calls `each(reply)` until the stream ends. `timeout` is for each reply. An exception cancels the stream. */
     template <class M, class F>
-    void stream(const M &method, duration timeout, F each,
-                troupe_call_options_t options = detail::call_defaults) const
+    TROUPE_ABI void stream(const M &method, duration timeout, F each,
+                           troupe_call_options_t options = detail::call_defaults) const
     {
         detail::thread_call state;
         const auto request = detail::make_request<Service, TROUPE_METHOD_STREAM>(
@@ -144,8 +153,12 @@ public:
     }
 
 private:
-    std::shared_ptr<troupe_proxy_t> raw_;
-    std::string key_;
+    TROUPE_ABI void aim(std::shared_ptr<troupe_proxy_t> handle, std::string_view key)
+    {
+        target_ = std::make_shared<detail::proxy_target>(
+            detail::proxy_target{std::move(handle), std::string(key)});
+    }
+    std::shared_ptr<const detail::proxy_target> target_;
 };
 
 } // namespace troupe

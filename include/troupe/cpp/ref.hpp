@@ -15,7 +15,7 @@ namespace troupe
 template <class... Entries> struct takes {
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 template <class M, class = void> struct entry {
@@ -68,7 +68,7 @@ template <class A> struct protocol_of<A, std::void_t<typename A::protocol>> {
 };
 template <class A> using protocol_t = typename protocol_of<A>::type;
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* Whether M can go to other nodes, to entities and into the store. Since 0.4. */
 template <class M> constexpr bool is_portable = detail::sendable<detail::stored<M>>;

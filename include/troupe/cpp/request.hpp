@@ -37,7 +37,7 @@ struct consumer_options {
     duration backoff{};
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 /* Only servants refer to these, so that other actors link with a core build. */
@@ -131,7 +131,7 @@ struct json_topic {
 /* The answer to a tell has this header. It lists the types of the answers that have led to it, as in " a b ". */
 inline constexpr const char *answers_header = ":answers";
 
-} // namespace detail
+} // namespace detail::inline v0_4
 } // namespace troupe
 
 #endif

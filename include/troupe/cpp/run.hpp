@@ -10,7 +10,7 @@
 
 namespace troupe
 {
-namespace detail
+namespace detail::inline v0_4
 {
 
 /* One node of the program, and what `setup` has returned for it. */
@@ -37,7 +37,7 @@ template <class F> struct running {
     decltype(call(std::declval<F &>(), borrowed)) state;
 };
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* troupe_main_with: flags, a log, signals and rejoining. Calls `setup(node &)` for each new node, and returns the exit
  * code. The reference, and the result of `setup`, live until that node has stopped. If the result has a member

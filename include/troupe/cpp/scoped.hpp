@@ -24,7 +24,7 @@ struct subscribe_options {
     uint32_t queue_len_max = 0;
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 /* Cancels what an id stands for, when it is destroyed or gets another id. */
@@ -193,7 +193,7 @@ struct arguments_id {
     }
 };
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* A timer or a subscription ends with its actor or inbox. If it is assigned to one of these, it ends with that
  * variable. An actor's must not leave the actor. */

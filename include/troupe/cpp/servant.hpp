@@ -8,7 +8,7 @@
 
 #include <troupe/cpp/spawn.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 /* If the answer breaks its contract, `pack` throws an error that names the field. */
@@ -128,6 +128,6 @@ template <class A, class... Ms> const troupe_method_fn *method_table(list<Ms...>
     return functions;
 }
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

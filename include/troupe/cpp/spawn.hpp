@@ -8,7 +8,7 @@
 
 #include <troupe/cpp/instance.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 template <class A, class M, class R> void expect_handler()
@@ -128,6 +128,6 @@ private:
     arguments_id id_;
 };
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

@@ -44,7 +44,7 @@ template <class R> struct result {
     }
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 template <class R> struct returns {
@@ -66,7 +66,7 @@ struct resume_caller : std::suspend_always {
 
 struct actor_core;
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 template <class R> class future;
 
@@ -77,7 +77,7 @@ public:
     struct promise_type : detail::returns<R> {
         std::coroutine_handle<> caller = std::noop_coroutine();
         bool has_started = false;
-        promise_type() = default;
+        TROUPE_ABI promise_type() = default;
         task get_return_object() { return task(handle::from_promise(*this)); }
         std::suspend_always initial_suspend() noexcept { return {}; }
         detail::resume_caller final_suspend() noexcept { return {}; }
@@ -88,15 +88,15 @@ public:
         template <class T> future<T> await_transform(future<T> &reply) { return std::move(reply); }
     };
 
-    task(task &&other) noexcept : frame_(std::exchange(other.frame_, nullptr)) {}
-    ~task()
+    TROUPE_ABI task(task &&other) noexcept : frame_(std::exchange(other.frame_, nullptr)) {}
+    TROUPE_ABI ~task()
     {
         if (frame_) {
             frame_.destroy();
         }
     }
     /* Running the task here keeps the stack flat in a loop over tasks that never suspend. */
-    bool await_ready()
+    TROUPE_ABI bool await_ready()
     {
         check(frame_ ? TROUPE_OK : TROUPE_EINVAL);
         if (!std::exchange(frame_.promise().has_started, true)) {
@@ -104,17 +104,20 @@ public:
         }
         return frame_.done();
     }
-    void await_suspend(std::coroutine_handle<> caller) { frame_.promise().caller = caller; }
-    R await_resume() { return frame_.promise().outcome.get(); }
+    TROUPE_ABI void await_suspend(std::coroutine_handle<> caller)
+    {
+        frame_.promise().caller = caller;
+    }
+    TROUPE_ABI R await_resume() { return frame_.promise().outcome.get(); }
 
 private:
     friend detail::actor_core;
     using handle = std::coroutine_handle<promise_type>;
-    explicit task(handle frame) : frame_(frame) {}
+    TROUPE_ABI explicit task(handle frame) : frame_(frame) {}
     handle frame_;
 };
 
-namespace detail
+namespace detail::inline v0_4
 {
 
 template <class T> using awaited = decltype(std::declval<T &>().await_resume());
@@ -149,7 +152,7 @@ template <class Parts> task<> join(Parts &parts, const std::exception_ptr &first
     }
 }
 
-} // namespace detail
+} // namespace detail::inline v0_4
 
 /* Runs tasks and futures together until all have ended. Gives their results, with `true` for void, or throws the
  * earliest exception. Since 0.4. */

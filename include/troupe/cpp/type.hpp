@@ -10,7 +10,7 @@
 
 #include <troupe/cpp/local.hpp>
 
-namespace troupe::detail
+namespace troupe::detail::inline v0_4
 {
 
 /* Literals and views are sent as std::string. */
@@ -179,6 +179,6 @@ inline bool is_predefined(troupe_type_t type)
     return type.id == text_type.id || type.id == bytes_type.id || type.id == blob_type.id;
 }
 
-} // namespace troupe::detail
+} // namespace troupe::detail::inline v0_4
 
 #endif

@@ -3,6 +3,14 @@
 
 /* Uses the C++ header of a release: actors on two nodes, co_await, a refusal, a timer, a topic and an inbox. */
 
+namespace troupe
+{
+class context;
+class node;
+template <class> class proxy;
+template <class> class task;
+} // namespace troupe
+
 #include <troupe/troupe.hpp>
 
 #include "expect.h"
@@ -40,9 +48,16 @@ struct Doubler {
     }
 };
 
+/* Code of two releases shares the standard library's templates for these classes. */
+constexpr size_t word = sizeof(void *);
+static_assert(sizeof(troupe::proxy<Number>) == 2 * word && sizeof(troupe::letter) == 3 * word);
+static_assert(sizeof(troupe::future<Number>) == 2 * word && sizeof(troupe::task<>) == word);
+static_assert(word != 8 || (sizeof(troupe::port) == 88 && sizeof(troupe::inbox) == 104 &&
+                            sizeof(troupe::node) == 216));
+
 } // namespace
 
-int main() // NOLINT(bugprone-exception-escape): an exception fails the test.
+extern "C" int ENTRY()
 {
     troupe::node near{{"node.bind", "127.0.0.1:0"}};
     troupe::node far{{"node.bind", "127.0.0.1:0"}, {"cluster.seeds", near.address()}};
