@@ -5,6 +5,8 @@
 
 #include "plugin.hpp"
 
+#include "bank.troupe.hpp" /* This file is compiled with the strictest warnings. */
+
 struct Child {
     troupe::ref<troupe::takes<Memo>> to;
     Memo memo;

@@ -274,7 +274,13 @@ void trc_generate_cpp(trc_session_t *session, const trc_contract_t *contract, tr
     const char *guard = trc_c_guard(&session->arena, contract);
     trc_generate_begin(&generator);
     trc_out_format(out, "\n#ifndef %sPP_\n#define %sPP_\n\n", guard, guard);
-    trc_out_format(out, "#include <troupe/troupe.hpp>\n\n#include \"%s.h\"\n",
+    trc_out_format(out,
+                   "#include <troupe/troupe.hpp>\n\n"
+                   "#pragma GCC diagnostic push\n"
+                   "#pragma GCC diagnostic ignored \"-Wold-style-cast\"\n"
+                   "#pragma GCC diagnostic ignored \"-Wzero-as-null-pointer-constant\"\n"
+                   "#include \"%s.h\"\n"
+                   "#pragma GCC diagnostic pop\n",
                    trc_source_name(contract->source));
     for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {
         trc_out_format(out, "#include \"%s.hpp\"\n", import->path);

@@ -6,7 +6,11 @@
 
 #include <troupe/troupe.hpp>
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wold-style-cast"
+#pragma GCC diagnostic ignored "-Wzero-as-null-pointer-constant"
 #include "kinds.troupe.h"
+#pragma GCC diagnostic pop
 
 namespace kinds {
 
