@@ -50,7 +50,7 @@ typedef struct drain_look {
     uint64_t parked;
     bool is_running;
     bool wants_work;
-    bool is_withdrawn;
+    bool have_members_answered;
 } drain_look_t;
 
 typedef struct drain_gather {
@@ -93,7 +93,14 @@ static void drain_visit_work(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 static void drain_visit_registry(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 {
     if (d->index == trp_runtime_system_index(d->runtime)) {
-        ((drain_gather_t *)gather)->look.is_withdrawn = trp_pubsub_withdraw(d);
+        ((drain_gather_t *)gather)->look.have_members_answered = trp_pubsub_withdraw(d);
+    }
+}
+
+static void drain_visit_flush(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
+{
+    if (d->index == trp_runtime_system_index(d->runtime)) {
+        ((drain_gather_t *)gather)->look.have_members_answered = trp_pubsub_flush_members(d);
     }
 }
 
@@ -118,22 +125,27 @@ static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit, bool want
     return err;
 }
 
-/* Takes the node's subscribers out of topics and groups, and waits until the other members know. */
-static troupe_err_t drain_withdraw(trp_node_t *node, uint64_t deadline_ns)
+static troupe_err_t drain_await_members(trp_node_t *node, trp_visit_fn visit, uint64_t deadline_ns)
 {
     troupe_err_t err = TROUPE_OK;
-    if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
-        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
-    }
     while (err == TROUPE_OK && troupe_node_state(&node->base) == TROUPE_NODE_LEAVING) {
         drain_look_t look;
-        err = drain_gather(node, drain_visit_registry, false, deadline_ns, &look);
-        if (err != TROUPE_OK || look.is_withdrawn) {
+        err = drain_gather(node, visit, false, deadline_ns, &look);
+        if (err != TROUPE_OK || look.have_members_answered) {
             break;
         }
         err = trp_node_rest(node, deadline_ns);
     }
     return err;
+}
+
+/* Takes the node's subscribers out of topics and groups, and waits until the other members know. */
+static troupe_err_t drain_withdraw(trp_node_t *node, uint64_t deadline_ns)
+{
+    if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
+        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
+    }
+    return drain_await_members(node, drain_visit_registry, deadline_ns);
 }
 
 /* Waits for the bytes that are in flight now, however slow their links are. ETIMEOUT: some are left, perhaps because
@@ -322,6 +334,11 @@ static troupe_err_t drain_mail(trp_node_t *node, uint64_t deadline_ns)
     return drain_run(node, false, deadline_ns);
 }
 
+static troupe_err_t drain_publishes(trp_node_t *node, uint64_t deadline_ns)
+{
+    return drain_await_members(node, drain_visit_flush, deadline_ns);
+}
+
 static troupe_err_t drain_incoming(trp_node_t *node, uint64_t deadline_ns)
 {
     return drain_bytes(node, TRP_MARK_INCOMING, deadline_ns);
@@ -408,6 +425,7 @@ static const struct drain_phase {
     {"subscriptions", 20, IF_WAITS | IF_LEAVE, .run = drain_withdraw}, /* Ends its readiness. */
     {"services", 50, IF_STARTED, .of_modules = TRP_PHASE_FINISH_CALLS},
     {"subscriptions", 20, IF_WAITS | IF_STOP, .run = drain_withdraw},
+    {"publishes", 50, IF_WAITS | IF_MEMBER, .run = drain_publishes},
     {"bodies", 50, IF_WAITS | IF_MEMBER, .run = drain_incoming},
     {"work", 80, IF_WAITS, .run = drain_work},
     {"admin", 0, IF_STARTED | IF_STOP, .run = drain_close_admin},

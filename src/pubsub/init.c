@@ -239,3 +239,10 @@ bool trp_pubsub_withdraw(trp_dispatcher_t *d)
     const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     return shard == NULL || trp_mediator_withdraw(shard->pubsub->mediator);
 }
+
+bool trp_pubsub_flush_members(trp_dispatcher_t *d)
+{
+    const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    return shard == NULL ||
+           trp_mediator_flush_members(shard->pubsub->mediator, trp_pubsub_shard_poll_flush);
+}

@@ -59,5 +59,8 @@ bool trp_pubsub_is_synced(trp_pubsub_t *pubsub);
 /* Tells the other members that this node subscribes to nothing any more. Returns whether all that can be reached have
  * applied it, and may be called until they have. On the system's dispatcher. */
 bool trp_pubsub_withdraw(trp_dispatcher_t *d);
+/* Follows the withdrawal, whose acknowledgements overtake publishes. Returns whether all that reachable members have
+ * published to this node has arrived, and may be called until it has. On the system's dispatcher. */
+bool trp_pubsub_flush_members(trp_dispatcher_t *d);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include <troupe/troupe.h>
 
+#include "base/attr.h"
 #include "support/check.h"
 
 #define JOBS 5u
@@ -500,6 +501,91 @@ static void bytes_on_a_slow_link_arrive_or_the_result_says_so(void)
     }
 }
 
+/* ---- publishes in flight --------------------------------------------------------------------- */
+
+#define PUBLISHES 10u
+
+static troupe_err_t subscriber_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                    const void *args TRP_UNUSED)
+{
+    return troupe_subscribe_pattern(self, "jobs.*", strlen("jobs.*"), NULL);
+}
+
+/* A text makes it drain its subscription. */
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                       const troupe_message_t *message)
+{
+    const troupe_subscribe_options_t drain = {.size = sizeof(drain), .drain = true};
+    if (message->type.id == TROUPE_TYPE_TEXT.id) {
+        return troupe_unsubscribe_pattern(self, "jobs.*", strlen("jobs.*"), &drain);
+    }
+    if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
+        CHECK_OK((troupe_err_t)((const troupe_pubsub_ack_t *)message->body)->error);
+        world.answers++;
+    } else {
+        world.finished++;
+    }
+    return TROUPE_OK;
+}
+
+/* Node 0 publishes to node 1, over a distant and slow link. */
+static void begin_publishes(size_t size)
+{
+    static const troupe_behavior_t subscriber = {
+        .size = sizeof(subscriber), .init = subscriber_init, .receive = subscriber_receive};
+    troupe_port_t *port = NULL;
+    start(OFFLOADS, 0);
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(world.sim, 1), &subscriber, NULL, &world.worker));
+    troupe_sim_sleep(world.sim, 1000);
+    REQUIRE_OK(troupe_sim_delay(world.sim, 0, 1, 20));
+    REQUIRE_OK(troupe_sim_bandwidth(world.sim, 0, 1, 400000));
+    REQUIRE_OK(troupe_port_open(troupe_sim_node(world.sim, 0), &port));
+    for (uint32_t i = 0; i < PUBLISHES; i++) {
+        REQUIRE_OK(troupe_port_publish(port, "jobs.a", TROUPE_TYPE_BLOB, file, size, PATIENCE_MS));
+    }
+    REQUIRE_OK(troupe_port_flush(port, PATIENCE_MS));
+    troupe_port_close(&port);
+}
+
+static void a_stop_or_leave_receives_publishes_in_flight(void)
+{
+    static const size_t sizes[] = {10, 60000, 100000};
+    for (size_t i = 0; i < 2 * (sizeof(sizes) / sizeof(sizes[0])); i++) {
+        begin_publishes(sizes[i / 2]);
+        end_by(i % 2 == 0 ? run_stop : run_leave);
+        CHECK_OK(world.result);
+        CHECK_EQ_U64(world.finished, PUBLISHES);
+        troupe_sim_destroy(&world.sim);
+    }
+}
+
+static void crash_publisher(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
+{
+    troupe_sim_sleep(world.sim, 500);
+    CHECK_OK(troupe_sim_crash(world.sim, 0));
+}
+
+static void a_stop_does_not_wait_for_a_publisher_that_crashes(void)
+{
+    begin_publishes(60000);
+    REQUIRE_OK(troupe_sim_thread(world.sim, 2, crash_publisher, NULL));
+    end_by(run_stop);
+    CHECK_LT_U64(world.took_ms, STOP_MS / 4);
+    troupe_sim_destroy(&world.sim);
+}
+
+static void a_drain_receives_large_publishes_in_flight(void)
+{
+    troupe_probe_t *probe = NULL;
+    begin_publishes(100000);
+    REQUIRE_OK(troupe_sim_probe(world.sim, 1, &probe));
+    REQUIRE_OK(troupe_probe_tell(probe, world.worker, TROUPE_TYPE_TEXT, "", 0));
+    troupe_sim_sleep(world.sim, 10000);
+    CHECK_EQ_U64(world.answers, 2);
+    CHECK_EQ_U64(world.finished, PUBLISHES);
+    troupe_sim_destroy(&world.sim);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_stop_finishes_accepted_work),
     CHECK_CASE(a_leave_finishes_accepted_work),
@@ -511,6 +597,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(what_a_stop_callback_sends_arrives_or_fails),
     CHECK_CASE(what_a_thread_sends_arrives_or_fails),
     CHECK_CASE(bytes_on_a_slow_link_arrive_or_the_result_says_so),
+    CHECK_CASE(a_stop_or_leave_receives_publishes_in_flight),
+    CHECK_CASE(a_stop_does_not_wait_for_a_publisher_that_crashes),
+    CHECK_CASE(a_drain_receives_large_publishes_in_flight),
 };
 
 CHECK_MAIN("simulator.stop", cases)

@@ -32,7 +32,7 @@ static void flush_count(trp_dispatcher_t *d, void *payload, size_t size)
     op->flush.nodes += marker.due.nodes;
     op->flush.markers += marker.due.markers - 1;
     op->flush.has_nodes = op->flush.has_nodes || marker.due.has_nodes;
-    if (trp_flush_is_complete(&op->flush)) {
+    if (trp_flush_is_complete(&op->flush) && op->alarm.fn != NULL) {
         trp_alarm_set(d, &op->alarm, d->now);
     }
 }
@@ -97,6 +97,16 @@ void trp_flush_begin(trp_pubsub_shard_t *shard, trp_op_t *op)
 {
     op->flush.markers = shard->d->runtime->len;
     flush_request(shard->d, &(flush_request_t){.token = op->token, .index = shard->d->index});
+}
+
+void trp_flush_begin_node(trp_pubsub_shard_t *shard, trp_op_t *op, uint64_t node)
+{
+    uint8_t bytes[TRP_FLUSH_SIZE] = {TRP_CONFIRM_REPLY_MARK};
+    op->flush = (trp_flush_t){.nodes = 1, .has_nodes = true};
+    trp_store_le64(bytes + 1, op->token);
+    bytes[9] = (uint8_t)shard->d->index;
+    (void)!trp_link_control_send(shard->pubsub->link, node, TRP_SERVICE_PUBSUB, bytes,
+                                 sizeof(bytes));
 }
 
 void trp_flush_answer(trp_dispatcher_t *d, uint64_t node, trp_view_t request)

@@ -20,6 +20,8 @@
 
 /* When the last marker has come, the op's alarm fires. A marker that cannot be sent leaves the op to its deadline. */
 void trp_flush_begin(trp_pubsub_shard_t *shard, trp_op_t *op);
+/* The same for the publishes of one other node. The op need not have an alarm. */
+void trp_flush_begin_node(trp_pubsub_shard_t *shard, trp_op_t *op, uint64_t node);
 /* On the system dispatcher: another node has sent a FLUSH. */
 void trp_flush_answer(trp_dispatcher_t *d, uint64_t node, trp_view_t request);
 /* Another node's marker has come. */

@@ -36,6 +36,7 @@ struct trp_mediator {
     /* The registry's version after the withdrawal; 0: nothing was withdrawn. */
     uint64_t withdrawn_version;
     uint64_t withdraw_after, withdraw_last; /* The versions that are yet to be withdrawn. */
+    trp_map_t flush_tokens;                 /* By uid: the flushes that follow the withdrawal. */
     trp_alarm_t resume;                     /* Continues the work that a slice has left. */
     uint64_t slice_at;
     int64_t budget; /* The work that the current slice may still do. */
@@ -399,6 +400,7 @@ static void mediator_link(trp_mediator_t *mediator, uint64_t uid, trp_node_chang
     peer->is_relinked = change == TRP_NODE_LINKED;
     if (peer->is_relinked) {
         peer->is_synced = false;
+        (void)trp_map_remove(&mediator->flush_tokens, uid, NULL); /* Its FLUSH may be lost. */
         trp_registry_on_session(&mediator->registry, uid, mediator->d->now);
     } else {
         mediator_missing(mediator, uid,
@@ -490,6 +492,28 @@ bool trp_mediator_withdraw(trp_mediator_t *mediator)
     (void)trp_registry_acked(registry, mediator->withdrawn_version, &missing, 1, &missing_len);
     return mediator->withdraw_after >= mediator->withdraw_last &&
            (missing_len == 0 || mediator->withdrawn_version == 0);
+}
+
+/* Each member has a flush of its own, so that one that goes meanwhile is no longer awaited. */
+bool trp_mediator_flush_members(trp_mediator_t *mediator, trp_poll_flush_fn poll_flush)
+{
+    bool is_complete = true;
+    if (mediator->d == NULL || mediator->withdrawn_version == 0) {
+        return true;
+    }
+    for (uint32_t i = 0; i < mediator->registry.peer_len; i++) {
+        const trp_registry_peer_t *peer = mediator->registry.peers[i];
+        if (!peer->is_reachable || !trp_link_can_drain(mediator->d, peer->uid)) {
+            continue;
+        }
+        const uint64_t *known = trp_map_find(&mediator->flush_tokens, peer->uid);
+        uint64_t token = known != NULL ? *known : 0;
+        if (!poll_flush(trp_pubsub_shard_of(mediator->d), peer->uid, &token)) {
+            (void)!trp_map_put(&mediator->flush_tokens, peer->uid, token);
+            is_complete = false;
+        }
+    }
+    return is_complete;
 }
 
 /* ---- time --------------------------------------------------------------------------------------- */
@@ -596,5 +620,6 @@ void trp_mediator_detach(trp_mediator_t *mediator)
     trp_alarm_cancel(mediator->d, &mediator->tick);
     trp_alarm_cancel(mediator->d, &mediator->flush);
     trp_alarm_cancel(mediator->d, &mediator->resume);
+    trp_map_fini(&mediator->flush_tokens);
     mediator->d = NULL;
 }

@@ -31,4 +31,8 @@ uint32_t trp_mediator_request_flush(trp_mediator_t *mediator, trp_view_t bytes);
  * all reachable members have applied that, and may be called until they have. */
 bool trp_mediator_withdraw(trp_mediator_t *mediator);
 
+/* See trp_pubsub_flush_members and trp_pubsub_shard_poll_flush. */
+typedef bool (*trp_poll_flush_fn)(trp_pubsub_shard_t *shard, uint64_t node, uint64_t *token);
+bool trp_mediator_flush_members(trp_mediator_t *mediator, trp_poll_flush_fn poll_flush);
+
 #endif

@@ -163,6 +163,19 @@ void trp_pubsub_shard_free_ops(trp_pubsub_shard_t *shard)
     trp_map_fini(&shard->ops);
 }
 
+bool trp_pubsub_shard_poll_flush(trp_pubsub_shard_t *shard, uint64_t node, uint64_t *token)
+{
+    trp_op_t *op = *token != 0 ? trp_pubsub_shard_op(shard, *token) : NULL;
+    if (op != NULL) {
+        return trp_flush_is_complete(&op->flush);
+    }
+    if (op_create(shard, &(trp_op_t){.is_silent = true}, &op) == TROUPE_OK) {
+        *token = op->token;
+        trp_flush_begin_node(shard, op, node);
+    }
+    return false;
+}
+
 /* Ends the op that a subscription has, if any. */
 static void op_cancel(trp_pubsub_shard_t *shard, const trp_subscription_t *subscription)
 {

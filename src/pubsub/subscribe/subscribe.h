@@ -24,5 +24,7 @@ void trp_pubsub_shard_busy_fn(void *context, trp_dispatcher_t *d, uint64_t id, b
 bool trp_pubsub_shard_walk_fn(trp_dispatcher_t *d, uint64_t id, trp_paced_subscription_fn visit,
                               void *context);
 void trp_pubsub_shard_free_ops(trp_pubsub_shard_t *shard);
+/* Whether the flush of one other node is complete. If `*token` is 0, begins it. Its op lasts as long as the shard. */
+bool trp_pubsub_shard_poll_flush(trp_pubsub_shard_t *shard, uint64_t node, uint64_t *token);
 
 #endif

@@ -227,6 +227,15 @@ static uint64_t count_link_drops(void)
     return program.hindrance != EXCUSE_NONE ? count_drops(TROUPE_DROP_LINK_QUEUE_FULL) : 0;
 }
 
+/* A node that stops or leaves drains the subscriptions of its actors. */
+static bool is_drained_by_node(const step_t *reader)
+{
+    return reader->end_ms == UINT64_MAX && step_is_cut_short(reader) &&
+           program.hindrance == EXCUSE_NONE && reader->choices[STEP_STYLE] == READER_ACTOR &&
+           reader->choices[STEP_SPEED] == SPEED_QUICK &&
+           reader->choices[STEP_TOPIC] != TOPIC_HISTORY;
+}
+
 /* A reader that has ended is owed only what precedes a message that it saw, or what actors sent before its drain. Returns the misses
  * that its policy allows. */
 static uint32_t audit_subscriber(const step_t *reader)
@@ -242,7 +251,7 @@ static uint32_t audit_subscriber(const step_t *reader)
         const uint32_t sender = item->sender->index;
         const bool is_passed =
             is_ordered(item->sender) && deliveries.last_seen[reader->index][sender] >= number;
-        const bool is_drained = reader->has_drained &&
+        const bool is_drained = (reader->has_drained || is_drained_by_node(reader)) &&
                                 item->sender->choices[STEP_STYLE] == SENDER_ACTOR &&
                                 !step_is_cut_short(item->sender);
         const bool is_seen = (item->seen & bit) != 0;

@@ -82,13 +82,21 @@ static bool reorder_is_same_pair(const trp_reorder_t *holds, const trp_reorder_e
             reorder_has_any_target(envelope));
 }
 
+/* The marker of a flush has the route of a confirmed publish, but no token or sender. It waits for all of its node's
+ * earlier bodies. */
+static bool reorder_is_barrier(const trp_envelope_t *envelope)
+{
+    return envelope->kind == TRP_ENVELOPE_TOPIC && envelope->sender == 0 &&
+           envelope->flags == TRP_LINK_ROUTE_NO_TRAILER << TRP_ENVELOPE_ROUTE_SHIFT;
+}
+
 trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid,
                                        const trp_envelope_t *envelope)
 {
     for (trp_node_link_t *at = holds->list.head.prev; at != &holds->list.head; at = at->prev) {
         trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
         if (hold->uid == uid && (holds->releasing == 0 || hold->arrival < holds->releasing) &&
-            reorder_is_same_pair(holds, hold, envelope)) {
+            (reorder_is_same_pair(holds, hold, envelope) || reorder_is_barrier(envelope))) {
             return hold;
         }
     }
