@@ -490,6 +490,109 @@ static void membership_events_pass_the_ceiling_and_a_full_mailbox(void)
     troupe_sim_destroy(&sim);
 }
 
+static void begin_with_priority(load_t wanted)
+{
+    const troupe_topic_options_t options = {.size = sizeof(options), .priority = true};
+    begin(wanted);
+    for (uint32_t node = 0; node < load.nodes; node++) {
+        troupe_topic_t topic;
+        REQUIRE_OK(troupe_topic_open(troupe_sim_node(sim, node), topic_name(1),
+                                     strlen(topic_name(1)), &options, &topic));
+    }
+}
+
+static void priority_publishes_of_several_nodes_wait_for_memory(void)
+{
+    begin_with_priority((load_t){
+        .nodes = 4, .senders = 400, .receivers = 1, .len = 1, .size = 60000, .hold_ms = 60});
+    (void)finish();
+}
+
+static void priority_publishes_wait_for_a_busy_dispatcher(void)
+{
+    troupe_port_t *port = NULL;
+    uint64_t sent = 0;
+    begin_with_priority((load_t){.nodes = 2, .senders = 1, .size = 60000, .work_ms = 5000});
+    spawn_crowd((crowd_t){&receiver, 1, 1});
+    troupe_sim_sleep(sim, 3000);
+    REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, 0), &port));
+    for (body[0] = 1;
+         sent * load.size < MEMORY &&
+         troupe_port_publish(port, topic_name(1), news, body, load.size, 1000) == TROUPE_OK;
+         body[0]++) {
+        sent++;
+    }
+    CHECK_LT_U64(sent * load.size, MEMORY);
+    load.work_ms = 0;
+    troupe_sim_sleep(sim, 10000);
+    CHECK_EQ_U64(received, sent);
+    CHECK_EQ_U64(disordered, 0);
+    troupe_port_close(&port);
+    troupe_sim_destroy(&sim);
+}
+
+static void replier_thread(troupe_node_t *node, void *inbox)
+{
+    (void)node;
+    for (uint32_t i = 0; i < load.len; i++) {
+        troupe_letter_t *letter = NULL;
+        REQUIRE_OK(troupe_inbox_receive(inbox, PATIENCE_MS, &letter));
+        refused += troupe_inbox_reply(inbox, troupe_letter_message(letter)->sender, news, body,
+                                      load.size, PATIENCE_MS) != TROUPE_OK;
+        troupe_letter_free(&letter);
+    }
+}
+
+/* The replier waits for longer than flow.stall_ms in all. */
+static void large_replies_to_small_requests_wait_for_memory(void)
+{
+    troupe_inbox_t *server = NULL;
+    troupe_inbox_t *client = NULL;
+    troupe_letter_t *letter = NULL;
+    begin((load_t){.nodes = 1, .len = 900, .size = 60000});
+    REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 0), NULL, &server));
+    REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 0), NULL, &client));
+    for (uint32_t i = 0; i < load.len; i++) {
+        REQUIRE_OK(troupe_inbox_tell(client, troupe_inbox_ref(server), news, body, 8, PATIENCE_MS));
+    }
+    REQUIRE_OK(troupe_sim_thread(sim, 0, replier_thread, server));
+    for (; troupe_inbox_receive(client, 1000, &letter) == TROUPE_OK; received++) {
+        troupe_letter_free(&letter);
+        troupe_sim_sleep(sim, 40);
+    }
+    CHECK_EQ_U64(refused, 0);
+    CHECK_EQ_U64(received, load.len);
+    troupe_inbox_close(&client);
+    troupe_inbox_close(&server);
+    troupe_sim_destroy(&sim);
+}
+
+static void many_ports_share_a_part_of_the_memory(void)
+{
+    enum { PORTS = 400 };
+    troupe_port_t *ports[PORTS];
+    size_t buffered = 0;
+    begin((load_t){.nodes = 1, .dispatchers = 1, .size = 1000, .work_ms = 5000});
+    spawn_crowd((crowd_t){&receiver, 1, 0});
+    troupe_sim_sleep(sim, 100);
+    for (uint32_t i = 0; i < PORTS; i++) {
+        REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, 0), &ports[i]));
+        REQUIRE_OK(troupe_port_publish(ports[i], "other", news, body, 8, 0));
+    }
+    troupe_sim_sleep(sim, 100);
+    REQUIRE_OK(troupe_port_publish(ports[0], topic_name(1), news, body, 8, 0));
+    troupe_sim_sleep(sim, 100); /* The receiver now blocks the only dispatcher. */
+    for (uint32_t i = 0; i < PORTS; i++) {
+        while (buffered < MEMORY &&
+               troupe_port_publish(ports[i], "other", news, body, load.size, 0) == TROUPE_OK) {
+            buffered += load.size;
+        }
+        troupe_port_close(&ports[i]);
+    }
+    CHECK_LT_U64(buffered, MEMORY / 8);
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_crowd_that_sends_once_waits_for_the_link),
     CHECK_CASE(a_crowd_waits_for_a_slow_actor_of_its_node),
@@ -510,6 +613,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(appends_of_threads_wait_for_a_slow_link),
     CHECK_CASE(another_topic_passes_a_waiting_fan_out),
     CHECK_CASE(membership_events_pass_the_ceiling_and_a_full_mailbox),
+    CHECK_CASE(priority_publishes_of_several_nodes_wait_for_memory),
+    CHECK_CASE(priority_publishes_wait_for_a_busy_dispatcher),
+    CHECK_CASE(large_replies_to_small_requests_wait_for_memory),
+    CHECK_CASE(many_ports_share_a_part_of_the_memory),
 };
 
 CHECK_MAIN("simulator.budget", cases)

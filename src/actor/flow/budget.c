@@ -16,7 +16,8 @@
 #define BUDGET_CELL_SIZE 64u
 #define BUDGET_READER_SENDS                                                                        \
     8 /* A thread that has read a message frees memory, and may send this many. */
-#define BUDGET_BURST_SHARE 256u /* The part of the ceiling that one callback may always send. */
+#define BUDGET_RESERVE_SHARE 32u /* The part of the ceiling that such a thread leaves free. */
+#define BUDGET_BURST_SHARE 256u  /* The part of the ceiling that one callback may always send. */
 /* Memory that stays in use must not stop all producers. So after 1/N of `stall_ms`, their mark rises once, to 1/N of
  * the ceiling above the use. */
 #define BUDGET_RAISE_SHARE 16u
@@ -106,13 +107,26 @@ static trp_budget_mark_t budget_mark(const trp_runtime_t *runtime, size_t size)
                                                                 : TRP_BUDGET_PRODUCERS;
 }
 
+/* A reader may send more than it frees. So it waits too, where it would otherwise run into the ceiling. */
+static bool budget_exempts_reader(const trp_runtime_t *runtime, size_t size)
+{
+    const size_t ceiling = runtime->options.ceiling;
+    return trp_inbox_reader.inbox.node == runtime->uid &&
+           trp_inbox_reader.unanswered > -BUDGET_READER_SENDS &&
+           (size <= BUDGET_SMALL_SIZE ||
+            trp_budget_used(runtime) + size <= ceiling - ceiling / BUDGET_RESERVE_SHARE);
+}
+
 troupe_err_t trp_budget_wait(trp_runtime_t *runtime, size_t size, uint64_t deadline_ns)
 {
     trp_throttles_t *throttles = &trp_runtime_core(runtime)->throttles;
+    bool has_waited = false;
     while (trp_budget_must_wait(runtime, budget_mark(runtime, size)) &&
            atomic_load(&runtime->is_running)) {
-        if (trp_inbox_reader.inbox.node == runtime->uid &&
-            trp_inbox_reader.unanswered > -BUDGET_READER_SENDS) {
+        if (budget_exempts_reader(runtime, size)) {
+            if (has_waited) { /* Memory was freed, although its use reaches no new low. */
+                atomic_store(&budget_of(runtime)->progress_at, trp_clock_now());
+            }
             trp_inbox_reader.unanswered--;
             break;
         }
@@ -124,6 +138,7 @@ troupe_err_t trp_budget_wait(trp_runtime_t *runtime, size_t size, uint64_t deadl
         (void)trp_cond_wait(&throttles->changed, &throttles->mutex,
                             trp_min(now + 2 * BUDGET_POLL_NS, deadline_ns));
         pthread_mutex_unlock(&throttles->mutex);
+        has_waited = true;
     }
     return TROUPE_OK;
 }

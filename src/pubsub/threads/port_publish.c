@@ -8,6 +8,7 @@
 #include "actor/api/send.h"
 #include "base/cancel.h"
 #include "base/cond.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/publish.h"
@@ -15,6 +16,7 @@
 
 /* The buffer is in the dispatcher's cache, so the writer prefetches it. */
 #define PORT_PREFETCH_SIZE 512u
+#define PORT_BUFFERS_SHARE 8u /* All ports together fill 1/N of the ceiling. */
 #define PORT_CONFIRM_TIMEOUT_MS 5000u
 /* Added to the timeout, so that the confirmation's more detailed error arrives first. */
 #define PORT_GRACE_MS 1000u
@@ -155,7 +157,7 @@ static TRP_NOINLINE troupe_err_t port_pace(const port_publish_t *publish, uint64
 static inline troupe_err_t port_await_room(trp_port_publisher_t *publisher, uint64_t deadline_ns)
 {
     while (TRP_LIKELY(!publisher->is_over)) {
-        if (TRP_LIKELY(publisher->filling->weight < TRP_PORT_BUFFER_SIZE)) {
+        if (TRP_LIKELY(publisher->filling->weight < publisher->weight_max)) {
             return TROUPE_OK;
         }
         if (deadline_ns == 0 ||
@@ -164,6 +166,19 @@ static inline troupe_err_t port_await_room(trp_port_publisher_t *publisher, uint
         }
     }
     return TROUPE_ESTOPPED;
+}
+
+/* With the mutex held. Among many ports, each uses only the start of its buffers, so the rest is never resident. */
+static void port_begin_buffer(trp_port_publisher_t *publisher)
+{
+    trp_pubsub_t *pubsub = publisher->runtime->topics.context;
+    if (publisher->begun++ == 0) {
+        atomic_fetch_add(&pubsub->ports_len, 1);
+    }
+    const uint32_t buffers = 2 * atomic_load_explicit(&pubsub->ports_len, memory_order_relaxed);
+    publisher->weight_max =
+        trp_max(TRP_PORT_FLOOD_SIZE, trp_budget_share(publisher->runtime, TRP_PORT_BUFFER_SIZE,
+                                                      PORT_BUFFERS_SHARE * buffers));
 }
 
 /* Called with the mutex held, and releases it. The first record of a buffer makes the actor drain it, or the actor's
@@ -184,7 +199,7 @@ static TRP_NOINLINE troupe_err_t port_write_first(trp_port_publisher_t *publishe
                                  : trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor),
                                                     trp_port_on_records, &actor, sizeof(actor));
     if (err == TROUPE_OK) {
-        publisher->begun++;
+        port_begin_buffer(publisher);
         port_append(publisher, publish, true);
     }
     pthread_mutex_unlock(&publisher->mutex);

@@ -50,7 +50,7 @@ static bool port_has_room(const trp_port_publisher_t *publisher)
                                               .size = refusal->size};
         return trp_external_has_space(publisher->runtime, &letter);
     }
-    return publisher->filling->weight < TRP_PORT_BUFFER_SIZE &&
+    return publisher->filling->weight < publisher->weight_max &&
            (!refusal->is_paced ||
             trp_external_has_credit(publisher->runtime, &refusal->to, refusal->from.id));
 }
@@ -316,6 +316,10 @@ static void port_end(trp_dispatcher_t *d, trp_port_publisher_t *publisher)
     publisher->is_over = true;
     port_set_ready(publisher);
     pthread_mutex_unlock(&publisher->mutex);
+    if (publisher->begun > 0) {
+        trp_pubsub_t *pubsub = publisher->runtime->topics.context;
+        atomic_fetch_sub(&pubsub->ports_len, 1);
+    }
     (void)port_drain(d, NULL, publisher, false);
     trp_free(publisher->buffers);
     publisher->buffers = NULL;
@@ -419,6 +423,7 @@ static troupe_err_t port_open(troupe_port_t *port, uint32_t place)
     publisher->runtime = runtime;
     publisher->buffers = buffers;
     publisher->filling = buffers;
+    publisher->weight_max = TRP_PORT_BUFFER_SIZE;
     publisher->self = publisher;
     publisher->spawn = TRP_SPAWN_WITH(publisher->self);
     publisher->spawn.place = place;

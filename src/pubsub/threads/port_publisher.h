@@ -77,7 +77,8 @@ typedef struct trp_port_publisher {
     pthread_cond_t changed;     /* There is room or an actor, a buffer is done, or it is over. */
     trp_port_buffer_t *buffers; /* Two; NULL once the actor has stopped. */
     trp_port_buffer_t *filling;
-    uint64_t begun; /* Buffers that have had a record. */
+    size_t weight_max; /* The weight at which `filling` is full. */
+    uint64_t begun;    /* Buffers that have had a record. */
     uint64_t done;
     bool is_flooded;          /* The last buffer had many bytes. */
     uint64_t intake_pause_ns; /* The start of the last pause of the intake that it saw. */

@@ -20,6 +20,8 @@
 
 /* Mail behind large bodies gets credit until it takes 1/N of its bound. */
 #define CREDIT_HELD_SHARE 8u
+/* While so many bytes of the control lane wait for dispatchers, its frames are not acknowledged. */
+#define CREDIT_CONTROL_MARK TRP_LINK_WINDOW
 /* Checks per stall timeout for a peer that gives no credit. */
 #define CREDIT_STALL_CHECKS 4u
 /* A lower mark would leave too few frames in flight. */
@@ -34,20 +36,35 @@ static void credit_send(trp_peer_t *peer, const void *data, size_t size)
     }
 }
 
+/* The control lane has no credit, but a peer parks its senders while much is unacknowledged. It sees no stall in
+ * that, so this node ends the delay if its dispatchers are stuck. */
+static bool credit_delays_control(const trp_link_t *link, trp_peer_t *peer)
+{
+    if (atomic_load(&peer->control_held) < CREDIT_CONTROL_MARK || link->runtime == NULL) {
+        return false;
+    }
+    return link->now - peer->session.control_ns <
+               trp_clock_from_ms(link->runtime->options.stall_ms) ||
+           trp_budget_must_wait(link->runtime, TRP_BUDGET_INTAKE);
+}
+
 static void credit_ack(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     trp_timer_cancel(link, &peer->ack_timer);
     session->frame_bytes_acked = trp_max(session->frame_bytes_acked, session->frame_bytes);
     session->chunk_bytes_acked = trp_max(session->chunk_bytes_acked, session->chunk_bytes);
-    trp_link_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes_acked,
+    if (!credit_delays_control(link, peer)) {
+        session->control_acked = peer->next_control;
+    }
+    trp_link_ack_t ack = {peer->next_ordinary, session->control_acked, session->frame_bytes_acked,
                           session->chunk_bytes_acked, peer->late.kept + peer->waiting.size > 0};
     uint8_t frame[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(frame, &ack);
     session->frames_owed = 0;
     credit_send(peer, frame, sizeof(frame));
     if (session->frame_received > session->frame_bytes + atomic_load(&peer->due) ||
-        ack.keeps_bulk) {
+        ack.keeps_bulk || session->control_acked != peer->next_control) {
         trp_credit_owe(link, peer);
     }
 }
@@ -97,6 +114,9 @@ void trp_credit_owe(trp_link_t *link, trp_peer_t *peer)
 
 void trp_credit_took(trp_link_t *link, trp_peer_t *peer)
 {
+    if (atomic_load_explicit(&peer->control_held, memory_order_relaxed) < CREDIT_CONTROL_MARK) {
+        peer->session.control_ns = link->now;
+    }
     if (++peer->session.frames_owed >= TRP_LINK_ACK_FRAMES) {
         credit_ack(link, peer);
     } else {
@@ -582,6 +602,8 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
                           atomic_load_explicit(&peer->service_sent, memory_order_relaxed),
                           memory_order_release);
     atomic_store(&peer->near_mark, 0); /* The new connections may take another route. */
+    peer->session.control_acked = peer->next_control;
+    peer->session.control_ns = link->now;
     trp_silence_begin_session(&peer->silence);
     credit_on_ping_timer(link, peer);
 }

@@ -101,6 +101,8 @@ typedef struct trp_session {
     uint64_t frame_bytes, chunk_bytes;             /* Released by our dispatchers. */
     uint64_t frame_bytes_acked, chunk_bytes_acked; /* The values in the last ack. */
     uint64_t frame_received;                       /* Bytes received on the ordinary lane. */
+    uint64_t control_acked;  /* The control stream's sequence in the last ack. */
+    uint64_t control_ns;     /* When dispatchers last released a control frame, or had few. */
     uint64_t frames_kept;    /* Released, but the credit waits for a large body. */
     uint64_t chunk_ns;       /* When a chunk was last taken, or waited for memory. */
     uint32_t deferrals;      /* trp_budget_deferrals at the last timed ack. */

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "actor/api/mailbox.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/tsan.h"
@@ -17,6 +18,7 @@
 #include "net/link/socket/zmq_calls.h"
 
 static void deliver_bulk_fini(trp_deliver_bulk_t *bulk);
+static void dispatch_abandon_frame(trp_dispatcher_t *d, void *payload, size_t size);
 static bool received_done(trp_received_t *received);
 static void received_give_back(trp_received_t *received);
 
@@ -38,6 +40,81 @@ static void deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
 void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d)
 {
     trp_dispatcher_take_tasks(d, link->channel_set.index, deliver_on_frame);
+}
+
+/* ---- priority frames on a dispatcher --------------------------------------------------------- */
+
+typedef struct deliver_deferred {
+    trp_node_link_t link;
+    trp_received_t *received;
+} deliver_deferred_t;
+
+/* Priority frames pass a paused intake until 7/8 of the memory is in use. */
+static bool deliver_lacks_memory(trp_runtime_t *runtime)
+{
+    return trp_is_throttled(runtime) && trp_budget_is_above(runtime, 7) &&
+           trp_budget_must_wait(runtime, TRP_BUDGET_INTAKE);
+}
+
+static trp_received_t *deliver_pop_deferred(trp_outbox_t *outbox)
+{
+    trp_node_link_t *first = trp_list_pop_front(&outbox->deferred);
+    deliver_deferred_t *deferred = TRP_CONTAINER_OF(first, deliver_deferred_t, link);
+    trp_received_t *received = deferred->received;
+    trp_free(deferred);
+    return received;
+}
+
+/* Deferred frames wait until the intake has resumed once, so that their flood does not starve links and ports. */
+static void deliver_on_poll(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_outbox_t *outbox = TRP_CONTAINER_OF(alarm, trp_outbox_t, deferred_poll);
+    const bool has_turn = !trp_budget_must_wait(d->runtime, TRP_BUDGET_INTAKE) ||
+                          trp_budget_intake_paused_at(d->runtime) != outbox->intake_pause_ns;
+    while (has_turn && !trp_list_is_empty(&outbox->deferred) && !deliver_lacks_memory(d->runtime)) {
+        trp_received_t *received = deliver_pop_deferred(outbox);
+        deliver_on_frame(d, &received, sizeof(received));
+    }
+    if (has_turn) {
+        outbox->intake_pause_ns = trp_budget_intake_paused_at(d->runtime);
+    }
+    if (!trp_list_is_empty(&outbox->deferred)) {
+        trp_alarm_set(d, alarm, trp_dispatcher_now(d) + TRP_NS_PER_MS);
+    }
+}
+
+static void deliver_on_priority(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    const bool must_wait =
+        outbox != NULL && d->index != trp_runtime_system_index(d->runtime) &&
+        (!trp_list_is_empty(&outbox->deferred) || deliver_lacks_memory(d->runtime));
+    deliver_deferred_t *deferred = must_wait ? trp_alloc(sizeof(*deferred)) : NULL;
+    if (deferred == NULL) {
+        while (must_wait && !trp_list_is_empty(&outbox->deferred)) { /* Keeps the order. */
+            trp_received_t *earlier = deliver_pop_deferred(outbox);
+            deliver_on_frame(d, &earlier, sizeof(earlier));
+        }
+        deliver_on_frame(d, payload, size);
+        return;
+    }
+    if (trp_list_is_empty(&outbox->deferred)) {
+        outbox->intake_pause_ns = trp_budget_intake_paused_at(d->runtime);
+        outbox->deferred_poll.fn = deliver_on_poll;
+        trp_alarm_set(d, &outbox->deferred_poll, trp_dispatcher_now(d) + TRP_NS_PER_MS);
+    }
+    deferred->received = TRP_PAYLOAD(trp_received_t *, payload, size);
+    trp_list_link_init(&deferred->link);
+    trp_list_push_back(&outbox->deferred, &deferred->link);
+}
+
+void trp_deliver_abandon_deferred(trp_outbox_t *outbox)
+{
+    trp_alarm_cancel(outbox->d, &outbox->deferred_poll);
+    while (!trp_list_is_empty(&outbox->deferred)) {
+        trp_received_t *received = deliver_pop_deferred(outbox);
+        dispatch_abandon_frame(outbox->d, &received, sizeof(received));
+    }
 }
 
 /* ---- bulk bodies on a dispatcher ------------------------------------------------------------- */
@@ -115,6 +192,7 @@ void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
     if (received->credit > 0) {
         trp_credit_released(link, peer, received->session_id, received->credit);
     } else {
+        peer->session.control_ns = link->now;
         trp_credit_release_held(peer, received_cost(received));
     }
     trp_ids_in_frame_returned(&peer->numbers, received->turn);
@@ -237,7 +315,9 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
     if (received == NULL) {
         return TROUPE_ENOMEM;
     }
-    const trp_task_t task = {deliver_on_frame, dispatch_abandon_frame, &received, sizeof(received)};
+    const bool is_priority = lane == TRP_LANE_CONTROL && scan->has_publishes;
+    const trp_task_t task = {is_priority ? deliver_on_priority : deliver_on_frame,
+                             dispatch_abandon_frame, &received, sizeof(received)};
     trp_message_t *tasks = dispatch_make(link, mask, &task);
     if (tasks == NULL) {
         received_put(link, received);
@@ -271,7 +351,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
         read->candidate = received->first;
         read->misses = received->first == read->index ? 0 : read->misses;
     }
-    dispatch_put(link, mask, tasks, lane == TRP_LANE_CONTROL && scan->has_publishes);
+    dispatch_put(link, mask, tasks, is_priority);
     return TROUPE_OK;
 }
 

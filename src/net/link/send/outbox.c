@@ -11,6 +11,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
+#include "net/link/receive/deliver.h"
 #include "net/link/send/transmit.h"
 
 _Static_assert(TRP_WIRE_FRAME_SIZE + TRP_LINK_BATCH_SIZE + TRP_LINK_ORDINARY_SIZE_MAX +
@@ -374,6 +375,7 @@ void trp_outbox_init(trp_outbox_t *outbox, trp_link_t *link, uint32_t index)
     outbox->uid = link->options.uid;
     outbox->types = &link->runtime->types;
     outbox->index = index;
+    trp_list_init(&outbox->deferred);
     trp_reorder_init(&outbox->holds);
     outbox->holds.call_type = &link->deadline_hook.type;
 }
@@ -460,6 +462,7 @@ void trp_outbox_detach(void *context, trp_dispatcher_t *d)
 {
     trp_outbox_t *outbox = trp_outbox_of(d);
     (void)context;
+    trp_deliver_abandon_deferred(outbox);
     trp_reorder_fini(&outbox->holds, d);
     d->ext[TRP_EXT_LINK] = NULL;
     trp_outbox_fini(outbox);

@@ -68,6 +68,10 @@ typedef struct trp_outbox {
     trp_out_t *dirty;
     trp_map_t outs;      /* Uid -> trp_out_t. */
     trp_reorder_t holds; /* Received messages held behind bulk bodies. */
+    /* Received priority frames that wait for memory (receive/deliver.c). */
+    trp_list_t deferred;
+    trp_alarm_t deferred_poll;
+    uint64_t intake_pause_ns; /* The start of the pause of the intake that they wait out. */
 } trp_outbox_t;
 
 /* Hooks and port of the runtime. */
