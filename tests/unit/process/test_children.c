@@ -224,7 +224,7 @@ static void run_main_with_a_port(void)
 {
     uint32_t calls = 0;
     const troupe_main_options_t options = {sizeof(options), open_port_and_leave, note_before_stop,
-                                           note_after_stop, &calls};
+                                           note_after_stop, .user = &calls};
     char *words[] = {(char[]){"test"}, (char[]){"--log.level=error"},
                      (char[]){"--admin.socket=none"}, NULL};
     CHECK_EQ_I64(troupe_main_with(3, words, &options), 0);
