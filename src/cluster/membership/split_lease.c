@@ -284,12 +284,25 @@ static void lease_write(trp_cluster_core_t *core, const lease_record_t *record, 
     trp_uids_fini(&voters);
 }
 
+/* The record has no place for newcomers. Without this, they would need a second verdict, and a second wait. */
+static void lease_down_newcomers(trp_cluster_core_t *core, const lease_record_t *record)
+{
+    for (size_t i = 0; i < core->split.targets.len; i++) {
+        trp_member_t *member = trp_members_find(&core->members, core->split.targets.items[i]);
+        if (member != NULL && trp_member_is_live(member) && member->reach == TRP_UNREACHABLE &&
+            !trp_voters_has(core, member->uid) && !lease_lists(record, member->uid)) {
+            trp_gossip_send_verdict(core, member);
+        }
+    }
+}
+
 /* A record from a later epoch also lacks the members that have left in order. */
 static void lease_down_excluded(trp_cluster_core_t *core, const lease_record_t *record)
 {
     const trp_voters_t *settle = &core->settle;
     const bool is_next = settle->has_proposal && record->epoch == settle->epoch + 1;
     const bool is_own_verdict = core->split.has_verdict && record->holder == core->self->uid;
+    bool has_won = false;
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
         const bool is_target = is_own_verdict && trp_uids_has(&core->split.targets, member->uid);
@@ -302,9 +315,13 @@ static void lease_down_excluded(trp_cluster_core_t *core, const lease_record_t *
         }
         if (is_target && (is_covered || lease_excludes(record, member))) {
             trp_gossip_send_verdict(core, member);
+            has_won = true;
         } else if (is_covered) {
             trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
         }
+    }
+    if (has_won) {
+        lease_down_newcomers(core, record);
     }
 }
 
