@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "actor/api/send.h"
@@ -291,6 +292,10 @@ static void link_close(trp_link_t *link)
     trp_router_close(link);
     trp_tsan_hide(false);
     trp_connection_slots_fini(&link->connection_slots);
+    if (link->listener_fd.fd >= 0) {
+        /* A forked child would keep the port. ZeroMQ must have ended, because it aborts at such a socket. */
+        (void)shutdown(link->listener_fd.fd, SHUT_RDWR);
+    }
     trp_listener_close(&link->listener_fd);
     if (link->epoll_fd >= 0) {
         (void)close(link->epoll_fd);

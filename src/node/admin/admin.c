@@ -319,6 +319,9 @@ void trp_admin_close(trp_admin_t **admin_p)
         unlink(admin->address.sun_path);
     }
     admin_close_fd(admin->listen_fd);
+    if (admin->lock_fd >= 0) {
+        (void)flock(admin->lock_fd, LOCK_UN); /* A forked child would keep the lock. */
+    }
     admin_close_fd(admin->lock_fd);
     admin_close_fd(admin->stop_fd);
     admin_close_fd(admin->gone_fd);

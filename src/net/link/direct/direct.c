@@ -496,6 +496,7 @@ void trp_direct_close(trp_link_t *link)
     trp_timer_cancel(link, &direct->listen_timer);
     trp_psk_context_destroy(&direct->tls);
     if (direct->listener >= 0) {
+        (void)shutdown(direct->listener, SHUT_RDWR); /* A forked child would keep the port. */
         (void)close(direct->listener);
     }
     if (direct->ready_fd >= 0) {
