@@ -38,8 +38,15 @@ void trp_signals_block(sigset_t *ret_before)
 
 static void signals_on_signal(int number)
 {
+    pid_t reader = 0;
+    bool is_sent = false;
+    while (!is_sent &&
+           reader != signals_reader) { /* A reader may end after another has taken over. */
+        reader = signals_reader;
+        is_sent = gettid() != reader && syscall(SYS_tgkill, getpid(), reader, number) == 0;
+    }
     /* A forked child has no reader, and a reader that has unblocked the signal no longer reads it. */
-    if (gettid() == signals_reader || syscall(SYS_tgkill, getpid(), signals_reader, number) != 0) {
+    if (!is_sent) {
         (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
         (void)raise(number);
     }
@@ -79,7 +86,8 @@ void trp_signals_unblock(sigset_t blocked)
         struct sigaction action;
         if (((kept & 1u) != 0 || sigismember(&blocked, number) == 1) &&
             sigaction(number, NULL, &action) == 0) {
-            bool is_harmless = action.sa_handler == signals_on_signal;
+            /* During system(), a job would discard SIGINT. */
+            bool is_harmless = action.sa_handler == signals_on_signal && number != SIGINT;
             (void)(is_harmless ? sigdelset : sigaddset)(&blocked, number);
         }
     }

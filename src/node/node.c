@@ -344,8 +344,10 @@ void troupe_node_destroy(troupe_node_t **public_node)
         (void)!troupe_node_stop(*public_node, 0);
     }
     if (node->is_of_main) {
-        /* The program may free its sink before the node is freed. */
-        trp_log_init(&node->log, NULL, NULL, TROUPE_LOG_ERROR);
+        /* The log closes before the node is freed. The sink stays set, for a thread that has begun a record. */
+        for (size_t i = 0; i < TROUPE_LOG_ROOM_COUNT; i++) {
+            trp_log_set_level(&node->log, (troupe_log_room_t)i, TROUPE_LOG_OFF);
+        }
         trp_runtime_when_unused(node->base.runtime, node_free);
     } else {
         node_free(*public_node);

@@ -6,6 +6,7 @@
 #ifndef TROUPE_NODE_PROGRAM_LOG_SINK_H
 #define TROUPE_NODE_PROGRAM_LOG_SINK_H
 
+#include <pthread.h>
 #include <stdbool.h>
 
 #include <troupe/log.h>
@@ -14,6 +15,9 @@ typedef struct trp_log_sink {
     int fd;
     bool is_json;
     const char *path; /* NULL: standard error. Borrowed. */
+    pthread_mutex_t
+        mutex;        /* Keeps other threads from taking the space between a poll and its write. */
+    uint64_t dropped; /* Records since the last write; under the mutex. */
 } trp_log_sink_t;
 
 /* False: the file can't be opened; errno says why. */
@@ -22,7 +26,7 @@ bool trp_log_sink_open(trp_log_sink_t *sink, const char *path, bool is_json);
 bool trp_log_sink_reopen(trp_log_sink_t *sink);
 void trp_log_sink_close(trp_log_sink_t *sink);
 
-/* A troupe_log_fn; `user` is the sink. Any thread. */
+/* A troupe_log_fn; `user` is the sink. Any thread. Drops records while the log's reader has stalled. */
 void trp_log_sink_write(const troupe_log_record_t *record, void *user);
 
 #endif

@@ -5,7 +5,7 @@
  *
  * The main thread waits in poll for three things: signals (a signalfd), the node's changes of state
  * (an eventfd that its callback writes) and the end of a stop, which runs on a thread of its own so
- * that a second signal is heard. */
+ * that a second signal is heard. For the same reason, a thread takes the signals during `setup`. */
 
 #include "node/program/program.h"
 
@@ -24,6 +24,7 @@
 #include <troupe/node.h>
 
 #include "base/clock.h"
+#include "base/latch.h"
 #include "base/text.h"
 #include "base/thread.h"
 #include "node/node_private.h"
@@ -51,7 +52,6 @@ typedef struct node_program {
     troupe_main_options_t hooks;
     troupe_config_t *config;
     troupe_node_options_t options;
-    trp_log_sink_t sink;
     trp_notify_t notify;
     char log_file[NODE_PATH_SIZE];
     char admin_socket[NODE_PATH_SIZE];
@@ -67,9 +67,13 @@ typedef struct node_program {
     _Atomic uint32_t state;
     _Atomic uint32_t reason;
     _Atomic bool was_refused;
-    _Atomic bool is_stopped;
+    _Atomic bool is_step_done; /* The setup or the stop has ended. */
+    trp_latch_t is_watching;   /* A thread has taken over the signals for the setup. */
     troupe_err_t stop_error;
 } node_program_t;
+
+/* Not on the stack, because a thread of the program may be in the middle of a record when troupe_main returns. */
+static trp_log_sink_t program_sink;
 
 /* ---- records of the program's own ---------------------------------------------------------------- */
 
@@ -80,7 +84,7 @@ static void node_log(node_program_t *program, troupe_log_level_t level, const ch
     troupe_log_record_t record = {trp_clock_wall_ms(), level, TROUPE_LOG_NODE, event, &field,
                                   key != NULL ? 1 : 0};
     if (level >= program->options.log_level) {
-        trp_log_sink_write(&record, &program->sink);
+        trp_log_sink_write(&record, &program_sink);
     }
 }
 
@@ -127,7 +131,7 @@ static void node_read_config(node_program_t *program)
     program->options.on_state = node_on_state;
     program->options.on_state_user = program;
     program->options.log = trp_log_sink_write;
-    program->options.log_user = &program->sink;
+    program->options.log_user = &program_sink;
     program->stop_timeout_ms = trp_program_config_number(program->config, "node.stop_timeout_ms");
     program->join_timeout_ms = trp_program_config_number(program->config, "node.join_timeout_ms");
     program->rejoins = trp_program_config_is_on(program->config, "node.rejoin");
@@ -142,7 +146,7 @@ static bool node_open_log(node_program_t *program)
                             sizeof(program->log_file));
     trp_program_config_text(program->config, "log.format", format, sizeof(format));
     const char *path = program->log_file[0] != '\0' ? program->log_file : NULL;
-    if (!trp_log_sink_open(&program->sink, path, strcmp(format, "json") == 0)) {
+    if (!trp_log_sink_open(&program_sink, path, strcmp(format, "json") == 0)) {
         trp_program_complain(program->name, "log.file: %s can't be opened: %s", path,
                              trp_text_of_errno(errno));
         return false;
@@ -166,10 +170,10 @@ static bool node_open_fds(node_program_t *program)
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, SIGTERM);
+    sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGHUP);
     sigaddset(&signals, SIGPIPE); /* A log whose reader has gone must not end the node. */
     trp_signals_forward(&signals);
-    sigaddset(&signals, SIGINT); /* Blocked in jobs too: during system(), they would discard it. */
     pthread_sigmask(SIG_BLOCK, &signals, NULL);
     sigdelset(&signals, SIGPIPE);
     program->signal_fd = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
@@ -212,7 +216,7 @@ static void node_take_signals(node_program_t *program)
     struct signalfd_siginfo info;
     while (read(program->signal_fd, &info, sizeof(info)) == (ssize_t)sizeof(info)) {
         if (info.ssi_signo == SIGHUP) {
-            bool is_open = trp_log_sink_reopen(&program->sink);
+            bool is_open = trp_log_sink_reopen(&program_sink);
             node_log(program, is_open ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "log.reopened", "ok",
                      is_open ? "yes" : "no");
             node_warn_of_credentials(program);
@@ -249,7 +253,7 @@ static node_end_t node_wait(node_program_t *program)
     if (program->join_timeout_ms > 0) {
         join_deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(program->join_timeout_ms));
     }
-    for (;;) {
+    while (program->ends_asked == 0) {
         node_end_t end = node_judge_state(program);
         bool has_joined = atomic_load(&program->state) == TROUPE_NODE_UP;
         join_deadline = has_joined ? TRP_CLOCK_NEVER : join_deadline;
@@ -268,10 +272,8 @@ static node_end_t node_wait(node_program_t *program)
         }
         node_drain_events(program);
         node_take_signals(program);
-        if (program->ends_asked > 0) {
-            return NODE_SIGNALLED;
-        }
     }
+    return NODE_SIGNALLED;
 }
 
 /* ---- stopping ------------------------------------------------------------------------------------- */
@@ -287,16 +289,16 @@ static void *node_stop_main(void *user)
         program->hooks.after_stop(program->node, program->hooks.user);
     }
     /* Release: pairs with the acquire of node_stop, which reads stop_error. */
-    atomic_store_explicit(&program->is_stopped, true, memory_order_release);
+    atomic_store_explicit(&program->is_step_done, true, memory_order_release);
     node_wake(program);
     return NULL;
 }
 
-/* Waits for the stop. A second signal ends the process at once. If an operator or the cluster began the stop, that
- * still takes two signals. */
-static void node_stop_wait(node_program_t *program)
+/* Waits for the setup or the stop. A second signal ends the process at once. If an operator or the cluster began the
+ * stop, that still takes two signals. */
+static void node_wait_for_step(node_program_t *program)
 {
-    while (!atomic_load_explicit(&program->is_stopped, memory_order_acquire)) {
+    while (!atomic_load_explicit(&program->is_step_done, memory_order_acquire)) {
         struct pollfd fds[2] = {{program->signal_fd, POLLIN, 0}, {program->event_fd, POLLIN, 0}};
         poll(fds, 2, -1);
         node_drain_events(program);
@@ -311,17 +313,58 @@ static void node_stop_wait(node_program_t *program)
 static troupe_err_t node_stop(node_program_t *program)
 {
     pthread_t thread;
-    atomic_store(&program->is_stopped, false);
+    atomic_store(&program->is_step_done, false);
     if (trp_thread_start("troupe-stop", node_stop_main, program, &thread) != TROUPE_OK) {
         (void)node_stop_main(program);
         return program->stop_error;
     }
-    node_stop_wait(program);
+    node_wait_for_step(program);
     pthread_join(thread, NULL);
     return program->stop_error;
 }
 
 /* ---- one incarnation ------------------------------------------------------------------------------- */
+
+/* Makes the calling thread get the signals that are already forwarded. */
+static void node_become_signal_reader(void)
+{
+    sigset_t none;
+    sigemptyset(&none);
+    trp_signals_forward(&none);
+}
+
+static void *node_watch_setup(void *user)
+{
+    node_program_t *program = user;
+    node_become_signal_reader();
+    if (trp_latch_set(&program->is_watching)) {
+        trp_latch_wake(&program->is_watching);
+    }
+    node_wait_for_step(program);
+    node_take_signals(program);
+    return NULL;
+}
+
+/* The program's setup runs on the main thread, and may wait for a cluster or a database that never comes. */
+static troupe_err_t node_set_up(node_program_t *program)
+{
+    pthread_t thread;
+    atomic_store(&program->is_step_done, false);
+    trp_latch_init(&program->is_watching);
+    const bool has_thread =
+        trp_thread_start("troupe-signals", node_watch_setup, program, &thread) == TROUPE_OK;
+    if (has_thread) {
+        (void)trp_latch_wait(&program->is_watching, TRP_CLOCK_NEVER);
+    }
+    troupe_err_t err = program->hooks.setup(program->node, program->config, program->hooks.user);
+    if (has_thread) {
+        node_become_signal_reader();
+        atomic_store(&program->is_step_done, true);
+        node_wake(program);
+        pthread_join(thread, NULL);
+    }
+    return err;
+}
 
 /* Returns the exit code. */
 static trp_exit_t node_complain_start(const node_program_t *program, troupe_err_t err)
@@ -362,7 +405,7 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
         return node_complain_start(program, err);
     }
     if (program->hooks.setup != NULL) {
-        err = program->hooks.setup(program->node, program->config, program->hooks.user);
+        err = node_set_up(program);
     }
     if (err != TROUPE_OK) {
         trp_program_complain(program->name, "setup failed: %s", troupe_err_text(err));
@@ -437,6 +480,6 @@ trp_exit_t trp_program_run(const char *name, troupe_config_t *config,
     (void)close(program.signal_fd);
     (void)close(program.event_fd);
     trp_notify_close(&program.notify);
-    trp_log_sink_close(&program.sink);
+    trp_log_sink_close(&program_sink);
     return code;
 }

@@ -3,6 +3,9 @@
 
 /* Child processes: the signal mask of a program that a job starts, and a forked child's calls on its parent's node. */
 
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdatomic.h>
@@ -13,6 +16,7 @@
 
 #include <troupe/troupe.h>
 
+#include "node/node_private.h"
 #include "support/check.h"
 
 #define WAIT_S 20u
@@ -57,7 +61,7 @@ static void finish(void)
     troupe_node_destroy(&node);
 }
 
-static void run_in_child(void (*run)(void))
+static int status_of_child(void (*run)(void))
 {
     int status = -1;
     pid_t child = fork();
@@ -68,7 +72,12 @@ static void run_in_child(void (*run)(void))
         _exit(0);
     }
     CHECK_EQ_I64(waitpid(child, &status, 0), child);
-    CHECK_EQ_I64(status, 0);
+    return status;
+}
+
+static void run_in_child(void (*run)(void))
+{
+    CHECK_EQ_I64(status_of_child(run), 0);
 }
 
 static troupe_err_t ignore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
@@ -229,6 +238,10 @@ static void run_main_with_a_port(void)
                      (char[]){"--admin.socket=none"}, NULL};
     CHECK_EQ_I64(troupe_main_with(3, words, &options), 0);
     CHECK_EQ_U64(calls, 3);
+    /* A thread has found the log on, and finishes its record only now. */
+    trp_log_t *log = &trp_node_of(node)->log;
+    CHECK(log->sink != NULL && !trp_log_is_on(log, TROUPE_LOG_USER, TROUPE_LOG_ERROR));
+    log->sink(&(troupe_log_record_t){.level = TROUPE_LOG_ERROR, .event = "late"}, log->user);
     CHECK_EQ_U64(troupe_node_state(node), TROUPE_NODE_STOPPED);
     CHECK_ERR(troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "a", 1, 0), TROUPE_ESTOPPED);
     troupe_port_close(&port);
@@ -237,6 +250,75 @@ static void run_main_with_a_port(void)
 static void troupe_main_tells_of_its_stop_and_keeps_the_node_for_an_open_port(void)
 {
     run_in_child(run_main_with_a_port);
+}
+
+static void run_main_with(troupe_setup_fn setup)
+{
+    char *words[] = {(char[]){"test"}, (char[]){"--log.level=warn"},
+                     (char[]){"--admin.socket=none"}, NULL};
+    CHECK_EQ_I64(troupe_main(3, words, setup, NULL), 0);
+}
+
+/* Some libraries start threads before main, and those block no signal. */
+static pthread_t early_thread;
+
+static void *idle(void *unused)
+{
+    while (pause() < 0) {
+    }
+    return unused;
+}
+
+static troupe_err_t interrupt_for_ever(troupe_node_t *own TRP_UNUSED,
+                                       troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+{
+    while (pthread_kill(early_thread, SIGINT) == 0) {
+        (void)usleep(100000);
+    }
+    return TROUPE_OK;
+}
+
+static void run_main_whose_setup_hangs(void)
+{
+    CHECK_EQ_I64(pthread_create(&early_thread, NULL, idle, NULL), 0);
+    run_main_with(interrupt_for_ever);
+}
+
+static void troupe_main_gets_an_early_threads_signals_and_the_second_ends_its_setup(void)
+{
+    const int status = status_of_child(run_main_whose_setup_hangs);
+    CHECK(WIFEXITED(status) && WEXITSTATUS(status) == 1);
+}
+
+/* ---- the log --------------------------------------------------------------------------------- */
+
+static troupe_err_t fill_the_log(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
+                                 void *user TRP_UNUSED)
+{
+    const int before = dup(STDERR_FILENO);
+    int ends[2];
+    char text[1024] = "";
+    CHECK(pipe(ends) == 0 && fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0 &&
+          dup2(ends[1], STDERR_FILENO) >= 0);
+    for (int i = 0; i < 50000; i++) {
+        troupe_logf(own, TROUPE_LOG_WARN, "unread", "i=%d", i);
+    }
+    for (char old[1024]; read(ends[0], old, sizeof(old)) > 0;) {
+    }
+    troupe_logf(own, TROUPE_LOG_WARN, "resumed", "i=%d", 0);
+    CHECK(dup2(before, STDERR_FILENO) >= 0 && read(ends[0], text, sizeof(text) - 1) > 0);
+    CHECK(strstr(text, "log.dropped records=") != NULL && strstr(text, "resumed") != NULL);
+    return troupe_node_leave(own);
+}
+
+static void run_main_with_an_unread_log(void)
+{
+    run_main_with(fill_the_log);
+}
+
+static void troupe_main_drops_and_counts_records_while_nobody_reads_its_log(void)
+{
+    run_in_child(run_main_with_an_unread_log);
 }
 
 /* ---- fork ------------------------------------------------------------------------------------ */
@@ -320,12 +402,58 @@ static void a_daemon_starts_a_node_that_was_created_before_its_fork(void)
     finish();
 }
 
+/* Returns a socket that holds a port without listening, so that the port goes to no other test. */
+static int reserve_port(uint32_t *ret_port)
+{
+    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof(at);
+    const int fd = socket(AF_INET, SOCK_STREAM, 0);
+    CHECK(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0 &&
+          bind(fd, (struct sockaddr *)&at, size) == 0 &&
+          getsockname(fd, (struct sockaddr *)&at, &size) == 0);
+    *ret_port = ntohs(at.sin_port);
+    return fd;
+}
+
+static void a_node_comes_back_while_a_forked_worker_lives(void)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    char folder[] = "/tmp/troupe-children-XXXXXX";
+    char address[32];
+    char path[64];
+    uint32_t number = 0;
+    const int reserved[] = {reserve_port(&number), reserve_port(&options.link_direct_port)};
+    CHECK(mkdtemp(folder) != NULL);
+    (void)snprintf(address, sizeof(address), "127.0.0.1:%u", number);
+    (void)snprintf(path, sizeof(path), "%s/socket", folder);
+    options.bind = address;
+    options.admin_socket = path;
+    options.link_direct = true;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    const pid_t worker = fork();
+    if (worker == 0) {
+        (void)usleep(WAIT_MS * 1000u);
+        _exit(0);
+    }
+    CHECK_OK(troupe_node_recreate(&options, &node));
+    CHECK_OK(troupe_node_start(node));
+    CHECK(worker > 0 && kill(worker, SIGKILL) == 0 && waitpid(worker, NULL, 0) == worker);
+    finish();
+    (void)snprintf(path, sizeof(path), "%s/socket.lock", folder);
+    CHECK(unlink(path) == 0 && rmdir(folder) == 0 && close(reserved[0]) == 0 &&
+          close(reserved[1]) == 0);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_program_that_a_job_starts_ends_at_sigterm),
     CHECK_CASE(a_job_takes_no_signal_that_the_program_blocks),
     CHECK_CASE(under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_order),
     CHECK_CASE(under_troupe_main_a_job_in_system_does_not_swallow_sigint),
     CHECK_CASE(troupe_main_tells_of_its_stop_and_keeps_the_node_for_an_open_port),
+    CHECK_CASE(troupe_main_gets_an_early_threads_signals_and_the_second_ends_its_setup),
+    CHECK_CASE(troupe_main_drops_and_counts_records_while_nobody_reads_its_log),
+    CHECK_CASE(a_node_comes_back_while_a_forked_worker_lives),
     CHECK_CASE(a_forked_child_is_refused_and_the_parent_goes_on),
     CHECK_CASE(a_child_of_a_callback_is_not_the_actor),
     CHECK_CASE(a_daemon_starts_a_node_that_was_created_before_its_fork),
