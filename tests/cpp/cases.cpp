@@ -674,6 +674,21 @@ static void settings_reach_their_variables()
     EXPECT(check({"--my.floor=1", "--my.pause_ms=5s"}) == 0 && pause_ms == 5000);
     EXPECT(check({"--my.floor=1", "--my.pause_ms=65536"}) == 2);
     EXPECT(check({"--my.floor=1", "--my.tax=nan"}) == 2);
+
+    int skew_ms = 0;
+    double step_ms = 0;
+    uint64_t cache = 7;
+    program.setting("my.skew_ms", skew_ms, "");
+    program.setting("my.step_ms", step_ms, "");
+    program.setting("my.cache", cache, "");
+    EXPECT(setenv("TROUPE_MY_CACHE", "", 1) == 0); // NOLINT(concurrency-mt-unsafe): no node runs.
+    EXPECT(check({"--my.floor=1", "--my.skew_ms=-2s", "--my.step_ms=1.5 s"}) == 0);
+    EXPECT(skew_ms == -2000 && step_ms == 1500 && cache == 7);
+    EXPECT(check({"--my.floor=1", "--my.cache=8GiB"}) == 0 && cache == uint64_t{8} << 30);
+    for (const char *wrong : {"--my.skew_ms=1000h", "--my.skew_ms=1.5s", "--my.skew_ms=s",
+                              "--my.skew_ms=", "--my.cache=5m", "--my.cache=-1", "--my.tax=1s"}) {
+        EXPECT(check({"--my.floor=1", wrong}) == 2);
+    }
 }
 
 static void a_local_type_is_known_in_the_spelling_of_another_compiler()

@@ -8,6 +8,7 @@
 
 #include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <deque>
 #include <limits>
 
@@ -78,6 +79,7 @@ public:
                           "troupe: a setting is a string, a vector of strings, a bool, a number or "
                           "a troupe::duration");
             char text[64];
+            bound.number_key = made.key;
             bound.value.text = keep({text, std::to_chars(text, text + sizeof(text), variable).ptr});
         }
         settings_.push_back(made);
@@ -92,6 +94,7 @@ public:
         std::vector<binding> bindings = bindings_;
         for (size_t i = 0; i < bindings.size(); i++) {
             settings_[i].value = &bindings[i];
+            unset_if_empty(bindings[i].number_key);
         }
         options.settings = settings_.data();
         options.setting_len = settings_.size();
@@ -113,9 +116,61 @@ private:
             bool flag;
         } value;
         void *variable;
+        const char *number_key = nullptr; /* Set for a number that the library takes as text. */
     };
 
     const char *keep(std::string text) { return texts_.emplace_back(std::move(text)).c_str(); }
+
+    /* For a number, an empty variable counts as not set. As an empty text, it would override the file. */
+    static void unset_if_empty(const char *key)
+    {
+        char name[128];
+        if (troupe_config_variable(key, name, sizeof(name)) == TROUPE_OK) {
+            // NOLINTBEGIN(concurrency-mt-unsafe): the program has no threads yet.
+            if (const char *value = std::getenv(name); value != nullptr && *value == '\0') {
+                (void)::unsetenv(name);
+            }
+            // NOLINTEND(concurrency-mt-unsafe)
+        }
+    }
+
+    /* Asks the library for the value of one `unit` under this key. Returns 0 if it is no such unit. */
+    template <class N>
+    static N unit_value(const char *key, troupe_setting_kind_t kind, const std::string &unit)
+    {
+        N value = 0;
+        const std::string one = "1 " + unit;
+        const troupe_setting_t setting{key, kind, false, &value, nullptr, 0, 0, nullptr};
+        troupe_config_t *config = nullptr;
+        const bool is_unit =
+            troupe_config_create(&config) == TROUPE_OK &&
+            troupe_config_declare(config, &setting, 1) == TROUPE_OK &&
+            troupe_config_set(config, TROUPE_CONFIG_FLAG, key, one.c_str()) == TROUPE_OK;
+        troupe_config_destroy(&config);
+        return is_unit ? value : 0;
+    }
+
+    template <class T> static bool parse(const char *key, std::string_view text, T &variable)
+    {
+        T number{};
+        const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
+        const std::string unit(end, text.data() + text.size());
+        /* A size must end in B, because "5m" may mean minutes. */
+        const bool is_size =
+            std::is_integral_v<T> && sizeof(T) == sizeof(uint64_t) && unit.ends_with('B');
+        const uint64_t factor = unit.empty() ? 1
+                                : is_size    ? unit_value<uint64_t>(key, TROUPE_SETTING_SIZE, unit)
+                                          : unit_value<uint32_t>(key, TROUPE_SETTING_NUMBER, unit);
+        if (problem != std::errc() || factor == 0) {
+            return false;
+        }
+        if constexpr (std::is_integral_v<T>) {
+            return !__builtin_mul_overflow(number, factor, &variable);
+        } else {
+            variable = number * static_cast<T>(factor);
+            return !std::isnan(number) && std::isinf(variable) == std::isinf(number);
+        }
+    }
 
     template <class T> static const char *take(void *bound) noexcept
     try {
@@ -129,15 +184,10 @@ private:
             variable = value.flag;
         } else if constexpr (std::is_same_v<T, duration> || is_c_number<T>) {
             variable = static_cast<T>(value.number);
-        } else {
-            const std::string_view text = value.text != nullptr ? value.text : "";
-            const auto [end, problem] =
-                std::from_chars(text.data(), text.data() + text.size(), variable);
-            if (problem != std::errc() || end != text.data() + text.size() ||
-                std::isnan(variable)) {
-                return std::is_integral_v<T> ? "is no whole number, or is out of range"
-                                             : "is no number";
-            }
+        } else if (value.text == nullptr ||
+                   !parse(static_cast<binding *>(bound)->number_key, value.text, variable)) {
+            return std::is_integral_v<T> ? "is no whole number, or is out of range"
+                                         : "is no number";
         }
         return nullptr;
     } catch (const std::bad_alloc &) {
