@@ -23,6 +23,7 @@ target_link_options(
     PRIVATE ${troupe_lto_options}
             -Wl,--as-needed
             -Wl,--no-undefined
+            -Wl,-z,nodelete # The thread of a name lookup may outlive its node, and a plugin's dlclose.
             "-Wl,--version-script=${PROJECT_SOURCE_DIR}/cmake/troupe.map")
 set_target_properties(
     troupe_shared

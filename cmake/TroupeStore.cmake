@@ -25,7 +25,11 @@ function(troupe_add_engine name)
         target_link_options(troupe_${name} PRIVATE -Wl,--no-undefined)
     endif()
     set_target_properties(troupe_${name} PROPERTIES OUTPUT_NAME troupe-${name} EXPORT_NAME ${name}
-                                                    VERSION ${PROJECT_VERSION} SOVERSION 0.1 DEBUG_POSTFIX "")
+                                                    VERSION ${PROJECT_VERSION} SOVERSION 0.1)
+    foreach(type IN LISTS CMAKE_BUILD_TYPE CMAKE_CONFIGURATION_TYPES)
+        string(TOUPPER "${type}" type)
+        set_property(TARGET troupe_${name} PROPERTY ${type}_POSTFIX "")
+    endforeach()
     add_library(troupe::${name} ALIAS troupe_${name})
     # Whoever links libtroupe may load the engine.
     foreach(target troupe_shared troupe_static troupe_testing)

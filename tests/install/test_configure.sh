@@ -48,4 +48,11 @@ for part in POSTGRES TOOLS TESTS; do
     has ERR "TROUPE_$part is ON, but needs"
 done
 
+configure 0 -DTROUPE_{TOOLS,TESTS}=AUTO -DTROUPE_{CORE_ONLY,SQLITE}=ON
+has ERR "TROUPE_SQLITE=ON is ignored because of TROUPE_CORE_ONLY=ON"
+lacks ERR TROUPE_HUB
+configure 0 -DTROUPE_{CORE_ONLY,HUB}=OFF -DTROUPE_{REDIS,TESTS}=ON
+has ERR "TROUPE_REDIS=ON is ignored because of TROUPE_HUB=OFF"
+has ERR "TROUPE_TESTS=ON is ignored because of TROUPE_HUB=OFF"
+
 finish

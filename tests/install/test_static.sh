@@ -19,6 +19,16 @@ for module in "${modules[@]}"; do
     run 0 grep -F " $module " <(echo "$released")
 done
 
+run 0 pkg-config --static --libs "$TROUPE_BUILD_DIR/troupe.pc"
+read -ra flags <<<"${OUT/-ltroupe /}"
+if [ -e "$TROUPE_BUILD_DIR/libtroupe.so" ]; then # Otherwise, the library needs a sanitizer.
+    run 0 cc "$TROUPE_SOURCE_DIR/tests/install/version.c" "-I$TROUPE_SOURCE_DIR/include" -o "$WORK/version" \
+        -Wl,--undefined=troupe_main "$TROUPE_BUILD_DIR/libtroupe.a" "${flags[@]}" -lgcov
+    # dlclose must not unmap the code of a name lookup that outlives its node.
+    run 0 readelf --dynamic "$TROUPE_BUILD_DIR/libtroupe.so"
+    has OUT NODELETE
+fi
+
 printf '%s\n' prefix=/usr 'Name: msgpack-c' 'Description: relative' 'Version: 6.0.1' 'Cflags: -Iinclude' >"$WORK/msgpack-c.pc"
 run 0 env "PKG_CONFIG_PATH=$WORK:${PKG_CONFIG_PATH:-}" cmake -S "$TROUPE_SOURCE_DIR" -B "$WORK/build" -G Ninja \
     -DCMAKE_C_COMPILER=gcc -DCMAKE_BUILD_TYPE=None -DTROUPE_LTO=ON -DTROUPE_ROOMS=store -DTROUPE_{TOOLS,SQLITE,POSTGRES}=OFF

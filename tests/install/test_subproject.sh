@@ -18,7 +18,8 @@ commands() {
 }
 
 run 0 cmake -S "$WORK" -B "$WORK/build" -G Ninja "-DTROUPE_SOURCE=$TROUPE_SOURCE_DIR" -Werror=dev
-run 0 grep libtroupe-sqlite.so "$WORK/build/cmake_install.cmake"
+run 0 sed -n '/STREQUAL "x\?Runtime/,/^endif/p' "$WORK/build/cmake_install.cmake"
+has OUT libtroupe-sqlite.so
 run 0 grep -x 'CMAKE_BUILD_TYPE:STRING=' "$WORK/build/CMakeCache.txt"
 commands all
 has OUT libtroupe.so
@@ -48,9 +49,16 @@ if [ -n "${TROUPE_TEST_FULL:-}" ]; then
 fi
 
 # The outer project's flags for its build type apply to Troupe too.
-run 0 cmake "$WORK/build" -DCMAKE_BUILD_TYPE=Release -DCMAKE_C_FLAGS_RELEASE=-Os
+run 0 cmake "$WORK/build" -DCMAKE_BUILD_TYPE=Release "-DCMAKE_C_FLAGS_RELEASE=-Os -ffast-math" \
+    -DCMAKE_RELEASE_POSTFIX=-release
 commands troupe_shared
 has OUT " -Os "
 lacks OUT NDEBUG
+lacks OUT libtroupe-sqlite-release
+
+# Troupe gets its own headers, and can still recognize NaN.
+object=_deps/troupe-build/CMakeFiles/troupe_objects.dir/src/contract/json_encode.c.o
+run 0 ninja -C "$WORK/build" "$object"
+run 0 grep NaN "$WORK/build/$object"
 
 finish
