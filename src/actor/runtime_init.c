@@ -510,29 +510,6 @@ troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_re
     return err;
 }
 
-troupe_err_t troupe_type_register(troupe_node_t *node, const troupe_type_options_t *options,
-                                  troupe_type_t *ret_type)
-{
-    if (!trp_node_is_usable(node) || ret_type == NULL) {
-        return TROUPE_EINVAL;
-    }
-    return trp_types_register(&trp_node_runtime(node)->types, options, ret_type);
-}
-
-troupe_err_t troupe_type_find(troupe_node_t *node, const char *name, troupe_type_t *ret_type)
-{
-    if (!trp_node_is_usable(node) || name == NULL || ret_type == NULL) {
-        return TROUPE_EINVAL;
-    }
-    return trp_types_find(&trp_node_runtime(node)->types, name, strlen(name), ret_type);
-}
-
-const char *troupe_type_name(troupe_node_t *node, troupe_type_t type)
-{
-    const trp_type_t *found = trp_types_at(&trp_node_runtime(node)->types, type.id);
-    return found == NULL ? NULL : found->name;
-}
-
 /* ---- a node goes ----------------------------------------------------------------------------- */
 
 void trp_node_down_task(trp_dispatcher_t *d, void *payload, size_t size)

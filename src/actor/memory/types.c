@@ -279,6 +279,15 @@ troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t 
     return types_register(types, options, false, ret_type);
 }
 
+troupe_err_t troupe_type_register(troupe_node_t *node, const troupe_type_options_t *options,
+                                  troupe_type_t *ret_type)
+{
+    if (!trp_node_is_usable(node) || ret_type == NULL) {
+        return TROUPE_EINVAL;
+    }
+    return trp_types_register(&trp_node_runtime(node)->types, options, ret_type);
+}
+
 troupe_err_t troupe_type_register_packed(troupe_node_t *node, const troupe_layout_t *layout,
                                          troupe_type_t *ret_type)
 {
@@ -291,6 +300,20 @@ troupe_err_t troupe_type_register_packed(troupe_node_t *node, const troupe_layou
                                            .size_max = layout->size_max,
                                            .layout = layout};
     return types_register(&trp_node_runtime(node)->types, &options, true, ret_type);
+}
+
+troupe_err_t troupe_type_find(troupe_node_t *node, const char *name, troupe_type_t *ret_type)
+{
+    if (!trp_node_is_usable(node) || name == NULL || ret_type == NULL) {
+        return TROUPE_EINVAL;
+    }
+    return trp_types_find(&trp_node_runtime(node)->types, name, strlen(name), ret_type);
+}
+
+const char *troupe_type_name(troupe_node_t *node, troupe_type_t type)
+{
+    const trp_type_t *found = trp_types_at(&trp_node_runtime(node)->types, type.id);
+    return found == NULL ? NULL : found->name;
 }
 
 troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size_t size_max,

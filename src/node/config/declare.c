@@ -24,7 +24,7 @@ static const struct {
 static bool declare_is_key(const char *key)
 {
     const size_t size = strspn(key, "abcdefghijklmnopqrstuvwxyz0123456789_.");
-    return key[size] == '\0' && size < TRP_OPTION_KEY_SIZE_MAX && strchr(key, '.') != NULL &&
+    return size < TRP_OPTION_KEY_SIZE_MAX && key[size] == '\0' && strchr(key, '.') != NULL &&
            key[0] != '.' && key[size - 1] != '.' && strstr(key, "..") == NULL;
 }
 
