@@ -192,6 +192,43 @@ static void an_entity_starts_on_demand_and_stops_when_idle(void)
     scene_end();
 }
 
+static uint32_t offload_results;
+
+static troupe_err_t offload_work(void *context TRP_UNUSED)
+{
+    troupe_sim_sleep(scene.sim, 3000);
+    return TROUPE_OK;
+}
+
+static troupe_err_t offload_done(troupe_actor_t *self, void *state TRP_UNUSED, troupe_err_t result,
+                                 void *context TRP_UNUSED)
+{
+    offload_results += self != NULL;
+    return result;
+}
+
+static troupe_err_t offload_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                    const troupe_message_t *message TRP_UNUSED)
+{
+    return troupe_offload(self, offload_work, offload_done, NULL);
+}
+
+static void an_entity_is_not_idle_while_its_offload_runs(void)
+{
+    scene_prepare(0, false);
+    static troupe_behavior_t behavior;
+    behavior = *scene.kind.behavior;
+    behavior.receive = offload_receive;
+    scene.kind.behavior = &behavior;
+    scene.kind.idle_ms = 300;
+    scene_begin();
+    scene_tell(0, "ann", "work");
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK_EQ_U64(offload_results, 1);
+    CHECK_EQ_U64(scene.alive, 0);
+    scene_end();
+}
+
 static void a_failed_receive_leaves_the_saved_state_as_it_was(void)
 {
     for (int is_durable = 0; is_durable <= 1; is_durable++) {
@@ -307,6 +344,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_ask_fails_with_its_owner_and_the_next_one_finds_the_successor),
     CHECK_CASE(large_mail_keeps_its_place_in_a_move),
     CHECK_CASE(an_entity_starts_on_demand_and_stops_when_idle),
+    CHECK_CASE(an_entity_is_not_idle_while_its_offload_runs),
     CHECK_CASE(a_failed_receive_leaves_the_saved_state_as_it_was),
     CHECK_CASE(a_singleton_stays_on_the_oldest_node),
     CHECK_CASE(a_kind_that_cannot_keep_its_promise_is_refused),

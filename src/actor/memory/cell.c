@@ -55,7 +55,8 @@ bool trp_cell_has_mail(const troupe_actor_t *cell)
 
 bool trp_cell_is_idle(const troupe_actor_t *cell)
 {
-    return !trp_cell_has_mail(cell) && !trp_cell_has_asks(cell) &&
+    const bool has_offloads = cell->extra != NULL && cell->extra->offloads > 0;
+    return !trp_cell_has_mail(cell) && !trp_cell_has_asks(cell) && !has_offloads &&
            (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0;
 }
 
