@@ -499,12 +499,15 @@ static void a_purge_of_large_entries_is_paced(void)
         REQUIRE_OK(
             troupe_producer_send(producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
     }
+    /* Neither the first nor the last entry shows how large the others are. */
+    CHECK_OK(troupe_producer_send(producer, TROUPE_TYPE_BYTES, body, 1, PATIENCE_MS));
     CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, NULL));
     troupe_producer_close(&producer);
     CHECK_OK(troupe_sim_store_delay(sim, owner, 50));
     CHECK_OK(troupe_durable_purge(node, TOPIC, TROUPE_DURABLE_END, PATIENCE_MS));
+    troupe_sim_sleep(sim, 500);
     CHECK_EQ_U64(count_paced_trims(), 1);
-    troupe_sim_sleep(sim, 3000);
+    troupe_sim_sleep(sim, 2500);
     CHECK_EQ_U64(count_paced_trims(), 0);
     troupe_sim_destroy(&sim);
 }

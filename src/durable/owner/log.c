@@ -175,12 +175,21 @@ void trp_durable_log_expire(trp_durable_log_t *log, uint64_t seq, size_t size)
     log->counted = trp_max(log->counted, seq);
 }
 
-troupe_err_t trp_durable_log_write_trim(trp_durable_topic_t *topic, const trp_durable_log_t *log)
+/* The writer paces the trim if `size_max` is large. */
+static troupe_err_t log_write_trim(trp_durable_topic_t *topic, const trp_durable_log_t *log,
+                                   uint64_t size_max)
 {
     char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
-    troupe_store_row_t row = {
-        .op = TROUPE_STORE_TRIM, .key = log_key(topic, log->is_dead, key), .seq = log->expired};
+    troupe_store_row_t row = {.op = TROUPE_STORE_TRIM,
+                              .key = log_key(topic, log->is_dead, key),
+                              .seq = log->expired,
+                              .version = size_max};
     return trp_journal_write(topic->self, &row);
+}
+
+troupe_err_t trp_durable_log_write_trim(trp_durable_topic_t *topic, const trp_durable_log_t *log)
+{
+    return log_write_trim(topic, log, 0);
 }
 
 /* Retention first counts the rows whose size it does not know, and then looks at the oldest. */
@@ -298,10 +307,11 @@ troupe_err_t trp_durable_log_purge(trp_durable_topic_t *topic, trp_durable_log_t
     if (seq <= log->expired) {
         return TROUPE_OK;
     }
+    const uint64_t size_max = log->counted >= seq ? log->size : UINT32_MAX;
     log->expired = seq;
     log->counted = seq;
     log->size = 0;
-    troupe_err_t err = trp_durable_log_write_trim(topic, log);
+    troupe_err_t err = log_write_trim(topic, log, size_max);
     return err == TROUPE_OK ? trp_durable_log_trim(topic, log) : err;
 }
 

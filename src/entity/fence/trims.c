@@ -3,19 +3,16 @@
 
 #include "entity/fence/trims.h"
 
-#include <troupe/durable.h>
-
 #include "base/number.h"
 #include "entity/fence/rows.h"
 #include "entity/fence/takeover.h"
-#include "entity/shards.h"
 #include "store/rows.h"
 
 #define TRIMS_LONG_LEN 32768u /* Retention removes no more rows at a time. */
 #define TRIMS_STEP_LEN 2048u
-#define TRIMS_SLOW_STEP_LEN 256u                  /* Rows, of which each may have 2 MiB. */
-#define TRIMS_STEP_SIZE ((size_t)8 * 1024 * 1024) /* Judged by the step's first row. */
-#define TRIMS_LONG_SIZE (2 * TRIMS_STEP_SIZE)
+#define TRIMS_SLOW_STEP_LEN 256u /* Rows, of which each may have 2 MiB. */
+#define TRIMS_STEP_SIZE (2u * 1024u * 1024u)
+#define TRIMS_LONG_SIZE ((size_t)8 * 1024 * 1024)
 #define TRIMS_PROBES_LEN 32u /* In one call of the store. */
 #define TRIMS_ADOPT_LEN 256u
 #define TRIMS_ADOPT_NS (10 * TRP_NS_PER_S)
@@ -59,10 +56,16 @@ static void trims_on_probe(void *probes, size_t index, const troupe_store_row_t 
     }
 }
 
+static void trims_replace(trp_writer_t *writer, troupe_store_row_t *trim)
+{
+    trp_buf_t *names = &writer->trim_names;
+    *trim = trims_cell(writer, trim, TROUPE_STORE_PUT, names->data + names->size);
+    names->size += TRIMS_NAME_SIZE;
+}
+
 static troupe_err_t trims_probe(trp_writer_t *writer, trims_probe_t *probes, size_t len)
 {
     troupe_store_query_t queries[2 * TRIMS_PROBES_LEN];
-    trp_buf_t *names = &writer->trim_names;
     for (size_t i = 0; i < 2 * len; i++) {
         const troupe_store_row_t *trim = probes[i / 2].trim;
         const uint64_t back = i % 2 == 0 ? trp_min(trim->seq, TRIMS_LONG_LEN) : 0;
@@ -79,9 +82,7 @@ static troupe_err_t trims_probe(trp_writer_t *writer, trims_probe_t *probes, siz
     }
     for (const trims_probe_t *probe = probes; probe < probes + len; probe++) {
         if (probe->len >= TRIMS_LONG_LEN || probe->len * probe->row_size > TRIMS_LONG_SIZE) {
-            *probe->trim =
-                trims_cell(writer, probe->trim, TROUPE_STORE_PUT, names->data + names->size);
-            names->size += TRIMS_NAME_SIZE;
+            trims_replace(writer, probe->trim);
         }
     }
     return TROUPE_OK;
@@ -90,10 +91,7 @@ static troupe_err_t trims_probe(trp_writer_t *writer, trims_probe_t *probes, siz
 /* An entity may compact with every request, so its short log is not worth a read. */
 static bool trims_needs_probe(const troupe_store_row_t *row)
 {
-    return row->op == TROUPE_STORE_TRIM &&
-           (row->seq > TRIMS_LONG_LEN ||
-            row->shard - trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) <
-                TROUPE_KIND_SHARDS);
+    return row->op == TROUPE_STORE_TRIM && row->seq > TRIMS_LONG_LEN;
 }
 
 troupe_err_t trp_trims_replace_long(trp_writer_t *writer)
@@ -106,7 +104,9 @@ troupe_err_t trp_trims_replace_long(trp_writer_t *writer)
     for (size_t i = 0; i < rows_len && err == TROUPE_OK;) {
         size_t len = 0;
         for (; i < rows_len && len < TRIMS_PROBES_LEN; i++) {
-            if (trims_needs_probe(&rows[i])) {
+            if (rows[i].op == TROUPE_STORE_TRIM && rows[i].version > TRIMS_LONG_SIZE) {
+                trims_replace(writer, &rows[i]);
+            } else if (trims_needs_probe(&rows[i])) {
                 probes[len++] = (trims_probe_t){.trim = &rows[i]};
             }
         }
@@ -175,17 +175,24 @@ static void trims_drop_first(trp_writer_t *writer)
     writer->trim_from = 0;
 }
 
-static void trims_on_first(void *context, size_t index, const troupe_store_row_t *row)
+/* The numbers of a page's rows; 0: it has none. */
+typedef struct trims_page {
+    uint64_t first;
+    uint64_t last;
+} trims_page_t;
+
+static void trims_on_row(void *context, size_t index, const troupe_store_row_t *row)
 {
+    trims_page_t *page = context;
     (void)index;
-    *(troupe_store_row_t *)context =
-        (troupe_store_row_t){.seq = row->seq, .body.size = row->body.size};
+    page->first = page->first != 0 ? page->first : row->seq;
+    page->last = row->seq;
 }
 
 /* Looks at one trim for each batch, so that many of them do not delay the lease. */
 troupe_err_t trp_trims_add_step(trp_writer_t *writer)
 {
-    troupe_store_row_t first = {.seq = UINT64_MAX};
+    trims_page_t page = {0};
     size_t end = 0;
     if (writer->trims_at == writer->trims.size) {
         trp_buf_clear(&writer->trims);
@@ -195,22 +202,32 @@ troupe_err_t trp_trims_add_step(trp_writer_t *writer)
         return trims_adopt(writer);
     }
     troupe_store_row_t row = trims_first(writer, &end);
+    /* A step is longer than the rest of its batch, or else a fast writer would outrun it. Rows differ in size, so only a
+     * read tells how many fit. */
+    const uint64_t len = (writer->are_trims_slow ? TRIMS_SLOW_STEP_LEN : TRIMS_STEP_LEN) +
+                         writer->batch.rows.size / sizeof(row);
     const troupe_store_query_t query = {
-        TROUPE_STORE_LOG, {.shard = row.shard, .key = row.key, .seq = writer->trim_from}, 1, 1};
-    troupe_err_t err = writer->store->read(writer->store, &query, 1, trims_on_first, &first);
+        TROUPE_STORE_LOG,
+        {.shard = row.shard, .key = row.key, .seq = writer->trim_from},
+        (uint32_t)len,
+        TRIMS_STEP_SIZE};
+    const troupe_err_t err =
+        writer->trim_from <= row.seq
+            ? writer->store->read(writer->store, &query, 1, trims_on_row, &page)
+            : TROUPE_OK;
     if (err == TROUPE_EUNREACHABLE) {
         return err;
     }
-    if (err != TROUPE_OK) {
+    if (err != TROUPE_OK) { /* A row that cannot be read may still be deleted. */
+        page.first = trp_max(page.first, writer->trim_from);
+        page.last = page.first + TRIMS_SLOW_STEP_LEN;
+    }
+    if (err != TROUPE_OK && page.first == 0) {
         trims_drop_first(writer);
         return TROUPE_OK;
     }
-    /* A step is longer than the rest of its batch, or else a fast writer would outrun it. */
-    const uint64_t len = trp_min((writer->are_trims_slow ? TRIMS_SLOW_STEP_LEN : TRIMS_STEP_LEN) +
-                                     writer->batch.rows.size / sizeof(row),
-                                 TRIMS_STEP_SIZE / (first.body.size + 1));
-    if (first.seq <= row.seq) {
-        row.seq = trp_min(row.seq, first.seq + len);
+    if (page.first != 0 && page.first <= row.seq) {
+        row.seq = trp_min(row.seq, page.last);
     } else {
         row = trims_cell(writer, &row, TROUPE_STORE_DELETE, writer->step_name);
     }

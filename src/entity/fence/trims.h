@@ -8,6 +8,8 @@
  *
  *     key: the log's     name: shard 8 | seq 8     version: the writer
  *
+ * A trim's `version` may give the most bytes that it removes. Otherwise the writer samples a long log.
+ *
  * A trim of few rows can take too long as well, and then the server seems to be away. So a batch without an answer is
  * sent again without its trims. These follow in steps too, but have no cell.
  *
