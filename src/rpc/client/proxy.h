@@ -35,8 +35,9 @@ struct troupe_proxy {
     trp_pending_table_t *pending;
     const troupe_service_t *service;
     trp_client_stats_t *client_stats; /* NULL: calls are not counted. */
-    trp_log_t *log;                   /* The node's log, for dumped calls. */
-    trp_entry_t *entry;               /* NULL: all calls go to `fixed`. */
+    trp_log_t *log;                   /* The node's log, for dumped and slow calls. */
+    uint64_t slow_ns;
+    trp_entry_t *entry; /* NULL: all calls go to `fixed`. */
     trp_balancer_choice_t fixed;
     /* Holds the verdict on the version of `fixed`; NULL: same as ours. */
     trp_entry_t *version_entry;
@@ -171,6 +172,9 @@ troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *re
 void trp_inflight_log(trp_inflight_t *inflight, const void *message);
 void trp_inflight_log_result(const trp_inflight_t *inflight, troupe_err_t error,
                              const troupe_result_t *result);
+/* Warns of a call whose result has taken `services.slow_ms`. */
+void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_err_t error,
+                           const troupe_result_t *result);
 /* Begin and end a call. Ending counts the call and ends its interceptors; ending it again does nothing. */
 static inline void trp_inflight_begin(trp_inflight_t *inflight, const troupe_request_t *request)
 {

@@ -250,7 +250,8 @@ static troupe_err_t outcome_status(const trp_outcome_t *outcome)
 }
 
 /* A method of another service is a wrong argument, and is not counted. */
-static void inflight_count(const trp_inflight_t *inflight, troupe_err_t error)
+static void inflight_count(const trp_inflight_t *inflight, troupe_err_t error,
+                           const troupe_result_t *result)
 {
     const troupe_proxy_t *proxy = inflight->proxy;
     const troupe_service_t *service = proxy->service;
@@ -258,6 +259,10 @@ static void inflight_count(const trp_inflight_t *inflight, troupe_err_t error)
         bool is_oneway = (inflight->method->flags & TROUPE_METHOD_ONEWAY) != 0;
         trp_client_stats_count(proxy->client_stats, (uint32_t)(inflight->method - service->methods),
                                &inflight->tally, is_oneway ? 0 : inflight->begun_ns, error);
+        if (!is_oneway && inflight->begun_ns != 0 &&
+            TRP_UNLIKELY(trp_clock_coarse() >= inflight->begun_ns + proxy->slow_ns)) {
+            trp_inflight_log_slow(inflight, error, result);
+        }
     }
 }
 
@@ -289,7 +294,7 @@ static void inflight_end(trp_inflight_t *inflight, troupe_err_t error,
                          const troupe_result_t *result)
 {
     if (inflight->tally.is_open && inflight->proxy->client_stats != NULL) {
-        inflight_count(inflight, error);
+        inflight_count(inflight, error, result);
     }
     inflight->tally.is_open = false;
     if (TRP_UNLIKELY(inflight->tally.dump != 0)) {

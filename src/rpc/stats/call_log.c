@@ -179,6 +179,25 @@ TRP_NOINLINE void trp_inflight_log(trp_inflight_t *inflight, const void *message
     call_log_rest(&call_log);
 }
 
+/* A request carries no time of arrival, so only its caller knows how long it has waited for its turn and its commit. */
+TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_err_t error,
+                                        const troupe_result_t *result)
+{
+    const troupe_proxy_t *proxy = inflight->proxy;
+    const uint64_t now = trp_clock_now();
+    char servant[TROUPE_REF_TEXT_SIZE];
+    if ((inflight->method->flags & TROUPE_METHOD_STREAM) != 0 || error == TROUPE_ECANCELED) {
+        return;
+    }
+    TRP_LOG_LIMITED(
+        proxy->log, trp_client_stats_slow_limit(proxy->client_stats), now, TROUPE_LOG_RPC,
+        TROUPE_LOG_WARN, "call.slow",
+        "service=%s method=%s side=caller servant=%s duration_ms=%llu error=%s",
+        proxy->service->name, inflight->method->name,
+        troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
+        (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error));
+}
+
 static const troupe_layout_t *result_layout(const troupe_method_t *method,
                                             const troupe_result_t *result)
 {

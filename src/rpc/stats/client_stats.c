@@ -39,6 +39,7 @@ struct trp_client_stats {
     char *service; /* Copies: a contract may be loaded for one call. */
     char **methods;
     uint32_t method_len;
+    trp_log_limit_t slow_limit;
     _Atomic bool is_dumped;
     _Atomic uint32_t dumped;                                 /* The number of logged calls. */
     client_stats_stripe_t stripes[CLIENT_STATS_STRIPES + 1]; /* The last one is shared. */
@@ -133,6 +134,11 @@ uint32_t trp_client_stats_dump_number(trp_client_stats_t *client_stats)
 {
     uint32_t number = atomic_fetch_add_explicit(&client_stats->dumped, 1, memory_order_relaxed) + 1;
     return number != 0 ? number : 1;
+}
+
+trp_log_limit_t *trp_client_stats_slow_limit(trp_client_stats_t *client_stats)
+{
+    return &client_stats->slow_limit;
 }
 
 bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service,

@@ -17,6 +17,8 @@
 
 #include <troupe/services.h>
 
+#include "base/log.h"
+
 #define TRP_CLIENT_STATS_TABLE_MAX 4096u /* Service versions; further ones are not counted. */
 
 typedef struct trp_client_stats trp_client_stats_t;
@@ -49,6 +51,8 @@ trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *client_stats
 /* Whether the service's calls are logged, and the number for the next logged call. */
 bool trp_client_stats_is_dumped(trp_client_stats_t *client_stats);
 uint32_t trp_client_stats_dump_number(trp_client_stats_t *client_stats);
+/* Bounds the warnings of slow calls. */
+trp_log_limit_t *trp_client_stats_slow_limit(trp_client_stats_t *client_stats);
 /* Turns logging on or off for a service, or for all if NULL. False: no such service was called. */
 bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service,
                                  bool is_on);

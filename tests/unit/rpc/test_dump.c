@@ -244,6 +244,7 @@ static void slow_and_failed_calls_are_logged_at_a_bounded_rate(void)
     booth_answer_later(&booth, 3);
     CHECK_OK(troupe_slot_take(&slot, NULL));
     CHECK_LOGGED("call.slow ", "method=later key=k7 principal=ann duration_ms=", "error=TROUPE_OK");
+    CHECK_LOGGED("call.slow ", "method=later side=caller servant=", "error=TROUPE_OK");
     request = calc_request(request.proxy, CALC_SECRET, NULL);
     const uint64_t start_ns = trp_clock_now();
     for (int i = 0; i < 100; i++) {
