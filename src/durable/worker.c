@@ -7,7 +7,10 @@
  *           <-- FETCH with -       <-- verdicts ---
  *               verdicts
  *
- * If an entry's handler holds the parent, the verdicts wait for its end, and the child then sends the rest of the batch. */
+ * If an entry's handler holds the parent, the verdicts wait for its end, and the child then sends the rest of the batch.
+ *
+ * A parent that ends kills the child before that has read the verdicts. Both run on one dispatcher, so the parent also
+ * puts the verdicts into the child's state. */
 
 #include <troupe/timer.h>
 
@@ -18,13 +21,15 @@
 #include "base/number.h"
 #include "base/sized.h"
 #include "durable/client.h"
+#include "entity/mail/send.h"
 #include "entity/state.h"
+#include "entity/state/transaction.h"
 
 #define WORKER_BATCH_LEN 64u
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
 #define WORKER_WAIT_MS 2000u
 #define WORKER_OLD_TOPIC_MS 500u /* Between two tries to keep an entry of an older topic. */
-#define WORKER_OLD_TOPIC_TIMER 2u
+#define WORKER_PAUSE_TIMER 2u
 #define WORKER_VERDICTS_SIZE_MAX (TRP_DURABLE_BATCH_LEN * TRP_VARINT_SIZE_MAX)
 /* The shortest time between two reports of progress. */
 #define WORKER_PROGRESS_NS (50 * TRP_NS_PER_MS)
@@ -43,7 +48,19 @@ typedef struct worker {
     trp_buf_t batch;         /* These three are a child's: the frame that its parent is handling, */
     size_t settled_size;     /* the verdicts from earlier parts of that batch, */
     uint64_t batch_until_ns; /* and when it gives the rest back. */
+    bool is_unread;          /* The parent has not begun that batch. */
+    bool is_stuck;           /* A handler of the parent has outlasted `timeout_ms`. */
+    uint32_t timeout_ms;     /* The consumer's time for an entry; 0: not known yet. */
+    struct worker_commit *commit; /* NULL: no verdicts wait for the parent's commit. */
 } worker_t;
+
+/* Verdicts that count once the parent's writes are committed. A child that stops before then moves its state here. */
+typedef struct worker_commit {
+    worker_t *worker; /* The child's state, or `stopped`. NULL: the child has stopped waiting. */
+    worker_t stopped;
+    size_t size;
+    uint8_t verdicts[];
+} worker_commit_t;
 
 /* A topic of release 0.2 stores no options, so the frame also has a value for those that are not given. */
 static uint64_t worker_flags(const troupe_consumer_options_t *options)
@@ -92,7 +109,7 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     trp_durable_frame_t frame = worker->fetch;
     frame.name = trp_view_from_string(worker->name);
     frame.items = trp_buf_view(&worker->verdicts);
-    frame.len = worker->is_ending || worker->is_retired ? 0 : frame.len;
+    frame.len = worker->is_ending || worker->is_retired || worker->is_stuck ? 0 : frame.len;
     frame.wait_ms = frame.len == 0 ? 0 : trp_min(wait_ms, WORKER_WAIT_MS);
     return frame;
 }
@@ -267,8 +284,35 @@ static bool worker_must_retire(const worker_t *worker)
            atomic_load(&trp_entities_of(worker->client.node)->phase) != TRP_ENTITIES_RUNNING;
 }
 
+/* Entries would time out in the mailbox of such a parent, and become dead letters without a try. */
+static bool worker_is_parent_stuck(troupe_actor_t *self, const worker_t *worker)
+{
+    const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    return parent != NULL && worker->timeout_ms != 0 &&
+           trp_clock_add(trp_handler_since(parent), trp_clock_from_ms(worker->timeout_ms)) <=
+               troupe_now(self);
+}
+
+/* Replaces the failures that worker_ask_parent has prepared. */
+static void worker_set_verdicts(worker_t *worker, trp_view_t verdicts)
+{
+    worker->fetch.flags &= ~(uint64_t)TRP_DURABLE_BLAMES_ALL;
+    worker->verdicts.size = worker->settled_size;
+    (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
+}
+
+/* A batch that is still in the parent's mailbox goes back without failures. */
+static void worker_withdraw_unread(troupe_actor_t *self, worker_t *worker)
+{
+    const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    if (worker->is_unread && parent != NULL && trp_cell_has_mail(parent)) {
+        worker_set_verdicts(worker, trp_view_make("", 0));
+    }
+}
+
 static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
 {
+    worker->is_stuck = worker_is_parent_stuck(self, worker);
     worker->is_retired = worker_must_retire(worker);
     const trp_durable_frame_t frame = worker_frame(worker, WORKER_WAIT_MS);
     if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
@@ -299,6 +343,7 @@ static troupe_err_t worker_ask_parent(troupe_actor_t *self, worker_t *worker,
                          worker->batch.size, (uint32_t)timeout_ms, worker_on_verdicts, NULL);
     }
     worker->settled_size = worker->verdicts.size;
+    worker->is_unread = err == TROUPE_OK;
     while (err == TROUPE_OK && trp_durable_take_entry(&frame.items, &entry)) {
         worker->fetch.flags |= TRP_DURABLE_BLAMES_ALL;
         (void)!trp_buf_append_varint(&worker->verdicts, entry.seq << 1);
@@ -343,9 +388,17 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
     if (reply->error == TROUPE_OK && reply->message.type.id == worker->client.type.id &&
         trp_view_take_u8(&verdicts, &handled) == TROUPE_OK) {
         worker->is_ending = handled == TROUPE_EEND;
-        worker->fetch.flags &= ~(uint64_t)TRP_DURABLE_BLAMES_ALL;
-        worker->verdicts.size = worker->settled_size;
-        (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
+        worker_set_verdicts(worker, verdicts);
+    } else if (reply->error == TROUPE_ETIMEOUT || reply->error == TROUPE_ESTOPPED) {
+        worker_withdraw_unread(self, worker);
+    }
+    worker->is_unread = false;
+    if (worker->commit != NULL) { /* The store is late, which is no entry's fault. */
+        if (reply->error == TROUPE_ETIMEOUT) {
+            worker_set_verdicts(worker, trp_view_make("", 0));
+        }
+        worker->commit->worker = NULL;
+        worker->commit = NULL;
     }
     trp_durable_frame_t rest;
     worker->has_waited |= handled == TROUPE_EAGAIN;
@@ -355,8 +408,8 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
     }
     trp_buf_fini(&worker->batch);
     if (handled == TROUPE_EVERSION) {
-        return troupe_timer_once(self, WORKER_OLD_TOPIC_TIMER, worker->pause_ms,
-                                 worker->client.type, NULL, 0);
+        return troupe_timer_once(self, WORKER_PAUSE_TIMER, worker->pause_ms, worker->client.type,
+                                 NULL, 0);
     }
     return handled == TROUPE_ENOMEM ? trp_durable_client_pause(self, &worker->client)
                                     : worker_fetch(self, worker);
@@ -382,6 +435,11 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
     if (worker_must_retire(worker)) {
         return worker->is_retired && frame.items.size == 0 ? TROUPE_OK : worker_fetch(self, worker);
     }
+    if (worker->is_stuck) {
+        return troupe_timer_once(self, WORKER_PAUSE_TIMER, worker->pause_ms, worker->client.type,
+                                 NULL, 0);
+    }
+    worker->timeout_ms = (uint32_t)frame.ack_timeout_ms;
     worker->batch_until_ns = trp_clock_now() + trp_clock_from_ms((uint32_t)frame.ack_timeout_ms) /
                                                    TRP_DURABLE_BATCH_PART;
     return frame.items.size > 0 ? worker_ask_parent(self, worker, frame)
@@ -408,10 +466,16 @@ static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     worker_t *worker = state;
     (void)reason;
     worker->is_ending = true;
+    trp_buf_fini(&worker->batch);
+    if (worker->commit != NULL) {
+        worker->commit->stopped = *worker;
+        worker->commit->worker = &worker->commit->stopped;
+        return;
+    }
+    worker_withdraw_unread(self, worker);
     const trp_durable_frame_t frame = worker_frame(worker, 0);
     (void)!trp_durable_client_send(self, &worker->client, &frame, NULL);
     trp_buf_fini(&worker->verdicts);
-    trp_buf_fini(&worker->batch);
 }
 
 static const troupe_behavior_t worker_behavior = {
@@ -458,10 +522,91 @@ typedef struct worker_reply {
     uint8_t bytes[];
 } worker_reply_t;
 
+typedef struct worker_effect {
+    trp_effect_t effect;
+    worker_commit_t *commit;
+} worker_effect_t;
+
+/* A batch that was forwarded may come from a child on another dispatcher. */
+static bool worker_is_near(const trp_dispatcher_t *d, troupe_ref_t asker)
+{
+    return asker.node == d->uid && trp_id_is_ask(asker.id) &&
+           trp_id_dispatcher(asker.id) == d->index;
+}
+
+/* NULL: the child is elsewhere, or has stopped waiting for this batch. */
+static worker_t *worker_find(trp_dispatcher_t *d, troupe_ref_t asker)
+{
+    const troupe_actor_t *owner = worker_is_near(d, asker) ? trp_ask_owner(d, asker.id) : NULL;
+    return owner != NULL && owner->behavior == &worker_behavior
+               ? (void *)trp_cell_find(d, owner->id)->state
+               : NULL;
+}
+
+/* Sends the last FETCH of a child that has stopped. */
+static void worker_send_last(trp_dispatcher_t *d, const worker_t *worker)
+{
+    const troupe_entity_t topic = troupe_entity(worker->client.kind, worker->client.topic);
+    const trp_durable_frame_t frame = worker_frame(worker, 0);
+    trp_buf_t out;
+    trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
+    if (trp_durable_put_frame(&out, &frame) == TROUPE_OK) {
+        trp_entity_notify(d, &topic, worker->client.type, trp_buf_view(&out));
+    }
+    trp_buf_fini(&out);
+}
+
+/* After EUNREACHABLE the dispatcher may be ending, so the entries are left to time out. */
+static void worker_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss)
+{
+    worker_commit_t *commit = ((const worker_effect_t *)effect)->commit;
+    worker_t *worker = commit->worker;
+    if (worker != NULL) {
+        worker->commit = NULL;
+        if (loss == TROUPE_OK) {
+            worker_set_verdicts(worker, trp_view_make(commit->verdicts, commit->size));
+        }
+    }
+    if (worker == &commit->stopped) {
+        if (loss != TROUPE_EUNREACHABLE) {
+            worker_send_last(d, worker);
+        }
+        trp_buf_fini(&worker->verdicts);
+    }
+    trp_free(commit);
+}
+
+/* Precedes the reply with the same verdicts. Without memory, only that reply has them. */
+static void worker_record(troupe_actor_t *self, troupe_ref_t asker, trp_view_t verdicts)
+{
+    worker_t *worker = worker_find(self->dispatcher, asker);
+    if (worker == NULL || worker->commit != NULL || self->dispatcher->current != self) {
+        return;
+    }
+    if (!trp_cell_is_stateful(self)) {
+        worker_set_verdicts(worker, verdicts);
+        return;
+    }
+    const worker_effect_t later = {{worker_on_commit, sizeof(later), 0},
+                                   trp_alloc(sizeof(worker_commit_t) + verdicts.size)};
+    if (later.commit == NULL ||
+        trp_transaction_defer_effect(self->dispatcher, &later.effect) != TROUPE_OK) {
+        trp_free(later.commit);
+        return;
+    }
+    later.commit->worker = worker;
+    later.commit->size = verdicts.size;
+    memcpy(later.commit->verdicts, verdicts.data, verdicts.size);
+    worker->commit = later.commit;
+}
+
 /* ECANCELED ends the batch, and leaves this entry without a verdict. */
 static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *context)
 {
     worker_parent_t *parent = context;
+    if (parent->self->dispatcher->must_stop) {
+        return TROUPE_ECANCELED;
+    }
     const bool was_held = trp_handler_goes_on(parent->self);
     const troupe_err_t result = parent->fn(entry, parent->context);
     const trp_aborted_t aborted = trp_handler_take_aborted(parent->self);
@@ -484,6 +629,10 @@ static void worker_on_handled(troupe_actor_t *self, void *context, troupe_err_t 
     (void)!trp_buf_append_varint(&reply->buf, reply->seq << 1 | (error == TROUPE_OK));
     if (error != TROUPE_OK) { /* The actor may be ending, so the rest goes back to the topic. */
         reply->bytes[0] = TROUPE_OK;
+    }
+    if (error != TROUPE_ESTOPPED &&
+        (self->flags & TRP_CELL_HELD) == 0) { /* It was not cut short. */
+        worker_record(self, reply->to, trp_view_make(reply->bytes + 1, reply->buf.size - 1));
     }
     (void)!troupe_tell(self, reply->to, reply->type, reply->bytes, reply->buf.size);
     trp_free(reply);
@@ -523,6 +672,13 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         frame.op != TRP_DURABLE_ANSWER) {
         return false;
     }
+    worker_t *worker = worker_find(self->dispatcher, message->sender);
+    if (worker != NULL) {
+        worker->is_unread = false;
+    } else if (worker_is_near(self->dispatcher, message->sender) &&
+               trp_ask_owner(self->dispatcher, message->sender.id) == NULL) {
+        return true; /* The topic has taken the entries back. */
+    }
     worker_parent_t parent = {self, fn, context,
                               .delivery = {.fn = worker_call_parent, .context = &parent}};
     (void)trp_handler_take_aborted(self);
@@ -534,6 +690,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     } else if (parent.open_seq == 0 ||
                !worker_reply_later(&parent, message, trp_buf_view(&verdicts))) {
         bytes[0] = (uint8_t)(parent.open_seq == 0 ? err : TROUPE_ENOMEM);
+        worker_record(self, message->sender, trp_buf_view(&verdicts));
         (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);
     }
     return true;

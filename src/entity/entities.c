@@ -159,7 +159,7 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
                                              .ended = trp_instance_ended,
                                              .aborted = trp_transaction_aborted,
                                              .failed = trp_transaction_failed,
-                                             .settle = trp_transaction_settle,
+                                             .settle = trp_instance_settle,
                                              .must_defer = trp_transaction_must_defer,
                                              .defer = trp_transaction_defer,
                                              .defer_effect = trp_transaction_defer_effect};

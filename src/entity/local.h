@@ -109,7 +109,12 @@ typedef struct trp_entity_extra {
     struct entity_timer *firing;  /* Its handler has not succeeded yet. It is not in the heap. */
     uint32_t timers_capacity;
     uint32_t timers_len;
-    uint8_t guard; /* trp_guard_state_t */
+    /* A handler has held up the timers that were due at this time, so they overtake the mail. 0: none. */
+    uint64_t overdue_ms;
+    bool is_timer_queued; /* The callback that fires the first of them is on its way. */
+    bool has_told_itself; /* Such a message may be waiting for a commit. */
+    bool awaits_mail;     /* `start` has failed, and the entity exists only to keep `saved`. */
+    uint8_t guard;        /* trp_guard_state_t */
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */
     bool would_erase;
     uint16_t unknown_type;

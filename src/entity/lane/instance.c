@@ -107,6 +107,15 @@ troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_t
                : TROUPE_EFULL;
 }
 
+void trp_instance_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_entity_t *entity = trp_entity_of(cell);
+    trp_transaction_settle(d, cell);
+    if (TRP_UNLIKELY(entity->extra != NULL && entity->extra->overdue_ms != 0)) {
+        trp_entity_timers_overtake(entity);
+    }
+}
+
 /* ---- stopping -------------------------------------------------------------------------------- */
 
 bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity)
@@ -173,7 +182,7 @@ static void instance_pass_mail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe
     }
 }
 
-/* Starts a new entity that takes over the mail and the saved state. An entity that never started gets no successor,
+/* Starts a new entity that takes over the mail and the saved state. An entity that never started passes no mail on,
  * so that failing starts cannot loop. */
 static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason)
 {
@@ -182,9 +191,12 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
     trp_view_t saved =
         entity->extra != NULL ? trp_buf_view(&entity->extra->saved) : trp_view_make(NULL, 0);
     bool is_closing = shard->state == TRP_SHARD_CLOSING;
-    bool has_work =
-        instance_has_mail(cell) || (saved.size > 0 && entity->has_failed && !is_closing);
-    bool may_follow = entity->has_started && (reason == TROUPE_OK || entity->has_failed) &&
+    bool keeps_state = saved.size > 0 && entity->extra->awaits_mail && !is_closing;
+    bool has_own_mail = entity->has_failed && trp_transaction_redirect(entity, cell) > 0;
+    bool has_work = has_own_mail || instance_has_mail(cell) ||
+                    (saved.size > 0 && entity->has_failed && !is_closing);
+    bool may_follow = (entity->has_started || keeps_state) &&
+                      (reason == TROUPE_OK || entity->has_failed) &&
                       (cell->flags & TRP_CELL_KILLED) == 0 && !trp_shard_is_lost(local, shard) &&
                       (!is_closing || local->d->now < shard->until_ns);
     trp_entity_t *successor = NULL;
@@ -193,7 +205,12 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
                                                                entity->has_failed, &successor)
                                               : TROUPE_ESTOPPED;
     if (err == TROUPE_OK) {
-        instance_pass_mail(local->d, cell, successor->cell);
+        if (entity->has_started) {
+            instance_pass_mail(local->d, cell, successor->cell);
+        }
+        if (has_own_mail) { /* The successor's load queues behind that commit. */
+            (void)trp_transaction_redirect(entity, successor->cell);
+        }
         if (saved.size > 0) {
             successor->extra = entity->extra;
             successor->extra->entity = successor;
@@ -226,7 +243,7 @@ void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     trp_entity_t *entity = trp_entity_of(cell);
     trp_shard_t *shard = entity->shard;
     troupe_kind_t *kind = trp_entity_config(entity)->kind;
-    bool has_failed = reason != TROUPE_OK || !entity->has_started;
+    bool has_failed = reason != TROUPE_OK || entity->has_failed || !entity->has_started;
     if (trp_cell_is_stateful(cell)) {
         trp_transaction_settle(d, cell);
     }

@@ -138,17 +138,32 @@ static void loader_fail(troupe_actor_t *self, const loader_page_t *page, troupe_
     }
 }
 
-/* A `start` that fails after a wait takes no mail, so its successors would loop. Only a state that exists nowhere but
- * in memory is worth that. */
+/* A state that exists only in memory passes to a successor, which does not start until it is needed. */
+static void loader_note_failed_start(trp_entity_t *entity)
+{
+    entity->has_started = false;
+    if (entity->extra != NULL) {
+        entity->extra->awaits_mail = true;
+    }
+}
+
+/* A singleton needs no mail. In a move, the entity must end to pass its state on. */
+static bool loader_awaits_mail(const trp_entity_t *entity)
+{
+    return entity->extra != NULL && entity->extra->awaits_mail &&
+           !trp_cell_has_mail(entity->cell) && entity->shard->state != TRP_SHARD_CLOSING &&
+           (!trp_entity_config(entity)->options.is_singleton ||
+            entity->cell->dispatcher->now < entity->shard->until_ns);
+}
+
 static void loader_on_started(troupe_actor_t *self, void *context, troupe_err_t error)
 {
     trp_entity_t *entity = trp_entity_of(self);
     const bool is_ending =
         entity->has_failed || trp_local_of(self->dispatcher)->aborted != TROUPE_OK;
     (void)context;
-    if (error != TROUPE_OK && is_ending &&
-        (entity->extra == NULL || entity->extra->saved.size == 0)) {
-        entity->has_started = false;
+    if (error != TROUPE_OK && is_ending) {
+        loader_note_failed_start(entity);
     }
 }
 
@@ -164,6 +179,7 @@ static void loader_start(troupe_actor_t *self)
     err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "start", entity->seq, err);
+        loader_note_failed_start(entity);
         trp_fail(self->dispatcher, self, err);
     }
     entity->has_started = err == TROUPE_OK && !self->dispatcher->must_stop;
@@ -177,6 +193,9 @@ static void loader_start(troupe_actor_t *self)
 static void loader_take_page(troupe_actor_t *self, void *context)
 {
     loader_page_t *page = context;
+    if (trp_entity_of(self)->extra != NULL) {
+        trp_entity_of(self)->extra->awaits_mail = false;
+    }
     if ((self->flags & TRP_CELL_NEWBORN) != 0) {
         trp_cell_run_init(self->dispatcher, self);
     }
@@ -211,14 +230,15 @@ static void loader_ask(trp_local_t *local, trp_read_t *read, uint64_t owner)
     trp_writer_read(atomic_load(&local->entities->writer), local->d->index, read);
 }
 
-/* False: the page must wait for the lease, or for its turn as a suspect. */
+/* False: the page must wait for mail, for the lease, or for its turn as a suspect. */
 static bool loader_try_page(trp_local_t *local, trp_read_t *read)
 {
     troupe_actor_t *cell = trp_cell_find(local->d, read->owner);
     loader_page_t page = {.read = read, .what = "store", .error = read->error};
     if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0 &&
         !trp_entity_of(cell)->is_deleted) {
-        if (!trp_lease_holds(local, trp_entity_of(cell)->shard)) {
+        if (loader_awaits_mail(trp_entity_of(cell)) ||
+            !trp_lease_holds(local, trp_entity_of(cell)->shard)) {
             return false;
         }
         troupe_err_t verdict = trp_guard_check(trp_entity_of(cell), read);

@@ -3,6 +3,7 @@
 
 #include "entity/state/timers.h"
 
+#include "actor/api/send.h"
 #include "base/array.h"
 #include "base/memory.h"
 #include "base/number.h"
@@ -408,6 +409,54 @@ static void timers_fire(troupe_actor_t *self, void *context)
     }
 }
 
+static bool timers_may_fire(const trp_entity_t *entity)
+{
+    return (entity->cell->flags & TRP_CELL_BLOCKED) == 0 &&
+           entity->shard->state == TRP_SHARD_OPEN &&
+           trp_lease_holds(trp_local_of(entity->cell->dispatcher), entity->shard);
+}
+
+/* NULL: no timer may overtake the mail now. */
+static entity_timer_t *timers_next_overdue(const trp_entity_t *entity)
+{
+    entity_timer_t *first = timers_first(entity);
+    if (first == NULL || first->due_ms > trp_min(entity->extra->overdue_ms, trp_clock_wall_ms())) {
+        entity->extra->overdue_ms = 0;
+        return NULL;
+    }
+    return timers_may_fire(entity) ? first : NULL;
+}
+
+static troupe_err_t timers_on_turn(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    const trp_entity_t *entity = trp_entity_of(self);
+    entity_timer_t *timer = timers_next_overdue(entity);
+    entity->extra->is_timer_queued = false;
+    if (timer != NULL) {
+        timers_fire(self, timer);
+    }
+    return TROUPE_OK;
+}
+
+/* The next handler begins in the same activation, so the alarm may never find a busy entity without a hold. The timer
+ * needs a callback of its own in between, and the answer to a held actor is one that overtakes the mail. */
+void trp_entity_timers_overtake(trp_entity_t *entity)
+{
+    troupe_actor_t *cell = entity->cell;
+    uint64_t ask = 0;
+    if (entity->extra->is_timer_queued || timers_next_overdue(entity) == NULL ||
+        trp_ask_open(cell, 0, TIMERS_RETRY_MS, timers_on_turn, NULL, &ask) != TROUPE_OK) {
+        return;
+    }
+    entity->extra->is_timer_queued = true;
+    (void)!troupe_hold(cell, 0);
+    trp_ask_reply_fail(cell->dispatcher, trp_dispatcher_ref(cell->dispatcher, ask),
+                       TROUPE_ETIMEOUT);
+    troupe_release(cell);
+    trp_handler_end(cell, TROUPE_OK);
+}
+
 static void timers_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_entity_t *entity = TRP_CONTAINER_OF(alarm, trp_entity_extra_t, alarm)->entity;
@@ -422,9 +471,11 @@ static void timers_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
             timers_settle(entity->extra, other, i); /* It can only move up. */
         }
         timers_arm(entity);
-    } else if ((entity->cell->flags & TRP_CELL_BLOCKED) != 0 ||
-               entity->shard->state != TRP_SHARD_OPEN ||
-               !trp_lease_holds(trp_local_of(d), entity->shard)) {
+    } else if (!timers_may_fire(entity)) {
+        /* A timer's own handler does not count, or a slow periodic timer would starve the mail. */
+        if ((entity->cell->flags & TRP_CELL_HELD) != 0 && entity->extra->firing == NULL) {
+            entity->extra->overdue_ms = now_ms;
+        }
         trp_alarm_set(d, alarm, d->now + TRP_LEASE_POLL_NS);
     } else {
         trp_activation_call(d, entity->cell, true, timers_fire, timer);

@@ -26,6 +26,9 @@ troupe_err_t trp_entity_timers_cancel_all(trp_entity_t *entity);
 /* Releases the guard of an entity that has started, unless a timer is overdue from before its shard opened. */
 void trp_entity_timers_release_guard(trp_entity_t *entity);
 
+/* Follows a settled callback. If a handler has held up a timer, that timer fires before the next mail. */
+void trp_entity_timers_overtake(trp_entity_t *entity);
+
 /* Frees the timers of an entity that has ended. Returns when the first is due; 0: it had none. */
 uint64_t trp_entity_timers_fini(trp_entity_t *entity);
 

@@ -289,6 +289,11 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
     trp_balance_keep(d, message->type != 0);
     if (transaction_is_running(d, message->sender)) {
         trp_message_extension(message)[2] = d->current->id;
+        if (to.id == d->current->id &&
+            trp_entity_config(trp_entity_of(d->current))->options.is_durable &&
+            trp_entity_extra(trp_entity_of(d->current)) != NULL) {
+            trp_entity_of(d->current)->extra->has_told_itself = true;
+        }
         trp_mail_queue_push(&local->sent, message);
         trp_activation_request_settle(d);
         return;
@@ -297,6 +302,24 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
     transaction_send_at(local, message,
                         cell != NULL ? transaction_position(local, trp_entity_of(cell))
                                      : local->position);
+}
+
+uint32_t trp_transaction_redirect(const trp_entity_t *entity, const troupe_actor_t *receiver)
+{
+    trp_dispatcher_t *d = entity->cell->dispatcher;
+    const troupe_ref_t own = trp_dispatcher_ref(d, entity->cell->id);
+    uint32_t len = 0;
+    if (entity->extra == NULL || !entity->extra->has_told_itself) {
+        return 0;
+    }
+    for (trp_message_t *at = trp_local_of(d)->deferred.first; at != NULL; at = at->next) {
+        if (at->sender == own.id && troupe_ref_equal(transaction_receiver(at), own)) {
+            at->sender = receiver->id;
+            at->target = receiver->id;
+            len++;
+        }
+    }
+    return len;
 }
 
 /* A new reference to a body that holds the message's bytes or object. NULL: no memory. */
@@ -370,6 +393,7 @@ void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_er
     }
     entity->has_failed = true;
     transaction_discard(trp_local_of(d));
+    troupe_unstash_all(cell); /* As in a restart. The successor takes over the mailbox. */
 }
 
 /* A write has changed the entity's memory too, and so has a firing timer. Only a new load undoes that. */

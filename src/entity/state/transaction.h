@@ -35,6 +35,9 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
 /* Whether some of its writes are neither confirmed nor lost. */
 bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entity);
 
+/* Counts the messages that the entity has told itself and that still wait for a commit. They go to `receiver`. */
+uint32_t trp_transaction_redirect(const trp_entity_t *entity, const troupe_actor_t *receiver);
+
 /* The hooks of these names, and the writer's task. */
 bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error,
                              const char *text);

@@ -1,0 +1,296 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A request that is slow or fails must not cost its actor's other work: timers, effects, states and entries. */
+
+#include "simulator/counter.h"
+
+#define TOPIC "jobs"
+#define ENTRIES 6u
+#define STUCK_MS 600000u
+
+static struct interference_seen {
+    uint32_t starts;
+    bool fails_start;
+    uint32_t wait_ms; /* An entry or a start waits this long; 0: it does not wait. */
+    uint64_t odd_seq; /* The first try of this entry runs `odd_command` too. */
+    const char *odd_command;
+    uint32_t tries[ENTRIES + 1];
+    uint32_t failures[ENTRIES + 1];
+} seen;
+
+static troupe_err_t end_wait(troupe_actor_t *self, void *state TRP_UNUSED,
+                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_release(self);
+    return seen.fails_start ? TROUPE_EFAILED : TROUPE_OK;
+}
+
+static troupe_err_t wait_for(troupe_actor_t *self, uint32_t time_ms)
+{
+    CHECK_OK(troupe_hold(self, UINT32_MAX));
+    return troupe_sleep(self, time_ms, end_wait, NULL);
+}
+
+static troupe_err_t tell_self(troupe_actor_t *self, const char *command)
+{
+    return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, command, strlen(command));
+}
+
+static troupe_err_t take_entry(const troupe_entry_t *entry, void *self)
+{
+    seen.failures[entry->seq] = entry->failures;
+    if (++seen.tries[entry->seq] == 1 && entry->seq == seen.odd_seq) {
+        if (strcmp(seen.odd_command, "hang") == 0) {
+            return wait_for(self, STUCK_MS);
+        }
+        troupe_stop(self);
+        return TROUPE_OK;
+    }
+    if (troupe_entity_self(self).kind != NULL) {
+        CHECK_OK(troupe_entity_append(self, TROUPE_TYPE_TEXT, "+", 1));
+    }
+    return seen.wait_ms != 0 ? wait_for(self, seen.wait_ms) : TROUPE_OK;
+}
+
+static troupe_err_t receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    if (troupe_consumer_receive(self, message, take_entry, self)) {
+        return TROUPE_OK;
+    }
+    if (is_command(message, "wait")) {
+        return wait_for(self, 300);
+    }
+    if (is_command(message, "add second") && *(uint64_t *)state == 0) {
+        return troupe_stash(self);
+    }
+    if (is_command(message, "add first")) {
+        troupe_unstash_all(self);
+    }
+    if (is_command(message, "poll")) {
+        return troupe_entity_timer_every(self, 7, 100, TROUPE_TYPE_TEXT, "wait", 4);
+    }
+    if (is_command(message, "botch")) {
+        CHECK_OK(troupe_entity_delete(self));
+        troupe_abort(self, TROUPE_ABORT_REFUSAL, TROUPE_EREFUSED, NULL);
+    } else if (is_command(message, "add and tick") || is_command(message, "fail and tick")) {
+        CHECK_OK(tell_self(self, "tick0"));
+    }
+    return counter_receive(self, state, message);
+}
+
+static void prepare(uint32_t nodes, bool is_durable)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(uint64_t), .receive = receive};
+    seen = (struct interference_seen){0};
+    scene_prepare(nodes, is_durable);
+    scene.kind.behavior = &behavior;
+}
+
+static void end(void)
+{
+    scene_check_balance(0);
+    scene_end();
+}
+
+/* ---- entities -------------------------------------------------------------------------------- */
+
+static void timers_overtake_a_row_of_waiting_handlers(void)
+{
+    prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "a", "timers?");
+    for (uint32_t i = 0; i < 30; i++) {
+        scene_tell(0, "a", "wait");
+    }
+    troupe_sim_sleep(scene.sim, 5500);
+    CHECK_EQ_U64(scene.ticks[0], 1);
+    CHECK_EQ_U64(scene.ticks[1], 5);
+    scene_tell(0, "a", "poll"); /* A timer that is always due must leave turns to the mail. */
+    for (uint32_t i = 0; i < 5; i++) {
+        scene_tell(0, "a", "wait");
+    }
+    (void)scene_do(0, "a", "delete?");
+    end();
+}
+
+static void a_deletion_that_is_undone_keeps_the_timers(void)
+{
+    prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "a", "timers?");
+    scene_tell(0, "a", "botch");
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK_EQ_U64(scene.ticks[0], 1);
+    end();
+}
+
+static void a_tell_to_itself_survives_a_later_failure(void)
+{
+    prepare(1, true);
+    scene_begin();
+    CHECK_OK(troupe_sim_store_delay(scene.sim, 0, 50));
+    for (uint32_t i = 0; i < 5; i++) {
+        scene_tell(0, "a", "add and tick");
+        scene_tell(0, "a", "fail and tick");
+    }
+    scene_tell(0, "b", "add and tick");
+    scene_tell(0, "b", "fail");
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK_EQ_U64(scene.ticks[0], 6);
+    CHECK_EQ_U64(scene_do(0, "a", "get?").count, 5);
+    end();
+}
+
+static void stashed_mail_survives_a_failure(void)
+{
+    for (uint32_t way = 0; way < 4; way++) {
+        prepare(1, way % 2 == 0);
+        scene_begin();
+        scene_tell(0, "a", "add second");
+        scene_tell(0, "a", way < 2 ? "fail" : "botch");
+        troupe_sim_sleep(scene.sim, 1000);
+        scene_tell(0, "a", "add first");
+        CHECK_EQ_U64(scene_do(0, "a", "get?").count, 2);
+        end();
+    }
+}
+
+static troupe_err_t start_badly(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    seen.starts++;
+    if (seen.wait_ms != 0) {
+        return wait_for(self, seen.wait_ms);
+    }
+    return seen.fails_start ? TROUPE_EFAILED : TROUPE_OK;
+}
+
+static void a_failed_start_keeps_a_state_that_is_only_in_memory(void)
+{
+    for (uint32_t wait_ms = 0; wait_ms <= 10; wait_ms += 10) {
+        prepare(2, false);
+        scene.kind.start = start_badly;
+        scene_begin();
+        const char *key = scene_key_on(1);
+        (void)scene_do(0, key, "add?");
+        seen = (struct interference_seen){.fails_start = true, .wait_ms = wait_ms};
+        scene_tell(0, key, "fail");
+        troupe_sim_sleep(scene.sim, 3000);
+        CHECK_ERR(scene_ask(0, key, "get?", 3000, NULL), TROUPE_ESTOPPED);
+        scene_stop(1);
+        troupe_sim_sleep(scene.sim, 3000);
+        CHECK_LE_U64(seen.starts, 5);
+        seen.fails_start = false;
+        CHECK_EQ_U64(scene_do(0, key, "get?").count, 1);
+        end();
+    }
+}
+
+/* ---- consumers ------------------------------------------------------------------------------- */
+
+static troupe_err_t consume(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    const troupe_consumer_options_t options = {
+        .size = sizeof(options), .topic = TOPIC, .name = "all"};
+    return troupe_consumer_spawn(self, &options, NULL);
+}
+
+static troupe_err_t consumer_init(troupe_actor_t *self, void *state, const void *args TRP_UNUSED)
+{
+    return consume(self, state);
+}
+
+static void spawn_consumer(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .init = consumer_init, .receive = receive};
+    REQUIRE_OK(
+        troupe_node_spawn(troupe_sim_node(scene.sim, 0), &behavior, NULL, &(troupe_ref_t){0}));
+}
+
+static void begin_with_entries(void)
+{
+    troupe_producer_t *producer = NULL;
+    prepare(1, true);
+    scene.kind.start = consume;
+    scene_begin();
+    REQUIRE_OK(troupe_producer_open(troupe_sim_node(scene.sim, 0), TOPIC, 0, &producer));
+    for (uint32_t i = 0; i < ENTRIES; i++) {
+        CHECK_OK(troupe_producer_send(producer, TROUPE_TYPE_TEXT, "job", 3, PATIENCE_MS));
+    }
+    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, NULL));
+    troupe_producer_close(&producer);
+}
+
+static void check_each_entry_came_once(void)
+{
+    for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
+        CHECK_EQ_U64(seen.tries[seq], 1);
+        CHECK_EQ_U64(seen.failures[seq], 0);
+    }
+}
+
+static void a_stuck_worker_makes_no_dead_letters_of_other_entries(void)
+{
+    begin_with_entries();
+    seen.odd_seq = 1;
+    seen.odd_command = "hang";
+    spawn_consumer();
+    troupe_sim_sleep(scene.sim, STUCK_MS + 10000);
+    for (uint32_t seq = 2; seq <= ENTRIES; seq++) {
+        CHECK_EQ_U64(seen.tries[seq], 1);
+        CHECK_LE_U64(seen.failures[seq], 1);
+    }
+    end();
+}
+
+static void a_worker_that_stops_itself_acknowledges_its_work(void)
+{
+    for (uint32_t wait_ms = 0; wait_ms <= 10; wait_ms += 10) {
+        begin_with_entries();
+        seen = (struct interference_seen){.wait_ms = wait_ms, .odd_seq = 3, .odd_command = "stop"};
+        spawn_consumer();
+        troupe_sim_sleep(scene.sim, 5000);
+        CHECK_EQ_U64(seen.tries[4], 0);
+        spawn_consumer();
+        troupe_sim_sleep(scene.sim, 5000);
+        check_each_entry_came_once();
+        end();
+    }
+}
+
+/* The failures come before a batch, between its entries, and while its commit is open. */
+static void failed_requests_neither_fail_nor_repeat_the_entries_of_an_entity(void)
+{
+    for (uint32_t way = 0; way < 4; way++) {
+        begin_with_entries();
+        seen.wait_ms = way % 2 * 30;
+        CHECK_OK(troupe_sim_store_delay(scene.sim, 0, 50));
+        scene_tell(0, "a", way < 2 ? "get" : "wait");
+        while (way < 2 && seen.tries[1] == 0) {
+            troupe_sim_sleep(scene.sim, 5);
+        }
+        for (uint32_t i = 0; i < 8; i++) {
+            scene_tell(0, "a", "fail");
+            scene_tell(0, "a", "wait");
+        }
+        troupe_sim_sleep(scene.sim, 20000);
+        check_each_entry_came_once();
+        CHECK_EQ_U64(scene_do(0, "a", "get?").count, ENTRIES);
+        end();
+    }
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(timers_overtake_a_row_of_waiting_handlers),
+    CHECK_CASE(a_deletion_that_is_undone_keeps_the_timers),
+    CHECK_CASE(a_tell_to_itself_survives_a_later_failure),
+    CHECK_CASE(stashed_mail_survives_a_failure),
+    CHECK_CASE(a_failed_start_keeps_a_state_that_is_only_in_memory),
+    CHECK_CASE(a_stuck_worker_makes_no_dead_letters_of_other_entries),
+    CHECK_CASE(a_worker_that_stops_itself_acknowledges_its_work),
+    CHECK_CASE(failed_requests_neither_fail_nor_repeat_the_entries_of_an_entity),
+};
+
+CHECK_MAIN("simulator.interference", cases)
