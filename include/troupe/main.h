@@ -59,6 +59,10 @@ typedef struct troupe_main_options {
  * port and inbox are closed. Since 0.3. */
 TROUPE_API int troupe_main_with(int argc, char **argv, const troupe_main_options_t *options);
 
+/* The default log of troupe_main, as a troupe_log_fn for other nodes. If nobody reads standard error, it drops and
+ * counts records, so that the node stays in its cluster. It ignores `user`. Any thread. Since 0.4. */
+TROUPE_API void troupe_log_to_stderr(const troupe_log_record_t *record, void *user);
+
 TROUPE_END_DECLS
 
 #endif

@@ -187,17 +187,10 @@ private:
         detail::instance<A>::describe(raw(), options);
     }
 
-    TROUPE_ABI static void print(const troupe_log_record_t *record, void *)
-    {
-        char line[1024];
-        troupe_log_format_text(record, line, sizeof(line));
-        (void)std::fprintf(stderr, "%s\n", line);
-    }
-
     TROUPE_ABI static detail::shared_node start(troupe_node_options_t options, duration timeout)
     {
         if (options.log == nullptr) {
-            options.log = print;
+            options.log = troupe_log_to_stderr;
             options.log_level = options.log_level != 0 ? options.log_level : TROUPE_LOG_WARN;
         }
         troupe_node_t *made = nullptr;

@@ -12,12 +12,16 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include <troupe/main.h>
+
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/text.h"
 
 #define LOG_LINE_SIZE 4096 /* A writable pipe takes this much without blocking. */
 #define LOG_WAIT_NS (250 * TRP_NS_PER_MS)
+
+static trp_log_sink_t stderr_sink = {.fd = STDERR_FILENO, .mutex = PTHREAD_MUTEX_INITIALIZER};
 
 static int sink_open_file(const char *path)
 {
@@ -109,4 +113,12 @@ void trp_log_sink_write(const troupe_log_record_t *record, void *user)
         pthread_mutex_lock(&sink->mutex);
     }
     pthread_mutex_unlock(&sink->mutex);
+}
+
+void troupe_log_to_stderr(const troupe_log_record_t *record, void *user)
+{
+    (void)user;
+    if (record != NULL) {
+        trp_log_sink_write(record, &stderr_sink);
+    }
 }

@@ -15,8 +15,8 @@ typedef struct trp_log_sink {
     int fd;
     bool is_json;
     const char *path; /* NULL: standard error. Borrowed. */
-    pthread_mutex_t
-        mutex;        /* Keeps other threads from taking the space between a poll and its write. */
+    /* Keeps other threads from taking the space between a poll and its write. */
+    pthread_mutex_t mutex;
     uint64_t dropped; /* Records since the last write; under the mutex. */
 } trp_log_sink_t;
 

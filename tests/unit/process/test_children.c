@@ -321,6 +321,23 @@ static void troupe_main_drops_and_counts_records_while_nobody_reads_its_log(void
     run_in_child(run_main_with_an_unread_log);
 }
 
+static void run_a_node_with_an_unread_log(void)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.log = troupe_log_to_stderr;
+    options.log_level = TROUPE_LOG_WARN;
+    troupe_log_to_stderr(NULL, NULL);
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    CHECK_OK(fill_the_log(node, NULL, NULL));
+    finish();
+}
+
+static void an_embedded_node_drops_and_counts_records_while_nobody_reads_stderr(void)
+{
+    run_in_child(run_a_node_with_an_unread_log);
+}
+
 /* ---- fork ------------------------------------------------------------------------------------ */
 
 static void call_the_parents_node(void)
@@ -420,13 +437,18 @@ static void a_node_comes_back_while_a_forked_worker_lives(void)
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     char folder[] = "/tmp/troupe-children-XXXXXX";
     char address[32];
+    char monitor[32];
     char path[64];
     uint32_t number = 0;
-    const int reserved[] = {reserve_port(&number), reserve_port(&options.link_direct_port)};
+    uint32_t monitor_number = 0;
+    const int reserved[] = {reserve_port(&number), reserve_port(&options.link_direct_port),
+                            reserve_port(&monitor_number)};
+    (void)snprintf(monitor, sizeof(monitor), "127.0.0.1:%u", monitor_number);
     CHECK(mkdtemp(folder) != NULL);
     (void)snprintf(address, sizeof(address), "127.0.0.1:%u", number);
     (void)snprintf(path, sizeof(path), "%s/socket", folder);
     options.bind = address;
+    options.monitor_address = monitor;
     options.admin_socket = path;
     options.link_direct = true;
     REQUIRE_OK(troupe_node_create(&options, &node));
@@ -442,7 +464,7 @@ static void a_node_comes_back_while_a_forked_worker_lives(void)
     finish();
     (void)snprintf(path, sizeof(path), "%s/socket.lock", folder);
     CHECK(unlink(path) == 0 && rmdir(folder) == 0 && close(reserved[0]) == 0 &&
-          close(reserved[1]) == 0);
+          close(reserved[1]) == 0 && close(reserved[2]) == 0);
 }
 
 static const check_case_t cases[] = {
@@ -453,6 +475,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(troupe_main_tells_of_its_stop_and_keeps_the_node_for_an_open_port),
     CHECK_CASE(troupe_main_gets_an_early_threads_signals_and_the_second_ends_its_setup),
     CHECK_CASE(troupe_main_drops_and_counts_records_while_nobody_reads_its_log),
+    CHECK_CASE(an_embedded_node_drops_and_counts_records_while_nobody_reads_stderr),
     CHECK_CASE(a_node_comes_back_while_a_forked_worker_lives),
     CHECK_CASE(a_forked_child_is_refused_and_the_parent_goes_on),
     CHECK_CASE(a_child_of_a_callback_is_not_the_actor),

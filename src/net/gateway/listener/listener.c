@@ -4,6 +4,7 @@
 #include "net/gateway/listener/listener.h"
 
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -346,6 +347,7 @@ void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd)
     if (listener->path[0] != '\0') {
         (void)unlink(listener->path);
     }
+    (void)shutdown(fd, SHUT_RDWR); /* A forked child would keep the port. */
     (void)close(fd);
 }
 
