@@ -225,6 +225,9 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
     *proxy_p = NULL;
     atomic_store(&proxy->is_closed, true);
     if (proxy->connection != NULL) {
+        if (*trp_here == NULL) {
+            trp_rpc_connection_await_oneways(proxy->connection);
+        }
         trp_rpc_connection_close(proxy->connection);
     } else {
         trp_pending_table_end_all(proxy->pending, slot_is_of, proxy, TROUPE_ESTOPPED);

@@ -7,7 +7,6 @@
 #include <poll.h>
 
 #include "base/clock.h"
-#include "rpc/call_window.h"
 #include "rpc/connection/state.h"
 #include "rpc/pending/table.h"
 
@@ -89,19 +88,19 @@ static void background_lead(trp_rpc_connection_t *connection)
     }
 }
 
-/* Closes the socket if it is unused. A two-way call holds a slot, and a one-way call updates `burst_ns`. After
- * several one-way calls, only the endpoint knows whether some still wait, which a new connection would overtake. */
+/* Closes the socket if it is unused. A two-way call holds a slot, and a one-way call updates `burst_ns`.
+ * One-way calls must have left the endpoint, or a new connection would overtake them. */
 static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
 {
     if (!trp_leader_try(&connection->leader)) {
         return false;
     }
-    bool is_unused = trp_pending_table_is_unused(connection->pending);
+    bool is_unused = trp_pending_table_is_unused(connection->pending) &&
+                     trp_rpc_connection_confirm(connection, trp_clock_now() + BACKGROUND_SLICE_NS);
     (void)pthread_mutex_lock(&connection->mutex);
     is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0 &&
-                !connection->terms.is_per_caller && connection->oneways <= TRP_CALL_WINDOW_PROBES;
+                !connection->terms.is_per_caller && trp_rpc_connection_is_confirmed(connection);
     if (is_unused) {
-        connection->oneways = 0;
         atomic_store(&connection->epoch, 0);
     }
     (void)pthread_mutex_unlock(&connection->mutex);

@@ -205,6 +205,8 @@ static void connect_publish(trp_rpc_connection_t *connection,
     atomic_store_explicit(&connection->read_ns, trp_clock_coarse(), memory_order_relaxed);
     (void)pthread_mutex_lock(&connection->mutex);
     connection->terms = *terms;
+    connection->has_oneways = false;
+    connection->is_confirming = false;
     connection->text[0] = '\0';
     atomic_store(&connection->is_suspended, false);
     atomic_store(&connection->epoch, ++connection->last_epoch);

@@ -36,6 +36,8 @@ typedef struct trp_rpc_connection_options {
 /* Loads the TLS files. EINVAL; ENOENT, EPERM: a file cannot be read; ENOMEM. */
 troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options,
                                      trp_rpc_connection_t **ret_connection);
+/* Waits until the endpoint has passed on the one-way calls, or has stalled. Not on a dispatcher. */
+void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection);
 /* Flushes the output, then ends all calls with ESTOPPED. Their results can still be taken. */
 void trp_rpc_connection_close(trp_rpc_connection_t *connection);
 /* No slot of its pending table may be in use. Accepts NULL. */

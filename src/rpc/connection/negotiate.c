@@ -248,6 +248,11 @@ void trp_rpc_connection_on_control(trp_rpc_connection_t *connection, trp_view_t 
         trp_rpc_connection_on_goaway(connection, frame);
         return;
     }
+    if (id == TRP_RPC_CONNECTION_NOTICE_ID && status == TROUPE_OK) {
+        (void)pthread_mutex_lock(&connection->mutex);
+        connection->is_confirming = false;
+        (void)pthread_mutex_unlock(&connection->mutex);
+    }
     if (id != TRP_RPC_CONNECTION_NOTICE_ID) {
         trp_rpc_connection_deliver(connection, frame, TROUPE_EVERSION); /* This parks the call. */
     }

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "net/gateway/session/bytes_readable.h"
 #include "rpc/connection/state.h"
 
 #define CONNECTION_CONNECT_MS 10000u
@@ -18,6 +19,12 @@
 #define CONNECTION_NAME_KEEP_NS (5 * TRP_NS_PER_S)   /* How long a late lookup result is valid. */
 #define CONNECTION_CLOSE_NS TRP_NS_PER_S             /* Time limit for the final flush. */
 #define CONNECTION_ANSWER_SIZE ((size_t)1024 * 1024) /* Headers, batches, descriptions. */
+
+/* A close waits for one-way calls until the socket has taken nothing for STALL. Once the endpoint has them all, only
+ * their order is at stake, and the close waits for at most ORDER. */
+#define CONNECTION_STALL_NS (30 * TRP_NS_PER_S)
+#define CONNECTION_ORDER_NS (5 * TRP_NS_PER_S)
+#define CONNECTION_SLICE_NS (10 * TRP_NS_PER_MS)
 
 /* ---- opening ------------------------------------------------------------------------------------ */
 
@@ -134,6 +141,33 @@ static void connection_drain(trp_rpc_connection_t *connection)
         err = trp_rpc_connection_flush(connection);
     }
     (void)pthread_mutex_unlock(&connection->mutex);
+}
+
+void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
+{
+    uint64_t last_size = UINT64_MAX;
+    uint64_t deadline = 0;
+    for (;;) {
+        const uint64_t now = trp_clock_now();
+        (void)pthread_mutex_lock(&connection->mutex);
+        const bool is_confirmed = trp_rpc_connection_is_confirmed(connection);
+        const uint64_t size =
+            is_confirmed ? 0 : connection->out.size + trp_bytes_unsent(connection->sock.fd);
+        (void)pthread_mutex_unlock(&connection->mutex);
+        if (size != last_size) {
+            last_size = size;
+            deadline = now + (size > 0 ? CONNECTION_STALL_NS : CONNECTION_ORDER_NS);
+        }
+        if (is_confirmed || now >= deadline) {
+            return;
+        }
+        trp_latch_t latch;
+        trp_latch_init(&latch);
+        if (trp_leader_await(&connection->leader, &latch, false, deadline)) {
+            (void)trp_rpc_connection_confirm(connection, trp_clock_now() + CONNECTION_SLICE_NS);
+            trp_leader_pass(&connection->leader);
+        }
+    }
 }
 
 void trp_rpc_connection_close(trp_rpc_connection_t *connection)

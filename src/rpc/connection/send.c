@@ -159,8 +159,6 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
             (frame.data[1] & TRP_REQUEST_ONEWAY) != 0) {
             return TROUPE_ENOENT; /* A one-way call cannot report this later. */
         }
-        connection->oneways =
-            (frame.data[1] & TRP_REQUEST_ONEWAY) != 0 ? connection->oneways + 1 : 0;
         /* The negotiated version. */
         trp_store_le64(bytes + TRP_FRAME_HEAD_SIZE + TRP_REQUEST_CONTRACT_OFFSET,
                        connection->terms.contract);
@@ -184,6 +182,7 @@ static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t ep
 {
     (void)pthread_mutex_lock(&connection->mutex);
     troupe_err_t err = connection_put_locked(connection, epoch, frame, deadline_ns);
+    connection->has_oneways |= err == TROUPE_OK && (frame.data[1] & TRP_REQUEST_ONEWAY) != 0;
     bool is_left = connection->out.size > 0;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (TRP_UNLIKELY(is_left)) {
@@ -311,6 +310,33 @@ TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connecti
         err = connection_try(connection, frame, id, deadline_ns);
     }
     return err;
+}
+
+bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, uint64_t deadline_ns)
+{
+    uint8_t frame[TRP_FRAME_HEAD_SIZE + TRP_REQUEST_SIZE];
+    const trp_request_t request = {.kind = TRP_REQUEST_CALL,
+                                   .method = TRP_METHOD_DESCRIBE,
+                                   .contract = TRP_CONTRACT_PROBE,
+                                   .id = TRP_RPC_CONNECTION_NOTICE_ID};
+    trp_store_le32(frame, TRP_REQUEST_SIZE);
+    trp_request_put(frame + TRP_FRAME_HEAD_SIZE, &request);
+    (void)pthread_mutex_lock(&connection->mutex);
+    if (!trp_rpc_connection_is_confirmed(connection)) {
+        const uint64_t epoch = atomic_load(&connection->epoch);
+        if (!connection->is_confirming &&
+            trp_buf_append(&connection->out, frame, sizeof(frame)) == TROUPE_OK) {
+            connection->has_oneways = false;
+            connection->is_confirming = true;
+        }
+        (void)!trp_rpc_connection_flush(connection); /* The read notices a broken socket. */
+        (void)pthread_mutex_unlock(&connection->mutex);
+        trp_rpc_connection_read(connection, epoch, deadline_ns);
+        (void)pthread_mutex_lock(&connection->mutex);
+    }
+    const bool is_confirmed = trp_rpc_connection_is_confirmed(connection);
+    (void)pthread_mutex_unlock(&connection->mutex);
+    return is_confirmed;
 }
 
 troupe_err_t trp_rpc_connection_reach(trp_rpc_connection_t *connection, uint64_t deadline_ns)

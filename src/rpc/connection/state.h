@@ -92,7 +92,8 @@ struct trp_rpc_connection {
     uint64_t burst_ns;
     uint32_t burst; /* Calls in the coarse tick `burst_ns`; reset when a thread waits. */
     bool is_flood;
-    uint64_t oneways;                        /* One-way calls since the last call with a reply. */
+    bool has_oneways;   /* One-way calls were sent after the last request for a confirmation. */
+    bool is_confirming; /* That request has no answer yet. */
     char text[TRP_RPC_CONNECTION_TEXT_SIZE]; /* Why there is no connection. */
     /* For the background thread: see background.c. */
     trp_lazy_thread_t lazy_thread;
@@ -186,6 +187,15 @@ troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view
                                       trp_view_t rest, size_t sent);
 /* Writes as much of `out` as the kernel accepts. With the mutex held. */
 troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection);
+
+/* Whether the endpoint has passed on all one-way calls. If that is not known, asks it, and reads once. Leader only. */
+bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, uint64_t deadline_ns);
+/* With the mutex held. A socket that is lost or suspended has nothing to confirm. */
+static inline bool trp_rpc_connection_is_confirmed(const trp_rpc_connection_t *connection)
+{
+    return atomic_load(&connection->epoch) == 0 ||
+           !(connection->has_oneways || connection->is_confirming);
+}
 
 /* Flushes batched output, because a thread is about to wait for an answer. */
 void trp_rpc_connection_end_batch(trp_rpc_connection_t *connection);

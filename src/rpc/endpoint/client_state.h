@@ -54,6 +54,7 @@ typedef struct trp_guest {
     uint32_t size_max;       /* The request limit, sent with descriptions; 0: not sent. */
     size_t kept_size;        /* The requests that wait, or are kept for a retry. */
     bool is_behind;          /* The client has not read its answers, so all calls wait. */
+    bool owes_confirmation;  /* The client wants a notice once no one-way call waits. */
     bool is_unpaced;         /* No call waits for a window. */
     troupe_text_t principal; /* Authenticated, never taken from a frame; may be empty. */
     uint64_t unserved;       /* The last version reported to the client as not served. */

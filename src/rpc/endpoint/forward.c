@@ -406,6 +406,17 @@ static troupe_err_t forward_start(troupe_actor_t *self, void *state, trp_forward
     return TROUPE_OK;
 }
 
+static troupe_err_t guest_confirm(troupe_actor_t *self, void *state, trp_guest_t *guest)
+{
+    if (!guest->owes_confirmation || guest->oneways > 0) {
+        return TROUPE_OK;
+    }
+    trp_forward_answer_t notice = {.rest = {NULL, 0}};
+    trp_answer_put(notice.head, &(trp_answer_t){.status = TROUPE_OK});
+    guest->owes_confirmation = false;
+    return guest->on_answer(self, state, &notice);
+}
+
 static bool route_is_open(const trp_guest_t *guest, const trp_guest_route_t *route)
 {
     return !guest->is_behind && (guest->is_unpaced || trp_call_window_is_open(&route->window));
@@ -431,7 +442,7 @@ static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_guest_t 
     if (guest->on_progress != NULL) {
         guest->on_progress(self, state);
     }
-    return err;
+    return err == TROUPE_OK ? guest_confirm(self, state, guest) : err;
 }
 
 troupe_err_t trp_guest_resume(trp_guest_t *guest, troupe_actor_t *self, void *state)
@@ -696,6 +707,10 @@ troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, 
     }
     if (TRP_UNLIKELY(parts.head.method == TRP_METHOD_DESCRIBE) && parts.body.size == 0 &&
         (parts.head.flags & TRP_REQUEST_ONEWAY) == 0) {
+        if (trp_request_is_probe(&parts.head) && parts.head.id == 0) {
+            guest->owes_confirmation = true;
+            return guest_confirm(self, state, guest);
+        }
         return trp_service_list_send(self, state, guest, parts.head.id);
     }
     return forward_call(self, state, guest, &parts);

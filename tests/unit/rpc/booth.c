@@ -34,6 +34,9 @@ static troupe_err_t booth_on_note(troupe_actor_t *self, void *state, troupe_call
     troupe_call_t *later = request->a == BOOTH_ANSWER ? troupe_call_due(self, booth_due) : NULL;
     (void)state;
     (void)call;
+    if (request->a == BOOTH_PAUSE) {
+        check_pause((uint32_t)request->b);
+    }
     atomic_fetch_add(&booth_counts.notes, 1);
     return later != NULL ? troupe_call_reply(later, &(calc_sum_t){request->b}) : TROUPE_OK;
 }

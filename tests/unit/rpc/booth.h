@@ -15,6 +15,8 @@
 #include "calc.h"
 #include "support/check.h"
 
+#define BOOTH_PAUSE (INT64_MIN + 1) /* A note with this `a` blocks the servant for `b` ms. */
+
 typedef struct booth {
     troupe_node_t *node;
     troupe_ref_t servant;

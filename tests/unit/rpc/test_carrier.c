@@ -213,6 +213,15 @@ static void no_call_is_lost_or_made_twice_when_endpoints_are_drained(void)
 
 /* ---- connections that nobody uses ---------------------------------------------------------------- */
 
+static void send_slow_notes(troupe_proxy_t *proxy, int len, int64_t pause_ms)
+{
+    const calc_pair_t pause = {BOOTH_PAUSE, pause_ms};
+    const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pause);
+    for (int i = 0; i < len; i++) {
+        CHECK_OK(troupe_proxy_send(&note));
+    }
+}
+
 static void an_idle_connection_is_closed_and_made_anew(void)
 {
     troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
@@ -243,17 +252,53 @@ static void an_idle_connection_is_closed_and_made_anew(void)
     REQUIRE_OK(troupe_proxy_begin(&later, &slot));
     CHECK_EVENTUALLY(atomic_load(&booth_counts.later) == 1, PATIENCE_MS);
     check_pause(8 * options.idle_ms);
-    /* One-way calls may still wait at the endpoint, and a new connection would overtake them. */
-    const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pair);
-    for (int i = 0; i < 10; i++) {
-        CHECK_OK(troupe_proxy_send(&note));
-    }
     booth_answer_later(&booth, 3);
     CHECK_OK(troupe_slot_take(&slot, NULL));
-    check_pause(8 * options.idle_ms);
-    CHECK_OK(troupe_listener_get(booth.node, booth.listener, &info));
-    CHECK_LT_U64(info.ended[TROUPE_SESSION_BY_CLIENT], info.accepted);
+    /* While one-way calls wait at the endpoint, a new connection would overtake them. */
+    send_slow_notes(proxy, 60, 15);
+    CHECK_EVENTUALLY(troupe_listener_get(booth.node, booth.listener, &info) == TROUPE_OK &&
+                         info.ended[TROUPE_SESSION_BY_CLIENT] == info.accepted,
+                     PATIENCE_MS / 2);
+    CHECK_OK(troupe_proxy_call(&ping, NULL));
+    CHECK_EQ_U64(atomic_load(&booth_counts.notes), 1 + 60);
     troupe_proxy_close(&proxy);
+    booth_close(&booth);
+}
+
+static void the_next_proxy_does_not_overtake_a_closed_one(void)
+{
+    booth_t booth;
+    booth_open(&booth, NULL);
+    troupe_proxy_t *proxy = booth_proxy(&booth);
+    send_slow_notes(proxy, 100, 3);
+    troupe_proxy_close(&proxy);
+    proxy = booth_proxy(&booth);
+    CHECK_OK(booth_add(proxy, 1, 2));
+    CHECK_EQ_U64(atomic_load(&booth_counts.notes), 100);
+    troupe_proxy_close(&proxy);
+    booth_close(&booth);
+}
+
+static void a_close_loses_no_one_way_call_behind_a_full_socket(void)
+{
+    troupe_proxy_t *proxy = NULL;
+    booth_t booth;
+    booth_open(&booth, NULL);
+    const troupe_proxy_options_t options = {.size = sizeof(options),
+                                            .service = &calc_desk_service,
+                                            .address = booth.url,
+                                            .dispatch_timeout_ms = 200};
+    REQUIRE_OK(troupe_proxy_open(NULL, &options, &proxy));
+    REQUIRE_OK(troupe_proxy_wait(proxy, PATIENCE_MS));
+    const calc_pair_t pair = {INT64_MAX, INT64_MAX};
+    const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pair);
+    uint64_t sent = 1;
+    send_slow_notes(proxy, 1, 2500);
+    while (atomic_load(&booth_counts.notes) == 0 && troupe_proxy_send(&note) == TROUPE_OK) {
+        sent++;
+    }
+    troupe_proxy_close(&proxy);
+    CHECK_EVENTUALLY(atomic_load(&booth_counts.notes) == sent, PATIENCE_MS / 2);
     booth_close(&booth);
 }
 
@@ -358,6 +403,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_endpoint_that_stops_answers_what_it_has_begun),
     CHECK_CASE(no_call_is_lost_or_made_twice_when_endpoints_are_drained),
     CHECK_CASE(an_idle_connection_is_closed_and_made_anew),
+    CHECK_CASE(the_next_proxy_does_not_overtake_a_closed_one),
+    CHECK_CASE(a_close_loses_no_one_way_call_behind_a_full_socket),
     CHECK_CASE(messages_of_all_sizes_go_both_ways),
     CHECK_CASE(what_is_too_large_is_refused_alone),
     CHECK_CASE(a_client_skips_a_reply_beyond_its_contract),
