@@ -156,8 +156,7 @@ static bool wire_fields_are_good(const trp_durable_frame_t *frame)
     case TRP_DURABLE_CONFIGURE:
         return frame->name.size > 0 && frame->window <= TROUPE_CONSUMER_WINDOW_MAX &&
                frame->ack_timeout_ms <= UINT32_MAX &&
-               (frame->tries_max <= TRP_DURABLE_TRIES_MAX ||
-                frame->tries_max == TROUPE_CONSUMER_TRIES_UNLIMITED);
+               frame->tries_max <= TROUPE_CONSUMER_TRIES_UNLIMITED;
     case TRP_DURABLE_SETTLE_MANY:
     case TRP_DURABLE_DESCRIBE:
     case TRP_DURABLE_SEEK:

@@ -28,6 +28,7 @@
 #define TRP_DURABLE_BATCH_SIZE (256u * 1024u)
 #define TRP_DURABLE_WAIT_MAX_MS 5000u /* The longest wait of a FETCH or a PULL. */
 #define TRP_DURABLE_TRIES_MAX 254u
+#define TRP_DURABLE_DESCRIPTION_SIZE 512u /* A consumer's description, with its NUL. */
 /* A consumer's defaults. */
 #define TRP_DURABLE_ACK_TIMEOUT_MS 30000u
 #define TRP_DURABLE_TRIES 5u

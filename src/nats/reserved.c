@@ -19,17 +19,21 @@
 #include "nats/state.h"
 #include "pubsub/publish/headers.h"
 #include "rpc/client/actor_call.h"
+#include "rpc/client/proxy.h"
 #include "rpc/dynamic.h"
 
 #define RESERVED_CALL TRP_NATS_TEXT("troupe.call.")
 #define RESERVED_APPEND TRP_NATS_TEXT(TRP_JS_APPEND)
-#define RESERVED_TARGETS_MAX 32u
+#define RESERVED_PROXIES_MAX 32u
+#define RESERVED_PRODUCERS_KEPT 32u /* Further producers exist only while they have appends. */
 #define RESERVED_STREAMS_MAX 4096u
 #define RESERVED_PENDING_MAX 1024u
 #define RESERVED_PENDING_SIZE_MAX (16u << 20)
 #define RESERVED_HEADERS_MAX 64u
 #define RESERVED_SERVICES_MAX 4096u
 #define RESERVED_DESCRIBE_NS (2 * TRP_NS_PER_S)
+#define RESERVED_DESCRIBE_RETRIES 4u /* A busy servant gets as long as for a call. */
+#define RESERVED_VERSIONS_MAX 8u     /* Versions of one service that a call chooses from. */
 #define RESERVED_APPEND_MS 10000u
 #define RESERVED_MEMORY_MAX (16u << 20) /* For decoding one request from JSON. */
 
@@ -37,14 +41,17 @@
 typedef struct reserved_target {
     const trp_dynamic_service_t *service;
     troupe_proxy_t *proxy;
+    trp_node_link_t link; /* For a producer. */
     char *topic;
     troupe_ref_t producer;
     uint32_t pending_len;
 } reserved_target_t;
 
 typedef struct trp_nats_targets {
-    reserved_target_t items[RESERVED_TARGETS_MAX];
-    uint32_t next; /* The search for a target to replace begins here. */
+    reserved_target_t proxies[RESERVED_PROXIES_MAX];
+    trp_list_t producers;
+    uint32_t producers_len;
+    uint32_t next; /* The search for a proxy to replace begins here. */
     trp_list_t pending;
     trp_multimap_t by_reply; /* The pending requests, by the hash of the reply subject. */
     uint64_t seed;
@@ -52,6 +59,7 @@ typedef struct trp_nats_targets {
     size_t pending_size;
     uint32_t stream_len; /* How many of the pending requests are streams. */
     bool is_describing;
+    uint32_t describe_retries;   /* Since the last success. */
     troupe_err_t describe_error; /* For the request that waits. */
 } reserved_targets_t;
 
@@ -81,41 +89,63 @@ typedef struct reserved_request {
 
 /* ---- targets --------------------------------------------------------------------------------- */
 
-static void reserved_clear(reserved_target_t *target)
+/* Finds the target for any version of `service`. If there is none, frees an idle one. NULL: all are busy. */
+static reserved_target_t *reserved_find_proxy(reserved_targets_t *targets,
+                                              const trp_dynamic_service_t *service)
 {
-    troupe_proxy_close(&target->proxy);
-    trp_free(target->topic);
-    *target = (reserved_target_t){0};
-}
-
-/* Finds the target of `service`, or of `topic` if that is NULL. If there is none, frees an idle one. NULL: all are busy. */
-static reserved_target_t *reserved_target(trp_nats_client_t *client,
-                                          const trp_dynamic_service_t *service, const char *topic)
-{
-    reserved_targets_t *targets = client->targets;
-    for (size_t i = 0; i < RESERVED_TARGETS_MAX; i++) {
-        reserved_target_t *target = &targets->items[i];
-        if (service != NULL ? target->service == service
-                            : target->topic != NULL && strcmp(target->topic, topic) == 0) {
+    reserved_target_t *unused = NULL;
+    for (size_t i = 0; i < RESERVED_PROXIES_MAX; i++) {
+        reserved_target_t *target = &targets->proxies[i];
+        if (target->service == NULL) {
+            unused = unused != NULL ? unused : target;
+        } else if (strcmp(target->service->service.name, service->service.name) == 0) {
             return target;
         }
     }
-    /* A proxy may have a session at its service. It is replaced only if all targets are proxies. */
-    bool has_only_proxies = true;
-    for (size_t i = 0; i < (size_t)2 * RESERVED_TARGETS_MAX; i++) {
-        reserved_target_t *target = &targets->items[targets->next++ % RESERVED_TARGETS_MAX];
-        has_only_proxies = has_only_proxies && target->proxy != NULL;
-        if (target->pending_len > 0 ||
-            (target->proxy != NULL && (i < RESERVED_TARGETS_MAX || !has_only_proxies))) {
-            continue;
+    for (size_t i = 0; unused == NULL && i < RESERVED_PROXIES_MAX; i++) {
+        reserved_target_t *target = &targets->proxies[targets->next++ % RESERVED_PROXIES_MAX];
+        if (target->pending_len == 0) {
+            troupe_proxy_close(&target->proxy);
+            target->service = NULL;
+            unused = target;
         }
-        if (!troupe_ref_is_none(target->producer)) {
-            troupe_poison(client->self, target->producer);
-        }
-        reserved_clear(target);
-        return target;
     }
-    return NULL;
+    return unused;
+}
+
+static void reserved_remove_producer(trp_nats_client_t *client, reserved_target_t *target)
+{
+    if (!troupe_ref_is_none(target->producer)) {
+        troupe_poison(client->self, target->producer);
+    }
+    client->targets->producers_len--;
+    trp_list_remove(&target->link);
+    trp_free(target);
+}
+
+/* Finds or adds the target of `topic`. NULL without memory. */
+static reserved_target_t *reserved_find_producer(trp_nats_client_t *client, const char *topic)
+{
+    reserved_targets_t *targets = client->targets;
+    reserved_target_t *idle = NULL;
+    TRP_LIST_FOREACH (link, &targets->producers) {
+        reserved_target_t *known = TRP_CONTAINER_OF(link, reserved_target_t, link);
+        if (strcmp(known->topic, topic) == 0) {
+            return known;
+        }
+        idle = idle == NULL && known->pending_len == 0 ? known : idle;
+    }
+    if (idle != NULL && targets->producers_len >= RESERVED_PRODUCERS_KEPT) {
+        reserved_remove_producer(client, idle);
+    }
+    const size_t size = strlen(topic) + 1;
+    reserved_target_t *target = trp_calloc(1, sizeof(*target) + size);
+    if (target != NULL) {
+        target->topic = memcpy(target + 1, topic, size);
+        trp_list_push_back(&targets->producers, &target->link);
+        targets->producers_len++;
+    }
+    return target;
 }
 
 /* A request waits for calls to end, but never for streams: the UNSUB that ends a stream may be behind the request. */
@@ -152,7 +182,10 @@ static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
     client->targets->pending_len--;
     client->targets->stream_len -= pending->is_stream;
     client->targets->pending_size -= pending->body_size;
-    pending->target->pending_len--;
+    if (--pending->target->pending_len == 0 && pending->target->topic != NULL &&
+        client->targets->producers_len > RESERVED_PRODUCERS_KEPT) {
+        reserved_remove_producer(client, pending->target);
+    }
     trp_multimap_remove(&client->targets->by_reply, &pending->by_reply);
     trp_list_remove(&pending->link);
     trp_free(pending);
@@ -248,8 +281,11 @@ void trp_nats_targets_fini(trp_nats_client_t *client)
     if (client->targets == NULL) {
         return;
     }
-    for (size_t i = 0; i < RESERVED_TARGETS_MAX; i++) {
-        reserved_clear(&client->targets->items[i]);
+    for (size_t i = 0; i < RESERVED_PROXIES_MAX; i++) {
+        troupe_proxy_close(&client->targets->proxies[i].proxy);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &client->targets->producers) {
+        trp_free(TRP_CONTAINER_OF(link, reserved_target_t, link));
     }
     TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
         trp_free(TRP_CONTAINER_OF(link, reserved_pending_t, link));
@@ -260,22 +296,80 @@ void trp_nats_targets_fini(trp_nats_client_t *client)
 
 /* ---- contracts ------------------------------------------------------------------------------- */
 
+typedef struct reserved_version {
+    troupe_ref_t servant;
+    uint64_t hash;
+} reserved_version_t;
+
 typedef struct reserved_search {
     trp_nats_t *nats;
     char name[TRP_DYNAMIC_NAME_SIZE];
-    troupe_ref_t servant;
-    uint64_t key; /* The hash of the servant's contract; 0: there is no servant. */
+    reserved_version_t versions[RESERVED_VERSIONS_MAX];
+    uint32_t len;
+    uint32_t at; /* The nearest version, and later the one to describe. */
 } reserved_search_t;
 
 static void reserved_visit(void *user, const troupe_service_info_t *info)
 {
     reserved_search_t *search = user;
-    if (info->is_reachable &&
-        (search->key == 0 || info->servant.node == search->nats->options.uid) &&
-        strcmp(info->name, search->name) == 0) {
-        search->servant = info->servant;
-        search->key = info->hash | 1;
+    uint32_t i = 0;
+    if (!info->is_reachable || strcmp(info->name, search->name) != 0) {
+        return;
     }
+    while (i < search->len && i < RESERVED_VERSIONS_MAX - 1 &&
+           search->versions[i].hash != info->hash) {
+        i++;
+    }
+    const bool is_local = info->servant.node == search->nats->options.uid;
+    if (i == search->len || is_local) {
+        search->versions[i] = (reserved_version_t){info->servant, info->hash};
+        search->len += i == search->len;
+        search->at = is_local ? i : search->at;
+    }
+}
+
+/* NULL: the version has not been described yet. */
+static const trp_dynamic_service_t *reserved_known(trp_nats_t *nats, uint64_t hash)
+{
+    pthread_mutex_lock(&nats->mutex);
+    const uint64_t *value = trp_map_find(&nats->services, hash | 1);
+    const uint64_t service = value != NULL ? *value : 0;
+    pthread_mutex_unlock(&nats->mutex);
+    return (const trp_dynamic_service_t *)(uintptr_t)service;
+}
+
+/* Without revisions, the longer description counts as the newer, because most compatible changes add to it. */
+static bool reserved_is_newer(const troupe_service_t *service, const troupe_service_t *other)
+{
+    return service->revision != other->revision
+               ? service->revision > other->revision
+               : service->description_size > other->description_size;
+}
+
+/* Chooses the newest version that is compatible with the nearest, so that no servant misses a member or a method that
+ * it knows. False: the version `at` must be described first, and `chosen` is only a fallback, or NULL. */
+static bool reserved_choose(reserved_search_t *search, const trp_dynamic_service_t **chosen)
+{
+    troupe_node_t *node = search->nats->options.node;
+    const uint64_t nearest_hash = search->versions[search->at].hash;
+    const trp_dynamic_service_t *nearest = reserved_known(search->nats, nearest_hash);
+    *chosen = nearest;
+    for (uint32_t i = 0; nearest != NULL && i < search->len; i++) {
+        const uint64_t hash = search->versions[i].hash;
+        if (i == search->at || !trp_dynamic_service_accepts(nearest, node, hash, 0)) {
+            continue;
+        }
+        const trp_dynamic_service_t *other = reserved_known(search->nats, hash);
+        if (other == NULL) {
+            search->at = i;
+            return false;
+        }
+        if (reserved_is_newer(&other->service, &(*chosen)->service) &&
+            trp_dynamic_service_accepts(other, node, nearest_hash, 0)) {
+            *chosen = other;
+        }
+    }
+    return nearest != NULL;
 }
 
 /* On the offload pool, once for each version of a contract. */
@@ -283,18 +377,28 @@ static troupe_err_t reserved_describe(void *context)
 {
     const reserved_search_t *search = context;
     trp_nats_t *nats = search->nats;
+    if (reserved_known(nats, search->versions[search->at].hash) != NULL) {
+        return TROUPE_OK; /* Another client was first. */
+    }
     char text[TRP_DYNAMIC_TEXT_SIZE];
     trp_dynamic_service_t *service = trp_calloc(1, sizeof(*service));
     if (service == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_dynamic_service_ask(service, nats->options.node, search->servant,
-                                               trp_clock_now() + RESERVED_DESCRIBE_NS, text);
+    const reserved_version_t *version = &search->versions[search->at];
+    const uint64_t deadline_ns = trp_clock_now() + RESERVED_DESCRIBE_NS;
+    troupe_err_t err =
+        trp_dynamic_service_ask(service, nats->options.node, version->servant, deadline_ns, text);
+    /* A proxy skips the servants whose versions are not compared yet, and would miss the sessions there. */
+    for (uint32_t i = 0; err == TROUPE_OK && i < search->len; i++) {
+        (void)trp_dynamic_service_accepts(service, nats->options.node, search->versions[i].hash,
+                                          deadline_ns);
+    }
     pthread_mutex_lock(&nats->mutex);
-    const bool is_new = trp_map_find(&nats->services, search->key) == NULL;
+    const bool is_new = trp_map_find(&nats->services, version->hash | 1) == NULL;
     if (err == TROUPE_OK && is_new) {
         err = nats->services.len < RESERVED_SERVICES_MAX
-                  ? trp_map_put(&nats->services, search->key, (uintptr_t)service)
+                  ? trp_map_put(&nats->services, version->hash | 1, (uintptr_t)service)
                   : TROUPE_EFULL;
     }
     pthread_mutex_unlock(&nats->mutex);
@@ -312,7 +416,14 @@ static troupe_err_t reserved_described(troupe_actor_t *self, void *state, troupe
     trp_free(context);
     if (self != NULL) {
         client->targets->is_describing = false;
-        client->targets->describe_error = result;
+        if (result == TROUPE_ETIMEOUT &&
+            client->targets->describe_retries < RESERVED_DESCRIBE_RETRIES) {
+            client->targets->describe_retries++;
+        } else if (result == TROUPE_OK) {
+            client->targets->describe_retries = 0;
+        } else {
+            client->targets->describe_error = result;
+        }
         trp_nats_resume(client);
     }
     return TROUPE_OK;
@@ -326,14 +437,10 @@ static troupe_err_t reserved_find_service(trp_nats_client_t *client, reserved_se
     troupe_err_t err = client->is_stopping ? TROUPE_ESTOPPED : client->targets->describe_error;
     client->targets->describe_error = TROUPE_OK;
     troupe_services(nats->options.node, reserved_visit, search);
-    if (search->key == 0) {
+    if (search->len == 0) {
         return TROUPE_ENOSUBSCRIBER;
     }
-    pthread_mutex_lock(&nats->mutex);
-    const uint64_t *value = trp_map_find(&nats->services, search->key);
-    *ret_service = value != NULL ? (const trp_dynamic_service_t *)(uintptr_t)*value : NULL;
-    pthread_mutex_unlock(&nats->mutex);
-    if (*ret_service != NULL || err != TROUPE_OK) {
+    if (reserved_choose(search, ret_service) || err != TROUPE_OK) {
         return *ret_service != NULL ? TROUPE_OK : err;
     }
     reserved_search_t *copy = trp_memdup(search, sizeof(*search));
@@ -341,7 +448,7 @@ static troupe_err_t reserved_find_service(trp_nats_client_t *client, reserved_se
                        : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_free(copy);
-        return err;
+        return *ret_service != NULL ? TROUPE_OK : err;
     }
     client->targets->is_describing = true;
     return TROUPE_EAGAIN;
@@ -441,16 +548,21 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
     if (err != TROUPE_OK) {
         return err;
     }
-    reserved_target_t *target = reserved_target(client, dynamic.service, "");
+    reserved_target_t *target = reserved_find_proxy(client->targets, dynamic.service);
     if (target == NULL) {
         return reserved_no_room(client->targets);
     }
-    if (target->proxy == NULL) {
+    if (target->service != dynamic.service) {
+        troupe_proxy_t *proxy = NULL;
         troupe_proxy_options_t where = TROUPE_PROXY_OPTIONS_INIT;
         where.service = &dynamic.service->service;
         where.principal = client->user != NULL ? client->user->name : NULL;
+        err = troupe_proxy_open(client->nats->options.node, &where, &proxy);
+        if (err != TROUPE_OK) {
+            return err;
+        }
         target->service = dynamic.service;
-        err = troupe_proxy_open(client->nats->options.node, &where, &target->proxy);
+        trp_proxy_replace(&target->proxy, proxy);
     }
     const troupe_call_options_t options = {.size = sizeof(options),
                                            .key = request->key,
@@ -458,7 +570,7 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
                                            .header_len = request->headers_len};
     troupe_request_t call = {.proxy = target->proxy, .options = &options};
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, RESERVED_MEMORY_MAX);
-    err = err == TROUPE_OK ? trp_dynamic_prepare(&dynamic, &memory, &call, &request->end) : err;
+    err = trp_dynamic_prepare(&dynamic, &memory, &call, &request->end);
     err = err == TROUPE_OK ? reserved_send_call(client, target, request->message, &call) : err;
     troupe_memory_free(&memory);
     return err;
@@ -516,13 +628,9 @@ static troupe_err_t reserved_append(trp_nats_client_t *client, reserved_request_
     const troupe_entry_options_t options = {sizeof(options), request->key, request->headers,
                                             request->headers_len};
     const trp_view_t body = request->message->body;
-    reserved_target_t *target = reserved_target(client, NULL, request->name);
-    if (target == NULL) {
-        return reserved_no_room(client->targets);
-    }
-    target->topic = target->topic != NULL ? target->topic : trp_strdup(request->name);
+    reserved_target_t *target = reserved_find_producer(client, request->name);
     reserved_pending_t *pending =
-        target->topic != NULL ? reserved_begin(client->targets, target, request->message) : NULL;
+        target != NULL ? reserved_begin(client->targets, target, request->message) : NULL;
     if (pending == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -578,6 +686,7 @@ static troupe_err_t reserved_run(trp_nats_client_t *client, reserved_request_t *
         }
         client->targets->seed = client->nats->seed;
         trp_list_init(&client->targets->pending);
+        trp_list_init(&client->targets->producers);
     }
     const reserved_targets_t *targets = client->targets;
     if (targets->is_describing || !trp_nats_may_request(client, request->message->reply)) {

@@ -19,6 +19,7 @@
 #include "contract/value.h"
 #include "rpc/connection/connection.h"
 #include "rpc/discovery/version_check.h"
+#include "rpc/internal.h"
 
 #define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* For a description, request or answer. */
 
@@ -81,6 +82,20 @@ troupe_err_t trp_dynamic_service_ask(trp_dynamic_service_t *service, troupe_node
     }
     trp_buf_fini(&buf);
     return err;
+}
+
+bool trp_dynamic_service_accepts(const trp_dynamic_service_t *service, troupe_node_t *node,
+                                 uint64_t hash, uint64_t deadline_ns)
+{
+    char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    trp_entry_t *entry = NULL;
+    if (trp_service_directory_open(&rpc->directory, &service->service, &entry) != TROUPE_OK) {
+        return false;
+    }
+    trp_rpc_check_versions(rpc);
+    return trp_service_directory_compare(&rpc->directory, entry, hash, deadline_ns, text) ==
+           TROUPE_OK;
 }
 
 troupe_err_t trp_dynamic_service_write(const trp_dynamic_service_t *service, trp_buf_t *out)

@@ -44,6 +44,10 @@ troupe_err_t trp_dynamic_list(const troupe_proxy_options_t *where, uint32_t time
                               troupe_service_fn fn, void *user,
                               char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
 
+/* Whether the node has found the served version `hash` compatible. With a deadline of 0, a dispatcher may ask too. */
+bool trp_dynamic_service_accepts(const trp_dynamic_service_t *service, troupe_node_t *node,
+                                 uint64_t hash, uint64_t deadline_ns);
+
 /* Prints the contract as IDL. ENOMEM, ETOOBIG. */
 troupe_err_t trp_dynamic_service_write(const trp_dynamic_service_t *service, trp_buf_t *out);
 

@@ -15,7 +15,7 @@ import subprocess
 import threading
 import time
 
-from harness import (ACTORS, IS_FULL, NO_RESPONDERS, WAIT_S, Client, Node, block, connect, equal, pub, run,
+from harness import (ACTORS, IS_FULL, NO_RESPONDERS, PROGRAMS, WAIT_S, Client, Node, block, connect, equal, pub, run,
                      scratch_file, start, sync, until)
 
 POOL = concurrent.futures.ThreadPoolExecutor()
@@ -296,6 +296,39 @@ def test_a_burst_of_one_way_calls_waits_behind_other_clients(*_):
     other.request("troupe.call.desk.front.shout", '{"words":"other"}')
     other.send(pub(wake))
     assert [shouts.read().body for _ in range(501)].index("other") < 50
+
+
+def test_a_first_call_waits_for_a_busy_servant(*_):
+    owner = Node(program=ACTORS, seed=True)
+    edge, waker = Node(seed=owner), subscriber(owner, "SUB wake 1\r\n")
+    until(lambda: "desk.front" in edge.tool("services"))
+    waker.send(pub("troupe.call.desk.front.nap", "", "unheard"))
+    threading.Timer(3, waker.send, [pub(waker.read().reply)]).start()
+    equal(Client(edge).request("troupe.call.desk.front.who").headers, "")
+
+
+def test_a_deploy_keeps_sessions_and_passes_on_new_members(*_):
+    def serve(version):
+        return Node(program=[f"{PROGRAMS}/troupe-nats-cart-{version}"], seed=edge, listens=False)
+
+    def add(client):
+        reply = client.request("troupe.call.cart.basket.add", '{"count":1,"gift":true}')
+        return json.loads(reply.body or "{}")
+
+    def has_new_session():
+        clients.append(client := Client(edge))
+        return add(client).get("gift")
+
+    edge, clients = Node(seed=True), []
+    serve("old")
+    until(lambda: add(Client(edge)))
+    early = [Client(edge) for _ in range(12)]
+    equal({add(client)["count"] for client in early}, {1})
+    new = serve("new")
+    until(has_new_session)
+    equal({add(client)["count"] for client in early + clients}, {2})
+    new.stop()
+    equal({add(client)["count"] for client in early}, {3})
 
 
 def test_an_answered_append_survives_a_crash(*_):

@@ -87,8 +87,8 @@ def test_everything_else_is_refused_by_name(_, edge):
     for call in "STREAM.INFO.refused", "STREAM.DELETE.refused", "CONSUMER.DELETE.refused.c", "STREAM.NAMES", "INFO.x":
         assert call in worker.api(call)["error"]["description"]
     for name, value in {"deliver_subject": "a", "ack_policy": "none", "deliver_policy": "last", "backoff": [1],
-                        "filter_subject": "a", "max_deliver": 255, "max_ack_pending": -2, "ack_wait": -1,
-                        "durable_name": "other", "opt_start_seq": 3, "novel": True}.items():
+                        "filter_subject": "a", "max_deliver": -2, "max_ack_pending": -2, "ack_wait": -1,
+                        "durable_name": "other", "opt_start_seq": 3, "description": "x" * 512, "novel": True}.items():
         assert name in worker.add_consumer("refused", "d", **{name: value})["error"]["description"]
     for name, value in {"subjects": ["a.>"], "max_age": 5, "storage": "memory", "retention": "workqueue"}.items():
         assert name in worker.api("STREAM.CREATE.refused", **{name: value})["error"]["description"]
@@ -116,6 +116,34 @@ def test_timeouts_end_in_a_dead_letter(owner, edge):
     worker = Worker(edge, "late").create("slow", "next", ack_wait=50 * MS, max_deliver=2, max_ack_pending=1)
     equal([tries(worker.next()) for _ in range(3)], [("slow", 1), ("slow", 2), ("next", 1)])
     assert "slow" in owner.tool("durable", "late", "dead")
+
+
+def test_hundreds_of_deliveries_are_counted_across_a_restart(*_):
+    store = f"--store.url={scratch_file()}.db"
+    for counts in range(1, 259), range(259, 261):
+        node = Node(store)
+        worker = Worker(node, "stubborn").create("a", max_deliver=260, max_ack_pending=1)
+        for count in counts:
+            equal(tries(entry := worker.next()), ("a", count))
+            worker.settle(entry, "-NAK")
+        until(lambda: worker.state()["ack_floor"]["stream_seq"] == (count == 260))
+        worker.close()
+        node.stop()
+
+
+def test_the_pulls_of_a_connection_take_turns(_, edge):
+    for server in jetstream_server(), edge:
+        worker = Worker(server, "turns").create()
+        for name in "ab":
+            worker.flush(f"SUB turn.{name} {name}\r\n" + pub("$JS.API.CONSUMER.MSG.NEXT.turns.c", "9", "turn." + name))
+        until(lambda: worker.state()["num_waiting"])
+        Worker(server, "turns").append(*"123456")
+        equal({worker.read().sid for _ in range(6)}, {"a", "b"})
+
+
+def test_appends_to_many_topics_do_not_wait_for_each_other(*_):
+    """Without a store no append ends, so a PONG shows that all of them have begun."""
+    equal(Client(Node()).flush("SUB r 1\r\n" + "".join(pub(f"troupe.append.t{i}", "", "r") for i in range(200))), [])
 
 
 def test_a_lease_outlives_its_connection(owner, edge):
@@ -147,7 +175,8 @@ def test_leases_and_settings_outlive_a_restart(*_):
 
 def test_delays_and_stated_settings_outlive_a_restart(*_):
     """The Go and C libraries refuse a consumer whose settings differ from their own."""
-    stated = {"max_ack_pending": 5000, "ack_wait": 600000 * MS + 1}
+    stated = {"max_ack_pending": 5000, "ack_wait": 600000 * MS + 1, "max_deliver": 1000, "max_waiting": 128,
+              "description": 'Sends "bills"'.ljust(511, "\1")}
     node = Node(store := f"--store.url={scratch_file()}.db")
     worker = Worker(node, "delayed").create("late", "soon", **stated)
     for delay_ms in 600000, 300:

@@ -45,11 +45,14 @@ static troupe_err_t consumer_describe(trp_durable_topic_t *topic, trp_cursor_t *
                                                             window->options.ack_timeout_ms,
                                                             window->options.tries_max,
                                                             window->options.backoff_ms};
-    const uint64_t stated[] = {window->options.stated_len, window->options.stated_timeout_ns};
+    const uint64_t stated[] = {window->options.stated_len, window->options.stated_timeout_ns,
+                               window->options.stated_waiting};
     trp_buf_clear(&topic->cell);
     troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
     err = err == TROUPE_OK ? trp_durable_put_numbers(&topic->cell, stated, TRP_ARRAY_LEN(stated))
                            : err;
+    const char *text = window->options.description;
+    err = err == TROUPE_OK ? trp_buf_append(&topic->cell, text, strlen(text)) : err;
     const trp_durable_entry_t item = {.seq = begun,
                                       .origin_seq = window->options.start_seq,
                                       .consumer = cursor->gauge.consumer,
@@ -284,6 +287,13 @@ static void consumer_configure(trp_window_t *window, const trp_durable_frame_t *
         options.stated_timeout_ns = frame->serial;
     }
     options.tries_max = frame->tries_max != 0 ? frame->tries_max : options.tries_max;
+    options.stated_waiting = frame->size != 0 ? frame->size : options.stated_waiting;
+    trp_view_t items = frame->items;
+    trp_durable_entry_t item;
+    if (trp_durable_take_entry(&items, &item) && item.body.size < sizeof(options.description)) {
+        memset(options.description, 0, sizeof(options.description));
+        memcpy(options.description, item.body.data, item.body.size);
+    }
     if (memcmp(&options, &window->options, sizeof(options)) != 0) {
         window->options = options;
         window->is_changed = true;

@@ -75,8 +75,10 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
         }
         trp_window_options_t *options = &cursor->window.options;
         uint64_t *const numbers[] = {&options->start_seq, &options->stated_len,
-                                     &options->stated_timeout_ns};
+                                     &options->stated_timeout_ns, &options->stated_waiting};
         (void)trp_durable_take_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
+        trp_copy(options->description, stated.data,
+                 trp_min(stated.size, sizeof(options->description) - 1));
         return trp_window_merge(&cursor->window, body);
     }
     trp_cursor_t *cursor = trp_cursor_create(topic, consumer);

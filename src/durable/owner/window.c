@@ -13,9 +13,10 @@
 
 void trp_window_init(trp_window_t *window, uint64_t finished)
 {
-    *window = (trp_window_t){.high = finished,
-                             .options = {TROUPE_CONSUMER_WINDOW_MAX, TRP_DURABLE_ACK_TIMEOUT_MS,
-                                         TRP_DURABLE_TRIES, TRP_DURABLE_BACKOFF_MS, 0, 0, 0}};
+    *window =
+        (trp_window_t){.high = finished,
+                       .options = {TROUPE_CONSUMER_WINDOW_MAX, TRP_DURABLE_ACK_TIMEOUT_MS,
+                                   TRP_DURABLE_TRIES, TRP_DURABLE_BACKOFF_MS, 0, 0, 0, 0, ""}};
     trp_buf_init(&window->slots, WINDOW_SLOTS_SIZE_MAX);
 }
 
@@ -230,7 +231,7 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
     const uint64_t node = troupe_self(topic->self).node;
     uint8_t bytes[1 + TROUPE_DURABLE_NAME_SIZE_MAX];
     const trp_view_t cell_name = trp_view_make(bytes, 1 + name.size);
-    uint8_t room[3 * TRP_VARINT_SIZE_MAX];
+    uint8_t room[4 * TRP_VARINT_SIZE_MAX + TRP_DURABLE_DESCRIPTION_SIZE];
     trp_buf_t stated = trp_buf_fixed(room, sizeof(room));
     bool is_whole = false;
     if (window != NULL && !window->is_changed) {
@@ -252,9 +253,12 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
             return err;
         }
         const uint64_t numbers[] = {window->options.start_seq, window->options.stated_len,
-                                    window->options.stated_timeout_ns};
-        if ((numbers[0] | numbers[1] | numbers[2]) != 0) {
+                                    window->options.stated_timeout_ns,
+                                    window->options.stated_waiting};
+        const size_t text_size = strlen(window->options.description);
+        if ((numbers[0] | numbers[1] | numbers[2] | numbers[3] | text_size) != 0) {
             (void)!trp_durable_put_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
+            (void)!trp_buf_append(&stated, window->options.description, text_size);
         }
         err = window_encode_second(window, node, !is_whole, &topic->cell);
     }

@@ -52,8 +52,8 @@ typedef struct jetstream_pull {
 typedef struct jetstream_command {
     trp_node_link_t link;
     trp_durable_frame_t frame; /* Without its views. */
-    trp_buf_t settlements;
-    trp_buf_t replies; /* Subjects, each a block. */
+    trp_buf_t items;           /* Settlements, or a description. */
+    trp_buf_t replies;         /* Subjects, each a block. */
     uint32_t len;
     uint64_t due_ns;
     uint64_t until_ns;
@@ -145,7 +145,7 @@ static void jetstream_free_command(jetstream_consumer_t *consumer, jetstream_com
     TRP_ASSERT(consumer->client->jetstream->queued_len >= command->len);
     consumer->client->jetstream->queued_len -= command->len;
     trp_list_remove(&command->link);
-    trp_buf_fini(&command->settlements);
+    trp_buf_fini(&command->items);
     trp_buf_fini(&command->replies);
     trp_free(command);
 }
@@ -212,7 +212,7 @@ static bool jetstream_send_command(jetstream_consumer_t *consumer, jetstream_com
                                    troupe_reply_fn on_reply)
 {
     trp_durable_frame_t frame = command->frame;
-    frame.items = trp_buf_view(&command->settlements);
+    frame.items = trp_buf_view(&command->items);
     command->was_sent = true;
     return jetstream_send(consumer, frame, on_reply);
 }
@@ -237,7 +237,7 @@ static void jetstream_run_commands(jetstream_consumer_t *consumer)
             jetstream_wake_at(consumer, command->due_ns);
         } else if (jetstream_send_command(consumer, command, jetstream_on_commanded)) {
             consumer->is_commanding = true;
-            consumer->free_len += command->settlements.size > 0 ? command->len : 0;
+            consumer->free_len += command->frame.op == TRP_DURABLE_SETTLE_MANY ? command->len : 0;
         } else {
             command->due_ns = jetstream_plan_retry(consumer);
         }
@@ -267,7 +267,7 @@ static jetstream_command_t *jetstream_queue(jetstream_consumer_t *consumer,
             .frame = *frame,
             .due_ns = is_call ? 0 : now + JETSTREAM_GATHER_NS,
             .until_ns = now + (is_call ? JETSTREAM_CALL_NS : JETSTREAM_SETTLE_NS)};
-        trp_buf_init(&command->settlements, TRP_DURABLE_FRAME_SIZE_MAX);
+        trp_buf_init(&command->items, TRP_DURABLE_FRAME_SIZE_MAX);
         trp_buf_init(&command->replies,
                      TRP_DURABLE_BATCH_LEN * (TROUPE_TOPIC_SIZE_MAX + TRP_VARINT_SIZE_MAX));
         trp_list_push_back(&consumer->commands, &command->link);
@@ -289,7 +289,7 @@ static bool jetstream_settle(jetstream_consumer_t *consumer,
     if (command == NULL) {
         return false;
     }
-    if (trp_durable_put_settlement(&command->settlements, settlement) != TROUPE_OK) {
+    if (trp_durable_put_settlement(&command->items, settlement) != TROUPE_OK) {
         trp_buf_clear(&command->replies); /* The lost acknowledgement must not be confirmed. */
         return false;
     }
@@ -353,7 +353,7 @@ static trp_nats_subscription_t *jetstream_receiver(trp_nats_client_t *client,
                : NULL;
 }
 
-/* Sends the entry for the oldest pull that has a receiver. False: the entry was not sent. */
+/* Sends the entry for the first pull that has a receiver. The pulls take turns. False: the entry was not sent. */
 static bool jetstream_deliver(jetstream_consumer_t *consumer, const trp_durable_frame_t *answer,
                               const trp_durable_entry_t *entry)
 {
@@ -373,6 +373,8 @@ static bool jetstream_deliver(jetstream_consumer_t *consumer, const trp_durable_
         pull->sent_ns = jetstream_now(consumer);
         pull->has_entries = true;
         pull->ends_if_empty = pull->is_no_wait;
+        trp_list_remove(link);
+        trp_list_push_back(&consumer->pulls, link);
         if (--pull->wanted == 0) {
             jetstream_end_pull(consumer, pull, NULL);
         }
@@ -684,10 +686,14 @@ static troupe_err_t jetstream_run(trp_nats_client_t *client, const trp_js_reques
                                            .seq = request->start_seq,
                                            .len = request->stated_window,
                                            .serial = request->stated_timeout_ns,
+                                           .size = request->stated_waiting,
                                            .window = request->window,
                                            .ack_timeout_ms = request->ack_timeout_ms,
                                            .tries_max = request->tries_max};
-        is_taken = jetstream_queue(consumer, &frame, reply) != NULL;
+        const trp_durable_entry_t item = {.body = trp_view_from_string(request->description)};
+        jetstream_command_t *command = jetstream_queue(consumer, &frame, reply);
+        is_taken = command != NULL && (item.body.size == 0 ||
+                                       trp_durable_put_entry(&command->items, &item) == TROUPE_OK);
     }
     jetstream_run_commands(consumer);
     return is_taken ? TROUPE_OK : TROUPE_ENOMEM;

@@ -139,23 +139,26 @@ static void reply_write_position(trp_json_t *json, const char *key, uint64_t seq
     trp_json_object_end(json);
 }
 
+/* The numbers in a consumer's item. Its description follows them. */
+enum {
+    NEXT_SEQ,
+    LAG,
+    HELD,
+    FAILED,
+    WAITING,
+    WINDOW,
+    TIMEOUT_MS,
+    TRIES,
+    BACKOFF_MS,
+    STATED_WINDOW,
+    STATED_NS,
+    STATED_WAITING,
+    NUMBERS_LEN
+};
+
 void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const trp_js_names_t *names,
                            const trp_durable_frame_t *answer)
 {
-    enum {
-        NEXT_SEQ,
-        LAG,
-        HELD,
-        FAILED,
-        WAITING,
-        WINDOW,
-        TIMEOUT_MS,
-        TRIES,
-        BACKOFF_MS,
-        STATED_WINDOW,
-        STATED_NS,
-        NUMBERS_LEN
-    };
     uint64_t numbers[NUMBERS_LEN];
     trp_view_t items = answer->items;
     trp_durable_entry_t item = {0};
@@ -197,6 +200,13 @@ void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const tr
         trp_json_u64(json, "max_deliver", numbers[TRIES]);
     }
     trp_json_u64(json, "max_ack_pending", numbers[is_window_stated ? STATED_WINDOW : WINDOW]);
+    if (numbers[STATED_WAITING] != 0) {
+        trp_json_u64(json, "max_waiting", numbers[STATED_WAITING]);
+    }
+    if (item.body.size > 0 && item.body.size < TRP_DURABLE_DESCRIPTION_SIZE) {
+        char text[TRP_DURABLE_DESCRIPTION_SIZE] = "";
+        trp_json_text(json, "description", memcpy(text, item.body.data, item.body.size));
+    }
     trp_json_u64(json, "num_replicas", 1);
     trp_json_object_end(json);
     reply_write_position(json, "delivered", answer->seq - undelivered);

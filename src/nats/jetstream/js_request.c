@@ -255,6 +255,20 @@ static bool request_stream_setting(request_parser_t *parser, trp_view_t name, tr
                                     : request_fixed_setting(parser, name, value);
 }
 
+static bool request_description(trp_js_request_t *request, trp_view_t value)
+{
+    char room[REQUEST_BODY_SIZE_MAX];
+    trp_json_reader_t json = request_reader(value);
+    const trp_view_t text = request_string(&json, room);
+    if (text.size == 0 || text.size >= sizeof(request->description)) {
+        return request_refuse(request, "a ", TRP_NATS_TEXT("description"),
+                              " must be a text of at most 511 bytes");
+    }
+    memcpy(request->description, text.data, text.size);
+    request->description[text.size] = '\0';
+    return true;
+}
+
 static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
 {
     trp_js_request_t *request = parser->request;
@@ -282,9 +296,13 @@ static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, 
     }
     if (request_is(name, "max_deliver")) {
         request->tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED;
-        return request_is(value, "-1") ||
-               request_number(value, TRP_DURABLE_TRIES_MAX, &request->tries_max) ||
-               request_refuse(request, "the setting \"", name, "\" must be -1, or from 1 to 254");
+        return request_is(value, "-1") || request_number(value, INT32_MAX, &request->tries_max);
+    }
+    if (request_is(name, "max_waiting")) {
+        return request_number(value, INT32_MAX, &request->stated_waiting);
+    }
+    if (request_is(name, "description")) {
+        return request_description(request, value);
     }
     if (request_is(name, "ack_wait")) {
         return request_duration(value, &request->ack_timeout_ms) &&

@@ -47,6 +47,8 @@ typedef struct trp_js_request {
     uint64_t tries_max;
     uint64_t stated_window; /* Two of them before they were lowered or rounded. */
     uint64_t stated_timeout_ns;
+    uint64_t stated_waiting; /* These two are only stored. */
+    char description[TRP_DURABLE_DESCRIPTION_SIZE];
     uint64_t batch; /* NEXT: these four. */
     uint64_t expires_ms;
     uint64_t heartbeat_ms;

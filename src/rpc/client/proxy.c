@@ -240,6 +240,17 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
     trp_proxy_unref(proxy);
 }
 
+void trp_proxy_replace(troupe_proxy_t **proxy_p, troupe_proxy_t *fresh)
+{
+    troupe_proxy_t *old = *proxy_p;
+    *proxy_p = fresh;
+    if (old != NULL) {
+        fresh->number = old->number;
+        atomic_store(&fresh->home, atomic_load(&old->home));
+        trp_proxy_unref(old);
+    }
+}
+
 troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 {
     TRP_CANCEL_ON_ENTRY();

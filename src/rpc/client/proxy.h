@@ -72,6 +72,9 @@ void trp_proxy_release(troupe_proxy_t *proxy);
 /* Returns why the service cannot be called. Only for proxies without a connection. */
 troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
                                char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
+/* Replaces a proxy within the cluster, or NULL, with an unused one for another version of its service. The per-caller
+ * session and the calls in flight go on. */
+void trp_proxy_replace(troupe_proxy_t **proxy_p, troupe_proxy_t *fresh);
 /* The host of the proxy's per-caller instances; none if the service has no such instances. */
 troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy);
 
