@@ -57,7 +57,8 @@ typedef struct trp_nats_targets {
     uint64_t seed;
     uint32_t pending_len;
     size_t pending_size;
-    uint32_t stream_len; /* How many of the pending requests are streams. */
+    uint32_t stream_len;      /* How many of the pending requests are streams. */
+    uint64_t outage_until_ns; /* Set when an append times out, and cleared by a commit. */
     bool is_describing;
     uint32_t describe_retries;   /* Since the last success. */
     troupe_err_t describe_error; /* For the request that waits. */
@@ -582,12 +583,16 @@ static troupe_err_t reserved_on_stored(troupe_actor_t *self, void *state,
                                        const troupe_reply_t *reply, void *context)
 {
     reserved_pending_t *pending = context;
-    (void)self;
+    reserved_targets_t *targets = ((trp_nats_client_t *)state)->targets;
+    if (reply->error == TROUPE_ETIMEOUT) {
+        targets->outage_until_ns = self->dispatcher->now + trp_clock_from_ms(RESERVED_APPEND_MS);
+    }
     /* The producer has given up. The next entry gets a new one. */
     if (reply->error == TROUPE_ENOACTOR) {
         pending->target->producer = troupe_ref_none();
     }
     if (reply->error == TROUPE_OK) {
+        targets->outage_until_ns = 0;
         trp_js_reply_stored(state, pending->reply, pending->target->topic,
                             troupe_producer_seq(reply), trp_producer_is_duplicate(reply));
     } else {
@@ -691,6 +696,14 @@ static troupe_err_t reserved_run(trp_nats_client_t *client, reserved_request_t *
     const reserved_targets_t *targets = client->targets;
     if (targets->is_describing || !trp_nats_may_request(client, request->message->reply)) {
         return TROUPE_EAGAIN;
+    }
+    /* In an outage of the store, waiting appends would hold up all other input for as long as it lasts. */
+    if (!is_call && client->self->dispatcher->now < targets->outage_until_ns &&
+        (targets->pending_len - targets->stream_len >= RESERVED_PENDING_MAX / 2 ||
+         targets->pending_size >= RESERVED_PENDING_SIZE_MAX / 2)) {
+        (void)trp_text_copy(request->end.text, sizeof(request->end.text),
+                            "earlier appends time out, so this entry is not stored");
+        return TROUPE_EFULL;
     }
     if (trp_nats_targets_are_full(client)) {
         return reserved_no_room(targets);

@@ -141,9 +141,11 @@ def test_the_pulls_of_a_connection_take_turns(_, edge):
         equal({worker.read().sid for _ in range(6)}, {"a", "b"})
 
 
-def test_appends_to_many_topics_do_not_wait_for_each_other(*_):
-    """Without a store no append ends, so a PONG shows that all of them have begun."""
-    equal(Client(Node()).flush("SUB r 1\r\n" + "".join(pub(f"troupe.append.t{i}", "", "r") for i in range(200))), [])
+def test_appends_that_find_no_store_leave_room_for_other_input(*_):
+    """A PONG shows that all earlier appends have begun, or were refused."""
+    client = Client(Node())
+    equal(client.flush("SUB r 1\r\n" + "".join(pub(f"troupe.append.t{i}", "", "r") for i in range(200))), [])
+    assert any("TROUPE_EFULL" in reply.headers for reply in client.flush(pub("troupe.append.t", "", "r") * 1500))
 
 
 def test_a_lease_outlives_its_connection(owner, edge):
