@@ -568,7 +568,9 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     if (err == TROUPE_OK && cursor->waiters_len > 0) {
         err = cursor_serve_waiters(topic, cursor, wake_ns);
     }
-    atomic_store(&cursor->gauge.value, trp_cursor_lag(topic, cursor));
+    const uint64_t lag = trp_cursor_lag(topic, cursor);
+    atomic_store(&cursor->gauge.value, lag);
+    topic->is_caught_up = topic->is_caught_up && lag == 0;
     return err == TROUPE_OK ? trp_window_save(topic, &cursor->window, cursor->gauge.consumer) : err;
 }
 

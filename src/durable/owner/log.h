@@ -87,7 +87,8 @@ typedef struct trp_durable_topic {
     uintptr_t cursors_made;
     uint64_t wake_ns; /* When the cursors' timer fires; 0: it is not set. */
     trp_durable_gauge_t gauge;
-    bool has_gauge; /* The monitor shows it. */
+    bool has_gauge;    /* The monitor shows it. */
+    bool is_caught_up; /* No consumer has lag. False: that is not known. */
     trp_log_limit_t log_limit;
     trp_buf_t out;  /* The frame that is being written. */
     trp_buf_t cell; /* The body of the row that is being written. */

@@ -143,8 +143,11 @@ static troupe_err_t topic_watch(trp_durable_topic_t *topic)
 {
     uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
     topic_show_gauge(topic);
-    if (troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_WATCH) ||
-        (topic->dead.last == topic->dead.expired && !trp_durable_cursors_lag(topic))) {
+    if (troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_WATCH)) {
+        return TROUPE_OK;
+    }
+    topic->is_caught_up = topic->is_caught_up || !trp_durable_cursors_lag(topic);
+    if (topic->is_caught_up && topic->dead.last == topic->dead.expired) {
         return TROUPE_OK;
     }
     const trp_view_t frame = trp_durable_signal(TRP_DURABLE_WAKE, 0, bytes);
