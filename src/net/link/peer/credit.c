@@ -464,7 +464,8 @@ troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordina
     trp_balance_add_shared(&link->balance, TRP_SYSTEM, TRP_SHARED_HANDED_OVER,
                            tally.system + urgent.system);
     /* No credit comes for control frames, or for frames that an earlier session delivered. */
-    atomic_fetch_sub(&peer->outstanding, urgent.size + (waiting - peer->ordinary.waiting_size));
+    trp_credit_dequeue(peer, TRP_PARK_FRAMES,
+                       urgent.size + (waiting - peer->ordinary.waiting_size));
     return err != TROUPE_OK ? err : urgent_err;
 }
 
@@ -498,7 +499,7 @@ static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
     trp_session_t *session = &peer->session;
     uint64_t size = released - session->released;
     session->released = released;
-    atomic_fetch_sub(&peer->outstanding, size);
+    trp_credit_dequeue(peer, TRP_PARK_FRAMES, size);
     uint64_t used = session->sent - released; /* The last frame may go beyond the window. */
     atomic_store_explicit(&peer->credit, used < session->window ? session->window - used : 0,
                           memory_order_relaxed);
@@ -554,6 +555,26 @@ static void credit_release(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
     }
 }
 
+bool trp_credit_must_park(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    return trp_credit_awaited(peer, wait) >= (wait == TRP_PARK_FRAMES
+                                                  ? trp_credit_park_mark(link, peer)
+                                                  : trp_credit_bulk_mark(peer));
+}
+
+/* Credit does not say which bytes were lossy, so their part shrinks in proportion. Other threads only add to it. */
+void trp_credit_dequeue(trp_peer_t *peer, trp_park_t wait, uint64_t size)
+{
+    const uint64_t before = atomic_fetch_sub(
+        wait == TRP_PARK_FRAMES ? &peer->outstanding : &peer->bulk_outstanding, size);
+    const uint64_t lossy = atomic_load(&peer->lossy_size[wait]);
+    if (TRP_UNLIKELY(lossy > 0) && size > 0) {
+        const double rest = (double)(before - size) / (double)before;
+        atomic_fetch_sub(&peer->lossy_size[wait],
+                         lossy - (uint64_t)((double)trp_min(lossy, before) * rest));
+    }
+}
+
 void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
 {
     if (!link->has_channel_set) {
@@ -562,12 +583,12 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
     /* Sequentially consistent: either a dispatcher that has just set its bit sees the free space, or this thread
      * sees the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
-        atomic_load(&peer->outstanding) <= trp_credit_park_low(link, peer)) {
+        trp_credit_awaited(peer, TRP_PARK_FRAMES) <= trp_credit_park_low(link, peer)) {
         trp_space_wait_tell(&link->space);
         credit_release(link, peer, TRP_PARK_FRAMES);
     }
     if (atomic_load(&peer->is_stalled[TRP_PARK_BULK]) ||
-        !trp_credit_is_short(link, peer, TRP_PARK_BULK)) {
+        !trp_credit_must_park(link, peer, TRP_PARK_BULK)) {
         trp_space_wait_tell(&link->space);
         credit_release(link, peer, TRP_PARK_BULK);
     }

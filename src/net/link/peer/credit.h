@@ -147,7 +147,7 @@ static inline uint64_t trp_credit_bulk_mark(trp_peer_t *peer)
                                               : peer->link->bulk_mark;
 }
 
-/* Whether senders of this kind of data must be parked. Any thread. */
+/* Whether the queue of this kind of data has reached its mark. Any thread. */
 static inline bool trp_credit_is_short(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     return wait == TRP_PARK_FRAMES
@@ -161,6 +161,23 @@ static inline bool trp_credit_is_stalled(trp_peer_t *peer)
     return atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
            atomic_load(&peer->is_stalled[TRP_PARK_BULK]);
 }
+
+/* The outstanding bytes that senders wait for. Lossy publishes can keep a queue full for ever, so their part counts only
+ * if the peer has stalled. Any thread. */
+static inline uint64_t trp_credit_awaited(trp_peer_t *peer, trp_park_t wait)
+{
+    const uint64_t size =
+        atomic_load(wait == TRP_PARK_FRAMES ? &peer->outstanding : &peer->bulk_outstanding);
+    const uint64_t lossy = atomic_load(&peer->lossy_size[wait]);
+    return TRP_LIKELY(lossy == 0) || trp_credit_is_stalled(peer) ? size
+                                                                 : size - trp_min(size, lossy);
+}
+
+/* Whether senders of this kind of data must be parked. Any thread. */
+bool trp_credit_must_park(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait);
+
+/* Subtracts bytes that have left the queue. */
+void trp_credit_dequeue(trp_peer_t *peer, trp_park_t wait, uint64_t size);
 
 /* Resumes parked senders if there is space again, or if waiting is pointless. */
 void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer);

@@ -162,6 +162,8 @@ struct trp_peer {
     _Atomic uint64_t service_sent, service_seen, control_held, held_size;
     /* Bytes from plain threads that have not reached an outbox yet. */
     _Atomic uint64_t reserved[TRP_PARK_LEN];
+    /* An estimate of the outstanding bytes that lossy publishes have added above the parking mark. */
+    _Atomic uint64_t lossy_size[TRP_PARK_LEN];
     /* ---- under the registry's mutex ---- */
     trp_table_entry_t entry;
     char name[TRP_LINK_NAME_SIZE_MAX + 1];

@@ -75,7 +75,7 @@ static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reas
     trp_retransmit_clear(&peer->control, &sent, &unsent);
     session_count(link, &sent, TROUPE_DROP_LINK_LOST);
     session_count(link, &unsent, reason);
-    atomic_fetch_sub(&peer->outstanding, sent.size + unsent.size);
+    trp_credit_dequeue(peer, TRP_PARK_FRAMES, sent.size + unsent.size);
     trp_bulk_lane_clear(link, peer);
 }
 
@@ -210,7 +210,7 @@ static void session_close(trp_link_t *link, trp_peer_t *peer)
     uint64_t again = trp_retransmit_rewind(&peer->ordinary);
     (void)trp_retransmit_rewind(&peer->control);
     TRP_ASSERT(unreleased >= again);
-    atomic_fetch_sub(&peer->outstanding, unreleased - again);
+    trp_credit_dequeue(peer, TRP_PARK_FRAMES, unreleased - again);
     trp_direct_end_session(link, peer);
     trp_bulk_lane_end_session(link, peer);
     peer->generation = session->generation + 1;

@@ -23,7 +23,7 @@
 
 static void bulk_lane_free(trp_peer_t *peer, trp_bulk_out_t *out)
 {
-    atomic_fetch_sub(&peer->bulk_outstanding, out->body->size);
+    trp_credit_dequeue(peer, TRP_PARK_BULK, out->body->size);
     trp_body_unref(out->body);
     trp_peer_unref(&out->peer);
     trp_free(out);

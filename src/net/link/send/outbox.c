@@ -309,7 +309,9 @@ static bool outbox_has_taken(const outbox_request_t *request, uint64_t share)
         is_bulk ? trp_credit_bulk_mark(peer) : trp_credit_park_mark(request->link, peer);
     uint64_t taken =
         is_bulk ? atomic_load(&peer->bulk_outstanding) : atomic_load(&peer->outstanding);
-    return taken + atomic_load(&peer->reserved[request->wait]) >= mark / share;
+    const uint64_t reserved = atomic_load(&peer->reserved[request->wait]);
+    return taken + reserved >= mark / share &&
+           trp_credit_awaited(peer, request->wait) + reserved >= mark / share;
 }
 
 static bool outbox_is_full(const outbox_request_t *request)

@@ -80,7 +80,7 @@ static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_park_t
     atomic_fetch_or(&peer->parked[wait][index / 64u], UINT64_C(1) << (index % 64u));
     /* Sequentially consistent: pairs with trp_credit_unpark. */
     bool has_space =
-        atomic_load(&peer->is_stalled[wait]) || !trp_credit_is_short(outbox->link, peer, wait);
+        atomic_load(&peer->is_stalled[wait]) || !trp_credit_must_park(outbox->link, peer, wait);
     return has_space ? NULL : &out->parking[wait];
 }
 
@@ -130,8 +130,9 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
     trp_peer_t *peer = out->peer;
     bool is_bulk_full = atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MAX &&
                         send_is_bulk(outbox, what);
-    const bool is_full =
-        is_bulk_full || atomic_load(&peer->outstanding) >= send_queue_max(outbox->link, peer, what);
+    const uint64_t queued = what->is_lossy ? atomic_load(&peer->outstanding)
+                                           : trp_credit_awaited(peer, TRP_PARK_FRAMES);
+    const bool is_full = is_bulk_full || queued >= send_queue_max(outbox->link, peer, what);
     if ((is_full && !send_overdraws(outbox->link, peer, what)) ||
         (!what->is_system && trp_credit_is_over_share(outbox->link, peer))) {
         atomic_fetch_add_explicit(&peer->queue_full, 1, memory_order_relaxed);
@@ -142,7 +143,8 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
     trp_park_t wait;
     bool may_park =
         !what->is_system && outbox->d != NULL; /* External senders have waited already. */
-    if (may_park && send_is_short(outbox, peer, what, &wait)) {
+    if (may_park && send_is_short(outbox, peer, what, &wait) &&
+        trp_credit_must_park(outbox->link, peer, wait)) {
         verdict->parking = send_park(outbox, out, wait);
     }
     return true;
@@ -430,7 +432,8 @@ bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid)
         return false; /* A send would be dropped. */
     }
     return trp_peer_state(out->peer) != TRP_LINK_UP ||
-           trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES);
+           (trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES) &&
+            trp_credit_must_park(outbox->link, out->peer, TRP_PARK_FRAMES));
 }
 
 trp_parking_t *trp_outbox_parking(void *context, trp_dispatcher_t *d, uint64_t uid)
@@ -441,7 +444,7 @@ trp_parking_t *trp_outbox_parking(void *context, trp_dispatcher_t *d, uint64_t u
     (void)context;
     for (trp_park_t wait = 0; out != NULL && wait < TRP_PARK_LEN; wait++) {
         if (trp_peer_state(out->peer) != TRP_LINK_DEAD &&
-            trp_credit_is_short(outbox->link, out->peer, wait)) {
+            trp_credit_must_park(outbox->link, out->peer, wait)) {
             return send_park(outbox, out, wait);
         }
     }
@@ -475,6 +478,63 @@ static inline bool send_knows_name(const trp_out_t *out, const trp_link_name_t *
     return name->id == 0 || trp_ids_out_knows_name(out, name->id, name->generation);
 }
 
+/* Counts a lossy publish that enters a long queue. False drops a large body, whose queue has no other bound that fits
+ * the node's memory. */
+static bool send_count_lossy(trp_outbox_t *outbox, trp_out_t *out,
+                             const trp_link_publish_t *publish)
+{
+    const trp_link_t *link = outbox->link;
+    trp_peer_t *peer = out->peer;
+    send_bytes_t bytes;
+    const troupe_drop_t reason = send_gather(outbox, &publish->body, &bytes);
+    trp_body_unref(bytes.body);
+    const trp_park_t lane =
+        bytes.view.size > TRP_LINK_ORDINARY_SIZE_MAX ? TRP_PARK_BULK : TRP_PARK_FRAMES;
+    if (reason != TROUPE_DROP_LEN || !trp_credit_is_short(link, peer, lane)) {
+        return true;
+    }
+    const uint64_t lossy = atomic_load(&peer->lossy_size[lane]);
+    if (lane == TRP_PARK_BULK &&
+        lossy >= (trp_budget_is_above(link->runtime, 3) ? link->bulk_mark / 8 : link->bulk_mark)) {
+        return false;
+    }
+    size_t size = bytes.view.size;
+    if (publish->trailer.keys.size + publish->trailer.headers.size > 0) {
+        size += trp_wire_trailer_size(&publish->trailer);
+    }
+    if (!send_knows_name(out, &publish->topic)) {
+        size += trp_wire_envelope_size(0, publish->topic.bytes.size);
+    }
+    atomic_fetch_add(&peer->lossy_size[lane],
+                     trp_wire_envelope_size(publish->has_token ? TRP_ENVELOPE_TOKEN : 0, size));
+    return true;
+}
+
+static TRP_NOINLINE bool send_admit_publish_slow(trp_outbox_t *outbox, trp_out_t *out,
+                                                 const trp_link_publish_t *publish,
+                                                 trp_remote_verdict_t *verdict)
+{
+    if (send_admit_slow(outbox, out, &publish->body, verdict) && publish->body.is_lossy &&
+        !send_count_lossy(outbox, out, publish)) {
+        atomic_fetch_add_explicit(&out->peer->queue_full, 1, memory_order_relaxed);
+        *verdict = send_refused(TROUPE_DROP_LINK_QUEUE_FULL);
+    }
+    return verdict->is_sent;
+}
+
+static inline bool send_admit_publish(trp_outbox_t *outbox, trp_out_t *out,
+                                      const trp_link_publish_t *publish,
+                                      trp_remote_verdict_t *verdict)
+{
+    *verdict = send_taken;
+    trp_park_t wait;
+    if (TRP_LIKELY(trp_peer_state(out->peer) == TRP_LINK_UP &&
+                   !send_is_short(outbox, out->peer, &publish->body, &wait))) {
+        return true;
+    }
+    return send_admit_publish_slow(outbox, out, publish, verdict);
+}
+
 /* Whether the publish is small and needs no encoding or definitions. */
 static inline bool send_is_plain_publish(const trp_out_t *out, const trp_link_publish_t *publish,
                                          trp_view_t *ret_bytes)
@@ -504,7 +564,7 @@ static TRP_NOINLINE trp_remote_verdict_t send_priority(trp_outbox_t *outbox, trp
         reason = trp_priority_write(outbox, out, publish, envelope, bytes.view);
     }
     troupe_body_unref(&bytes.body);
-    if (atomic_load(&out->peer->outstanding) < (link->park_mark + link->queue_max) / 2) {
+    if (trp_credit_awaited(out->peer, TRP_PARK_FRAMES) < (link->park_mark + link->queue_max) / 2) {
         verdict.parking = NULL;
     }
     return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
@@ -555,7 +615,8 @@ static trp_remote_verdict_t send_with_trailer(trp_outbox_t *outbox, trp_out_t *o
     }
     trp_wire_put_with_trailer(joined.body.shared->data, gathered.view, &publish->trailer);
     /* The trailer may have moved the publish to the bulk lane. */
-    if (size <= TRP_LINK_ORDINARY_SIZE_MAX || send_admit(outbox, out, &joined.body, &verdict)) {
+    if (size <= TRP_LINK_ORDINARY_SIZE_MAX || gathered.view.size > TRP_LINK_ORDINARY_SIZE_MAX ||
+        send_admit_publish(outbox, out, &joined, &verdict)) {
         verdict = send_publish_slow(outbox, out, &joined, envelope, verdict);
     }
     trp_body_unref(joined.body.shared);
@@ -621,7 +682,7 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
         return send_refused(reason);
     }
     trp_remote_verdict_t verdict;
-    if (!send_admit(outbox, out, &publish->body, &verdict)) {
+    if (!send_admit_publish(outbox, out, publish, &verdict)) {
         return verdict;
     }
     trp_envelope_t envelope = {

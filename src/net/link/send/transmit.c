@@ -246,7 +246,7 @@ static void transmit_drop(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
 {
     trp_link_count_drop(link, false, reason, frame->user_len);
     trp_link_count_drop(link, true, reason, frame->system_len);
-    atomic_fetch_sub(&peer->outstanding, frame->size);
+    trp_credit_dequeue(peer, TRP_PARK_FRAMES, frame->size);
     trp_frame_unref(frame);
 }
 
