@@ -24,6 +24,7 @@
 #define CONGESTION_PACE_SAMPLES 3u
 #define CONGESTION_PACE_NS (2 * TRP_NS_PER_S) /* Older samples count half. */
 #define CONGESTION_MEASURED_LEN 4u
+#define CONGESTION_SHARE_MIN 16384u /* Dropping a smaller backlog frees too little memory. */
 #define CONGESTION_BUSY_NS (250 * TRP_NS_PER_MS) /* Busy from this much work until half of it. */
 /* The sampling interval is this fraction of the backlog's duration, within the bounds below. */
 #define CONGESTION_TICKS 8u
@@ -661,6 +662,24 @@ bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
     return trp_mailbox_is_full(cell) ||
            (congestion != NULL && congestion->is_measured &&
             congestion_has_reached(congestion, congestion_backlog(cell), divisor));
+}
+
+/* The share is the memory that is left below 7/16 of the ceiling. So the largest backlogs shrink first, and any number
+ * of them stays below the half at which senders wait. */
+bool trp_mailbox_is_over_share(troupe_actor_t *cell)
+{
+    const trp_runtime_t *runtime = cell->dispatcher->runtime;
+    if (!trp_budget_is_above(runtime, 3)) {
+        return false;
+    }
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    const size_t size = backlog.size + backlog.len * sizeof(trp_message_t);
+    if (backlog.len < 2 || size < CONGESTION_SHARE_MIN ||
+        trp_budget_used(runtime) + size <= runtime->options.ceiling / 16 * 7) {
+        return false;
+    }
+    const trp_congestion_t *congestion = congestion_measure(cell->dispatcher, cell);
+    return congestion != NULL && congestion_delay_ns(congestion, backlog) >= CONGESTION_BUSY_NS;
 }
 
 void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell)

@@ -8,8 +8,10 @@
 
 #include <troupe/timer.h>
 
+#include "actor/api/mailbox.h"
 #include "actor/api/send.h"
 #include "base/clock.h"
+#include "base/hash.h"
 #include "pubsub/history/handoff.h"
 #include "pubsub/history/history.h"
 #include "pubsub/history/ownership.h"
@@ -18,6 +20,7 @@
 #define HISTORY_OWNER_LOOK_MS 100u /* The interval of polling while the history owner waits. */
 /* The stash counts as mail, and must leave room for the notes that end the wait. */
 #define HISTORY_OWNER_STASH_SIZE_MAX (TRP_MAILBOX_SIZE_MAX / 2)
+#define HISTORY_OWNER_ANSWERED_MAX 65536u
 
 static troupe_err_t history_owner_inherit(trp_history_owner_t *history_owner,
                                           const trp_history_note_t *transfer);
@@ -127,6 +130,11 @@ static troupe_err_t history_owner_receive(troupe_actor_t *self, void *state,
 {
     trp_history_owner_t *history_owner = *(trp_history_owner_t **)state;
     trp_history_note_t note = {0};
+    if (history_owner->received++ == history_owner->answered_until ||
+        history_owner->answered.len >= HISTORY_OWNER_ANSWERED_MAX) {
+        trp_map_fini(&history_owner->answered);
+        trp_map_init(&history_owner->answered);
+    }
     troupe_err_t err = trp_history_unpack(self, message, &note);
     if (err == TROUPE_OK) {
         trp_history_owner_report(history_owner, "serve",
@@ -203,6 +211,7 @@ troupe_err_t trp_history_owner_create(trp_pubsub_t *pubsub, uint64_t size_max,
     trp_history_store_init(&history_owner->store, &store);
     trp_map_init(&history_owner->leavers);
     trp_map_init(&history_owner->awaited);
+    trp_map_init(&history_owner->answered);
     trp_latch_init(&history_owner->retired);
     pubsub->history_owner = history_owner;
     *ret_history_owner = history_owner;
@@ -216,6 +225,7 @@ void trp_history_owner_destroy(trp_history_owner_t **history_owner_p)
         trp_history_store_fini(&history_owner->store);
         trp_map_fini(&history_owner->leavers);
         trp_map_fini(&history_owner->awaited);
+        trp_map_fini(&history_owner->answered);
         trp_free(history_owner);
         *history_owner_p = NULL;
     }
@@ -366,15 +376,37 @@ static troupe_err_t serve_append(trp_history_owner_t *history_owner, trp_history
     return serve_publish(history_owner, &entry);
 }
 
+static uint64_t serve_ask_key(const trp_history_note_t *ask)
+{
+    const uint64_t words[] = {ask->origin.node,    ask->origin.id,    ask->tag,
+                              ask->position.epoch, ask->position.seq, ask->count};
+    return trp_hash_bytes(ask->topic.data, ask->topic.size,
+                          trp_hash_bytes(words, sizeof(words), 0)) |
+           1;
+}
+
+/* Readers repeat their requests while they wait. A repetition that arrived before the answer left needs no replay, which
+ * would delay all later requests. */
 static troupe_err_t serve_ask(trp_history_owner_t *history_owner, trp_history_t *history,
                               const trp_history_note_t *ask)
 {
+    const uint64_t key = serve_ask_key(ask);
+    const uint64_t *until = trp_map_find(&history_owner->answered, key);
+    if (until != NULL && history_owner->received <= *until) {
+        return TROUPE_OK;
+    }
     const trp_history_note_t replay = {
         .kind = TRP_NOTE_REPLAY, .tag = ask->tag, .topic = ask->topic};
     trp_excerpt_t excerpt = trp_history_store_excerpt(&history_owner->store, history, ask->position,
                                                       ask->count, troupe_now(history_owner->self));
     trp_counter_add_shared(&history_owner->counts.replays, 1);
-    return trp_history_tell(history_owner->self, ask->origin, &replay, &excerpt);
+    const troupe_err_t err = trp_history_tell(history_owner->self, ask->origin, &replay, &excerpt);
+    const uint32_t waiting = trp_mailbox_backlog(history_owner->self).len;
+    if (err == TROUPE_OK && waiting > 0) {
+        history_owner->answered_until = history_owner->received + waiting;
+        (void)!trp_map_put(&history_owner->answered, key, history_owner->answered_until);
+    }
+    return err;
 }
 
 static troupe_err_t serve_forward(trp_history_owner_t *history_owner, uint64_t node,

@@ -54,6 +54,10 @@ struct trp_history_owner {
     trp_map_t leavers;
     trp_map_t awaited; /* The uids of the nodes that have not answered our PAUSE. */
     uint64_t awaited_until;
+    uint64_t received; /* Messages that it has taken. */
+    /* The hash of an answered ASK -> the value of `received` up to which messages were waiting then. */
+    trp_map_t answered;
+    uint64_t answered_until; /* The last of these values. */
     trp_log_limit_t log_limit;
 };
 

@@ -12,6 +12,7 @@
 #include <troupe/pubsub.h>
 #include <troupe/timer.h>
 
+#include "actor/api/mailbox.h"
 #include "base/sized.h"
 #include "pubsub/history/history.h"
 #include "pubsub/history/history_cursor.h"
@@ -19,6 +20,7 @@
 #define READER_TIMER_KEY 1u
 #define READER_RETRY_MS 1000u
 #define READER_RETRY_MS_MAX 8000u
+#define READER_POLL_MS 100u /* While the parent is behind. */
 #define READER_QUEUE_LEN_MAX 65536u
 
 typedef struct reader_args {
@@ -95,9 +97,22 @@ static bool reader_tell_caught_up(reader_t *reader)
 
 /* ---- following ------------------------------------------------------------------------------- */
 
+/* The parent's events are never dropped, so they stay at the history owner if memory is short. */
+static bool reader_must_wait(const reader_t *reader)
+{
+    troupe_actor_t *parent =
+        trp_cell_find(reader->self->dispatcher, troupe_parent(reader->self).id);
+    return parent != NULL && trp_mailbox_is_over_share(parent);
+}
+
 /* If the timer cannot be set, the next entry triggers the retry. */
 static void reader_ask(reader_t *reader)
 {
+    if (reader->is_caught_up && reader_must_wait(reader) &&
+        troupe_timer_every(reader->self, READER_TIMER_KEY, READER_POLL_MS, TROUPE_TYPE_BYTES, NULL,
+                           0) == TROUPE_OK) {
+        return;
+    }
     troupe_history_options_t wish = reader->options;
     wish.tag = reader->round;
     wish.after = reader->cursor;
@@ -141,7 +156,7 @@ static void reader_on_entry(reader_t *reader, const trp_history_note_t *entry)
         return;
     }
     if (reader->is_asking || !trp_cursor_is_next(reader->cursor, entry->position) ||
-        !reader_tell_entries(reader, entry->entries)) {
+        reader_must_wait(reader) || !reader_tell_entries(reader, entry->entries)) {
         reader_ask(reader);
     }
 }

@@ -125,6 +125,16 @@ static bool slow_subscriber_drop_oldest(trp_dispatcher_t *d, const trp_route_cac
     return true;
 }
 
+/* While much memory is in use, a short backlog may be the result of drops, and does not end their episode. */
+static void slow_subscriber_recover(trp_pubsub_shard_t *shard, trp_subscription_t *subscription,
+                                    const troupe_actor_t *cell)
+{
+    if (!subscription->is_slow_told || !trp_budget_is_above(shard->d->runtime, 2) ||
+        trp_mailbox_backlog(cell).len == 0) {
+        trp_slow_subscriber_over(shard, subscription);
+    }
+}
+
 bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                    trp_subscription_t *subscription, const trp_publication_t *what)
 {
@@ -132,11 +142,12 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
     troupe_actor_t *cell = trp_cell_find(d, subscription->actor);
     if (subscription->slow == TROUPE_SLOW_MAILBOX) {
         /* Drops up to two messages for each new one, because the limit falls once the subscriber's pace is known. */
-        for (uint32_t i = 0; i < 2 && trp_mailbox_is_behind(cell, 1); i++) {
+        const bool is_over_share = trp_mailbox_is_over_share(cell);
+        for (uint32_t i = 0; i < 2 && (is_over_share || trp_mailbox_is_behind(cell, 1)); i++) {
             (void)slow_subscriber_drop_oldest(d, topic, subscription, cell);
         }
         if (!trp_mailbox_is_behind(cell, 2)) {
-            trp_slow_subscriber_over(shard, subscription);
+            slow_subscriber_recover(shard, subscription, cell);
         }
         return true;
     }
@@ -153,15 +164,20 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
         has_dropped = true;
     }
     const uint32_t len = trp_mailbox_backlog(cell).len;
-    if (len < subscription->queue_len_max) {
+    const bool is_over_share = len > 1 && trp_mailbox_is_over_share(cell);
+    if (len < subscription->queue_len_max && !is_over_share) {
         /* The episode ends below half of the limit. Rounding up makes that work for a limit of 1. */
         if (!has_dropped && len < subscription->queue_len_max - subscription->queue_len_max / 2) {
-            trp_slow_subscriber_over(shard, subscription);
+            slow_subscriber_recover(shard, subscription, cell);
         }
         return true;
     }
     if (subscription->slow == TROUPE_SLOW_DROP_OLDEST &&
-        slow_subscriber_drop_oldest(d, topic, subscription, cell)) {
+        (slow_subscriber_drop_oldest(d, topic, subscription, cell) ||
+         len < subscription->queue_len_max)) {
+        if (is_over_share) { /* The backlog must shrink. */
+            (void)slow_subscriber_drop_oldest(d, topic, subscription, cell);
+        }
         return true;
     }
     const slow_subscriber_loss_t loss = {topic->name, trp_publication_sender(shard, what),
