@@ -130,8 +130,13 @@ void trp_chunked_reply_send(trp_rpc_shard_t *shard, const troupe_call_t *call, t
                                      .sender = call->self->id,
                                      .deadline_ns = call->deadline_ns,
                                      .whole = whole};
-    if (!chunked_reply_go_on(shard->d, &chunked_reply) &&
-        !chunked_reply_keep(shard, &chunked_reply)) {
+    /* An entity's first piece belongs to its transaction, even if the link is busy. If the writes are discarded, so is
+ * that piece, and the call fails. */
+    const troupe_err_t err = trp_cell_is_stateful(call->self)
+                                 ? chunked_reply_send_one(shard->d, &chunked_reply)
+                                 : TROUPE_OK;
+    if (err != TROUPE_OK || (!chunked_reply_go_on(shard->d, &chunked_reply) &&
+                             !chunked_reply_keep(shard, &chunked_reply))) {
         chunked_reply_give_up(shard->d, &chunked_reply);
     }
 }

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "entity/local.h"
 #include "rpc/client/stream.h"
 #include "rpc/payload.h"
 #include "rpc/server/servant.h"
@@ -51,11 +52,19 @@ static void stream_send(trp_due_t *due, trp_rpc_buffer_t *frame, uint8_t flags)
 
 static void stream_watch(trp_due_t *due);
 
+/* A failed entity lives until its children have ended. Its buffered replies may describe discarded writes, so they wait
+ * for its `stop`, whose messages are discarded too. */
+static bool stream_awaits_stop(const troupe_actor_t *self)
+{
+    return trp_cell_is_stateful(self) && trp_entity_of(self)->has_failed &&
+           self->dispatcher->current != self;
+}
+
 /* Sends the buffered replies if the caller is waiting. With `must`, an empty batch is sent as a keepalive. */
 static void stream_flush(trp_due_t *due, bool must)
 {
     struct trp_reply_stream_out *stream = due->stream;
-    if (!stream->is_wanted) {
+    if (!stream->is_wanted || stream_awaits_stop(due->call.self)) {
         return;
     }
     bool is_plain_end = stream->has_ended && stream->end.size == 0;
