@@ -31,6 +31,7 @@ foreach(source IN LISTS sources)
 endforeach()
 
 troupe_contract(test_simulator_handlers "${folder}/load.troupe")
+troupe_contract(test_simulator_interference "${folder}/archive.troupe")
 
 # It looks into the link's outboxes.
 target_include_directories(test_simulator_memory SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}" ${TRP_ZMQ_INCLUDE_DIRS})

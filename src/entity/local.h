@@ -47,6 +47,7 @@ static inline trp_message_t *trp_mail_queue_pop(trp_mail_queue_t *queue)
 }
 
 #define TRP_SHARD_SWEEPS 4u /* How often idle entities are looked for within one idle time. */
+#define TRP_CROWDED_IDLE_MS 500u
 
 typedef enum trp_shard_state {
     TRP_SHARD_ABSENT = 0,
@@ -114,7 +115,8 @@ typedef struct trp_entity_extra {
     bool is_timer_queued; /* The callback that fires the first of them is on its way. */
     bool has_told_itself; /* Such a message may be waiting for a commit. */
     bool awaits_mail;     /* `start` has failed, and the entity exists only to keep `saved`. */
-    uint8_t guard;        /* trp_guard_state_t */
+    bool is_starting; /* The handler of `start` is open. Set only if timers may have been loaded. */
+    uint8_t guard;    /* trp_guard_state_t */
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */
     bool would_erase;
     uint16_t unknown_type;
@@ -156,6 +158,15 @@ static inline trp_destination_t trp_entity_destination(const troupe_entity_t *to
 {
     return (trp_destination_t){TRP_FLOW_ENTITY, .ref.id = to->kind->id,
                                .name = trp_view_make(to->key.data, to->key.size)};
+}
+
+/* The time after which an entity is idle. The last eighth of the limit takes new keys while the sweeps catch up. */
+static inline uint32_t trp_kind_idle_ms(const trp_kind_config_t *config)
+{
+    const bool is_crowded = config->extension.evicts_idle &&
+                            atomic_load(&config->kind->entities_len) >
+                                config->options.entities_max - config->options.entities_max / 8;
+    return is_crowded ? TRP_CROWDED_IDLE_MS : config->options.idle_ms;
 }
 
 static inline troupe_text_t trp_entity_key(const trp_entity_t *entity)

@@ -35,8 +35,11 @@ typedef struct trp_kind_extension {
     uint64_t (*deferred_since)(troupe_actor_t *self);
     /* Takes each named cell but the timers, after `restore`. An error fails the entity. */
     troupe_err_t (*on_cell)(troupe_actor_t *self, void *state, const troupe_store_row_t *row);
-    bool has_side_key;  /* `on_cell` then also takes the cells of trp_entity_side_key. */
-    bool hides_full;    /* If a commit finds no room, its askers get EFAILED, and ask again. */
+    bool has_side_key; /* `on_cell` then also takes the cells of trp_entity_side_key. */
+    bool hides_full;   /* If a commit finds no room, its askers get EFAILED, and ask again. */
+    bool evicts_idle;  /* Near `entities_max`, entities stop before `idle_ms`. */
+    /* Stands for the kind in the flow control of calls, whose senders know only the service. */
+    uint64_t service_id;
     uint64_t linger_ns; /* How long a shard stays open after another node wants it. */
 } trp_kind_extension_t;
 

@@ -3,14 +3,19 @@
 
 /* A request that is slow or fails must not cost its actor's other work: timers, effects, states and entries. */
 
+#include "archive.troupe.h"
 #include "simulator/counter.h"
 
 #define TOPIC "jobs"
 #define ENTRIES 6u
+#define FILES 2500u /* Twice as many bytes as a mailbox holds. */
 #define STUCK_MS 600000u
 
 static struct interference_seen {
     uint32_t starts;
+    uint32_t sent;
+    uint32_t stored;
+    troupe_proxy_t *proxy;
     bool fails_start;
     uint32_t wait_ms; /* An entry or a start waits this long; 0: it does not wait. */
     uint64_t odd_seq; /* The first try of this entry runs `odd_command` too. */
@@ -187,6 +192,213 @@ static void a_failed_start_keeps_a_state_that_is_only_in_memory(void)
     }
 }
 
+static troupe_err_t set_timers(troupe_actor_t *self, void *state TRP_UNUSED,
+                               const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_release(self);
+    CHECK_OK(troupe_entity_timer_once(self, 0, 60000, TROUPE_TYPE_TEXT, "tick0", 5));
+    return troupe_entity_timer_every(self, 1, 100000, TROUPE_TYPE_TEXT, seen.odd_command,
+                                     strlen(seen.odd_command));
+}
+
+static troupe_err_t start_with_timers(troupe_actor_t *self, void *state)
+{
+    if (seen.wait_ms == 0) {
+        return set_timers(self, state, NULL, NULL);
+    }
+    CHECK_OK(troupe_hold(self, 0));
+    return troupe_sleep(self, seen.wait_ms, set_timers, NULL);
+}
+
+static void timers_fire_although_each_start_sets_them(void)
+{
+    for (uint32_t wait_ms = 0; wait_ms <= 10; wait_ms += 10) {
+        prepare(1, true);
+        seen = (struct interference_seen){.wait_ms = wait_ms, .odd_command = "tick1"};
+        scene.kind.start = start_with_timers;
+        scene.kind.idle_ms = 5000;
+        scene_begin();
+        scene_tell(0, "a", "get");
+        troupe_sim_sleep(scene.sim, 20000);
+        scene_tell(0, "a", "get"); /* This start postpones the single timer, which is not due. */
+        troupe_sim_sleep(scene.sim, 55000);
+        CHECK_EQ_U64(scene.ticks[0] + scene.ticks[1], 0);
+        troupe_sim_sleep(scene.sim, 30000);
+        CHECK_EQ_U64(scene.ticks[0], 1);
+        CHECK_EQ_U64(scene.ticks[1], 1);
+        seen.odd_command =
+            "fail"; /* The new body applies, and so does the delay after a failure. */
+        scene.taken = 0;
+        troupe_sim_sleep(scene.sim, 105000);
+        CHECK_EQ_U64(scene.ticks[1], 1);
+        CHECK_GT_U64(scene.taken, 2);
+        CHECK_LE_U64(scene.taken, 5);
+        end();
+    }
+}
+
+/* ---- answers --------------------------------------------------------------------------------- */
+
+/* The child delays the entity's end. */
+static troupe_err_t answer_and_fail(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                    const archive_query_t *query)
+{
+    static const uint8_t data[1u << 20];
+    static const troupe_behavior_t child = {.size = sizeof(child), .receive = receive};
+    CHECK_OK(troupe_spawn(self, &child, NULL, &(troupe_ref_t){0}));
+    CHECK_OK(counter_add(self, state));
+    CHECK_OK(troupe_call_reply(call, &(archive_file_t){{data, sizeof(data)}}));
+    if (query->fails) {
+        troupe_abort(self, TROUPE_ABORT_ERROR, TROUPE_EFAILED, NULL);
+    }
+    return TROUPE_OK;
+}
+
+static void check_answers(troupe_proxy_t *proxy, bool is_stream)
+{
+    troupe_slot_t *slots[60] = {0};
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(slots); i++) {
+        const char key[] = {is_stream ? 's' : 'c', (char)('0' + i)};
+        const troupe_call_options_t options = {.size = sizeof(options), .key = {key, sizeof(key)}};
+        const archive_query_t query = {.fails = i % 2 == 1};
+        REQUIRE_OK((is_stream ? archive_reader_follow_begin
+                              : archive_reader_fetch_begin)(proxy, &query, &options, &slots[i]));
+        troupe_sim_sleep(scene.sim, 2);
+    }
+    troupe_sim_sleep(scene.sim, 3000);
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(slots); i++) {
+        troupe_result_t result = TROUPE_RESULT_INIT;
+        CHECK_ERR(is_stream ? troupe_slot_next(slots[i], PATIENCE_MS, &result)
+                            : troupe_slot_take(&slots[i], &result),
+                  i % 2 == 1 ? TROUPE_EFAILED : TROUPE_OK);
+        troupe_result_free(&result);
+        troupe_slot_cancel(&slots[i]);
+    }
+}
+
+/* The answers of the successful calls keep the link busy. */
+static void no_answer_confirms_a_discarded_write(void)
+{
+    static const archive_reader_methods_t methods = {.fetch = answer_and_fail,
+                                                     .follow = answer_and_fail};
+    const troupe_servant_t servant = archive_reader_servant(&methods, &counter_behavior);
+    const troupe_kind_options_t kind = {
+        .size = sizeof(kind), .is_durable = true, .apply = counter_apply};
+    const troupe_serve_options_t serve = {.size = sizeof(serve), .kind = &kind};
+    const troupe_proxy_options_t options = {.size = sizeof(options),
+                                            .service = &archive_reader_service};
+    prepare(2, true);
+    scene_begin();
+    REQUIRE_OK(troupe_serve(troupe_sim_node(scene.sim, 1), &servant, &serve, &(troupe_ref_t){0}));
+    CHECK_OK(troupe_sim_delay(scene.sim, 0, 1, 50));
+    troupe_sim_sleep(scene.sim, 2000);
+    for (uint32_t node = 0; node < 2; node++) {
+        troupe_proxy_t *proxy = NULL;
+        REQUIRE_OK(troupe_proxy_open(troupe_sim_node(scene.sim, node), &options, &proxy));
+        check_answers(proxy, false);
+        check_answers(proxy, true);
+        troupe_proxy_close(&proxy);
+    }
+    end();
+}
+
+/* ---- one-way calls --------------------------------------------------------------------------- */
+
+static troupe_err_t store_file(troupe_actor_t *self, void *state TRP_UNUSED,
+                               troupe_call_t *call TRP_UNUSED,
+                               const archive_file_t *file TRP_UNUSED)
+{
+    seen.stored++;
+    return seen.wait_ms != 0 ? wait_for(self, seen.wait_ms) : TROUPE_OK;
+}
+
+/* Node 0 serves, and the last node calls. */
+static void begin_with_archive(uint32_t nodes, const troupe_serve_options_t *serve)
+{
+    static const archive_reader_methods_t methods = {.store = store_file};
+    const troupe_servant_t servant = archive_reader_servant(&methods, NULL);
+    const troupe_proxy_options_t options = {.size = sizeof(options),
+                                            .service = &archive_reader_service};
+    prepare(nodes, true);
+    scene_begin();
+    REQUIRE_OK(troupe_serve(troupe_sim_node(scene.sim, 0), &servant, serve, &(troupe_ref_t){0}));
+    REQUIRE_OK(troupe_proxy_open(troupe_sim_node(scene.sim, nodes - 1), &options, &seen.proxy));
+    troupe_sim_sleep(scene.sim, 2000);
+}
+
+static void send_file(uint32_t key, bool is_large)
+{
+    static const uint8_t data[55000];
+    const troupe_call_options_t options = {.size = sizeof(options),
+                                           .key = {(const char *)&key, sizeof(key)}};
+    REQUIRE_OK(archive_reader_store(
+        seen.proxy, &(archive_file_t){{data, is_large ? sizeof(data) : 0}}, &options));
+    seen.sent++;
+}
+
+static troupe_err_t import_files(troupe_actor_t *self, void *state TRP_UNUSED,
+                                 const troupe_message_t *message TRP_UNUSED)
+{
+    for (uint32_t i = 0; i < 10; i++) {
+        send_file(0, true);
+    }
+    return seen.sent < FILES ? troupe_timer_once(self, 0, 1, TROUPE_TYPE_TEXT, "", 0) : TROUPE_OK;
+}
+
+static void check_import(uint32_t nodes, const troupe_serve_options_t *serve, bool is_actor)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .receive = import_files};
+    troupe_ref_t importer;
+    begin_with_archive(nodes, serve);
+    seen.wait_ms = 2;
+    if (is_actor) {
+        REQUIRE_OK(
+            troupe_node_spawn(troupe_sim_node(scene.sim, nodes - 1), &behavior, NULL, &importer));
+        CHECK_OK(troupe_inbox_tell(scene.inboxes[nodes - 1], importer, TROUPE_TYPE_TEXT, "", 0,
+                                   PATIENCE_MS));
+    }
+    while (!is_actor && seen.sent < FILES) {
+        send_file(0, true);
+        troupe_sim_sleep(scene.sim, seen.sent % 10 == 0);
+    }
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK_EQ_U64(seen.stored, FILES);
+    troupe_proxy_close(&seen.proxy);
+    end();
+}
+
+static void a_slow_servant_slows_its_one_way_callers(void)
+{
+    const troupe_kind_options_t keyed = {.size = sizeof(keyed), .name = "shelf"};
+    const troupe_kind_options_t singleton = {.size = sizeof(singleton), .is_singleton = true};
+    const troupe_serve_options_t ways[] = {
+        {.size = sizeof(ways[0])},
+        {.size = sizeof(ways[0]), .instances = TROUPE_INSTANCE_CALLER},
+        {.size = sizeof(ways[0]), .kind = &keyed},
+        {.size = sizeof(ways[0]), .kind = &singleton},
+    };
+    for (uint32_t i = 0; i < 4 * TRP_ARRAY_LEN(ways); i++) {
+        check_import(1 + i % 2, &ways[i / 4], i % 4 >= 2);
+    }
+}
+
+static void idle_instances_make_way_for_new_keys(void)
+{
+    const troupe_kind_options_t kind = {.size = sizeof(kind), .is_durable = true};
+    begin_with_archive(
+        1, &(troupe_serve_options_t){.size = sizeof(troupe_serve_options_t), .kind = &kind});
+    while (seen.sent < 75000) {
+        send_file(seen.sent, false);
+        if (seen.sent % 100 == 0) {
+            troupe_sim_sleep(scene.sim, 50);
+        }
+    }
+    troupe_sim_sleep(scene.sim, 3000);
+    CHECK_EQ_U64(seen.stored, seen.sent);
+    troupe_proxy_close(&seen.proxy);
+    end();
+}
+
 /* ---- consumers ------------------------------------------------------------------------------- */
 
 static troupe_err_t consume(troupe_actor_t *self, void *state TRP_UNUSED)
@@ -288,6 +500,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_tell_to_itself_survives_a_later_failure),
     CHECK_CASE(stashed_mail_survives_a_failure),
     CHECK_CASE(a_failed_start_keeps_a_state_that_is_only_in_memory),
+    CHECK_CASE(timers_fire_although_each_start_sets_them),
+    CHECK_CASE(no_answer_confirms_a_discarded_write),
+    CHECK_CASE(a_slow_servant_slows_its_one_way_callers),
+    CHECK_CASE(idle_instances_make_way_for_new_keys),
     CHECK_CASE(a_stuck_worker_makes_no_dead_letters_of_other_entries),
     CHECK_CASE(a_worker_that_stops_itself_acknowledges_its_work),
     CHECK_CASE(failed_requests_neither_fail_nor_repeat_the_entries_of_an_entity),

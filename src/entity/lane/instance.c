@@ -67,7 +67,7 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     trp_list_push_back(&shard->entities, &entity->link);
     trp_shard_wake(local->d, shard,
                    local->d->now +
-                       trp_clock_from_ms(config->options.idle_ms / TRP_SHARD_SWEEPS + 1));
+                       trp_clock_from_ms(trp_kind_idle_ms(config) / TRP_SHARD_SWEEPS + 1));
     atomic_fetch_add(&config->kind->entities_len, 1);
     atomic_fetch_add(&config->kind->started, 1);
     return entity;

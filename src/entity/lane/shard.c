@@ -26,7 +26,7 @@ static bool shard_entity_is_idle(const trp_local_t *local, trp_entity_t *entity)
 {
     const uint32_t now_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS) | 1u;
     entity->used_ms = entity->used_ms != 0 ? entity->used_ms : now_ms;
-    return now_ms - entity->used_ms >= trp_entity_config(entity)->options.idle_ms &&
+    return now_ms - entity->used_ms >= trp_kind_idle_ms(trp_entity_config(entity)) &&
            (entity->extra == NULL || entity->extra->saved.size == 0) &&
            trp_instance_is_quiet(local, entity);
 }
@@ -55,8 +55,10 @@ static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
     }
     trp_instance_stop_each(local, shard, shard_entity_is_idle);
     if (!trp_list_is_empty(&shard->entities)) {
-        trp_shard_wake(local->d, shard,
-                       local->d->now + trp_clock_from_ms(options->idle_ms / TRP_SHARD_SWEEPS + 1));
+        trp_shard_wake(
+            local->d, shard,
+            local->d->now +
+                trp_clock_from_ms(trp_kind_idle_ms(shard->lane->config) / TRP_SHARD_SWEEPS + 1));
     }
     trp_wake_due(local, shard);
 }
@@ -244,7 +246,10 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
         trp_mailbox_push(d, cell, message); /* For its successor. */
     } else if (TRP_UNLIKELY((cell->flags & TRP_CELL_CONGESTED) != 0)) {
         const troupe_entity_t to = {shard->lane->config->kind, trp_entity_key(entity)};
-        const trp_arrival_t arrival = {.by = trp_entity_destination(&to)};
+        trp_arrival_t arrival = {.by = trp_entity_destination(&to)};
+        if ((envelope->trailer.flags & TRP_MAIL_CALL) != 0) {
+            arrival.by.ref.id = shard->lane->config->extension.service_id;
+        }
         troupe_drop_t reason = trp_mailbox_offer(d, cell, message, &arrival);
         if (reason != TROUPE_DROP_LEN) {
             trp_drop(d, message, reason);

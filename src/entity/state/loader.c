@@ -156,12 +156,20 @@ static bool loader_awaits_mail(const trp_entity_t *entity)
             entity->cell->dispatcher->now < entity->shard->until_ns);
 }
 
+static void loader_set_starting(const trp_entity_t *entity, bool is_starting)
+{
+    if (entity->extra != NULL) {
+        entity->extra->is_starting = is_starting;
+    }
+}
+
 static void loader_on_started(troupe_actor_t *self, void *context, troupe_err_t error)
 {
     trp_entity_t *entity = trp_entity_of(self);
     const bool is_ending =
         entity->has_failed || trp_local_of(self->dispatcher)->aborted != TROUPE_OK;
     (void)context;
+    loader_set_starting(entity, false);
     if (error != TROUPE_OK && is_ending) {
         loader_note_failed_start(entity);
     }
@@ -174,6 +182,7 @@ static void loader_start(troupe_actor_t *self)
     TRP_ASSERT((self->flags & TRP_CELL_LOADING) != 0 && !entity->has_started);
     trp_cell_set_loading(self, false);
     atomic_fetch_sub(&config->kind->loading, 1);
+    loader_set_starting(entity, true);
     troupe_err_t err =
         config->options.start != NULL ? config->options.start(self, self->state) : TROUPE_OK;
     err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;
@@ -185,6 +194,8 @@ static void loader_start(troupe_actor_t *self)
     entity->has_started = err == TROUPE_OK && !self->dispatcher->must_stop;
     if (trp_handler_goes_on(self)) {
         trp_handler_on_end(self, loader_on_started, NULL);
+    } else {
+        loader_set_starting(entity, false);
     }
     trp_entity_touch(entity);
     trp_entity_timers_release_guard(entity);

@@ -247,6 +247,23 @@ static troupe_err_t timers_write(trp_entity_t *entity, troupe_store_row_t *row)
                : trp_transaction_write(entity, row);
 }
 
+/* A timer starts its entity. If `start` then set a new time for it, that timer would never fire. */
+static bool timers_keeps_time(const trp_entity_t *entity, const troupe_store_row_t *stored,
+                              const troupe_store_row_t *row)
+{
+    if (!entity->extra->is_starting || stored->seq != row->seq) {
+        return false;
+    }
+    if (row->seq != 0) {
+        return true;
+    }
+    const troupe_kind_options_t *options = &trp_entity_config(entity)->options;
+    const uint64_t now_ms = trp_clock_wall_ms();
+    return stored->time_ms <= now_ms && !options->is_singleton &&
+           row->time_ms >= now_ms + options->idle_ms &&
+           troupe_text_equal(stored->type, row->type) && troupe_text_equal(stored->body, row->body);
+}
+
 /* Writes the timer's cell, and replaces the one of that key. */
 static troupe_err_t timers_put(trp_entity_t *entity, const troupe_store_row_t *row)
 {
@@ -255,6 +272,10 @@ static troupe_err_t timers_put(trp_entity_t *entity, const troupe_store_row_t *r
         return TROUPE_EFULL;
     }
     entity_timer_t *timer = timers_make(entity, row);
+    if (timer != NULL && before != NULL && timers_keeps_time(entity, &before->row, row)) {
+        timer->row.time_ms = before->row.time_ms;
+        timer->due_ms = before->due_ms;
+    }
     troupe_err_t err = timer != NULL ? timers_write(entity, &timer->row) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_free(timer);

@@ -6,12 +6,14 @@
 #include <string.h>
 
 #include "actor/api/actor.h"
+#include "actor/api/send.h"
 #include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "rpc/cancel.h"
 #include "rpc/client/actor_call.h"
+#include "rpc/client/session_window.h"
 #include "rpc/client/stream.h"
 
 /* Dispatchers must not wait, nor may a thread inside a slot's callback. */
@@ -223,6 +225,33 @@ static TRP_NOINLINE troupe_err_t oneway_park(const trp_rpc_request_t *outgoing)
     return err;
 }
 
+/* Charges the limits that the send itself does not see: that of the entity behind a front, and that of a remote servant
+ * for a thread, which writes straight to the link. A session has its window instead. */
+static TRP_NOINLINE troupe_err_t oneway_pace(const trp_rpc_request_t *outgoing,
+                                             const troupe_request_t *request)
+{
+    const troupe_proxy_t *proxy = outgoing->proxy;
+    trp_runtime_t *runtime = proxy->rpc->runtime;
+    const trp_destination_t servant = {TRP_FLOW_ACTOR, .ref = outgoing->choice.servant};
+    trp_destination_t entity = {
+        TRP_FLOW_ENTITY,
+        .ref.id = trp_shard_first_id(proxy->service->name, strlen(proxy->service->name))};
+    if (outgoing->choice.instances == TROUPE_INSTANCE_KEY) { /* A singleton has the empty key. */
+        entity.name = trp_view_make(request->options->key.data, request->options->key.size);
+    }
+    if (trp_ask_is_actor(proxy)) {
+        if (!trp_session_is_paced(*trp_here)) {
+            trp_pace((*trp_here)->dispatcher, &entity, (*trp_here)->id);
+        }
+        return TROUPE_OK;
+    }
+    const uint64_t deadline_ns = request_space_deadline(outgoing);
+    const troupe_err_t err = trp_external_pace(runtime, &entity, 0, deadline_ns);
+    return err == TROUPE_OK && servant.ref.node != runtime->uid
+               ? trp_external_pace(runtime, &servant, 0, deadline_ns)
+               : err;
+}
+
 TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
 {
     trp_rpc_request_t outgoing;
@@ -233,6 +262,10 @@ TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
     }
     trp_inflight_begin(&inflight, request);
     err = trp_rpc_request_write(&outgoing, request, &inflight);
+    if (err == TROUPE_OK && outgoing.proxy->connection == NULL &&
+        trp_is_throttled(outgoing.proxy->rpc->runtime)) {
+        err = oneway_pace(&outgoing, request);
+    }
     if (err == TROUPE_OK) {
         trp_request_set_target(outgoing.proxy, outgoing.data, &outgoing.choice, 0,
                                (trp_time_left_t){0, 0});

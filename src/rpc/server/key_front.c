@@ -65,13 +65,18 @@ static uint64_t key_front_deferred_since(troupe_actor_t *self)
 
 troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_options_t *options)
 {
-    static const trp_kind_extension_t extension = {.is_busy = key_front_is_busy,
-                                                   .deferred_since = key_front_deferred_since,
-                                                   .linger_ns = KEY_FRONT_LINGER_NS};
     troupe_kind_options_t kind = *TRP_SIZED_READ_OPTIONAL(options->kind);
     kind.name = kind.name != NULL ? kind.name : front->service->name;
     kind.behavior = &front->worker->behavior;
     kind.idle_ms = kind.idle_ms != 0 ? kind.idle_ms : options->idle_ms;
+    const trp_kind_extension_t extension = {
+        .is_busy = key_front_is_busy,
+        .deferred_since = key_front_deferred_since,
+        .evicts_idle = kind.is_durable && kind.idle_ms == 0 && kind.entities_max == 0 &&
+                       options->instances_max == 0,
+        .service_id = trp_shard_first_id(front->service->name, strlen(front->service->name)),
+        .linger_ns = KEY_FRONT_LINGER_NS,
+    };
     kind.entities_max = kind.entities_max != 0 ? kind.entities_max : front->instances_max;
     kind.spawn = &front->spawn;
     const troupe_err_t err =
