@@ -11,9 +11,10 @@ import socket
 import ssl
 import subprocess
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import run  # noqa: E402
+from fleet import run, wait  # noqa: E402
 from gate import PATIENCE, Gate, certificate  # noqa: E402
 from skips import need  # noqa: E402
 
@@ -52,6 +53,26 @@ def a_socket_that_was_shut_gets_answers_that_come_later():
         connection.sendall(QUESTIONS)
         connection.shutdown(socket.SHUT_WR)
         assert take_all(connection) == QUESTIONS
+
+
+def slow_readers_get_all_output_of_sessions_that_have_ended():
+    """One client's output waits in the node. The other's waits in the kernel, where input after a close resets it."""
+    block = b"x" * 9999 + b"\n"
+    with Gate(lines=1) as gate, socket.socket() as silent, socket.socket() as talker, socket.socket() as stalled:
+        for client, count in (silent, 1000), (talker, 200), (stalled, 1000):
+            client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 32768)
+            client.settimeout(PATIENCE)
+            client.connect(gate.address)
+            client.sendall(block * count + b"fail\n")
+        sizes, end = [0, 0], time.monotonic() + 13
+        while time.monotonic() < end:
+            talker.sendall(b"progress\n")
+            sizes = [size + len(client.recv(10000)) for size, client in zip(sizes, (silent, talker))]
+            time.sleep(0.1)
+        for size, client, count in zip(sizes, (silent, talker), (1000, 200)):
+            assert size + sum(map(len, iter(lambda: client.recv(1 << 20), b""))) == count * len(block)
+            client.close()
+        wait(30, "the stalled client is gone", lambda: gate.info()["connections"] == 0)
 
 
 class Sealed:
@@ -110,6 +131,7 @@ CASES = [
     socat_gets_answers_that_come_later,
     a_socket_that_was_shut_gets_answers_that_come_later,
     a_client_of_tls_gets_answers_after_its_good_bye,
+    slow_readers_get_all_output_of_sessions_that_have_ended,
 ]
 
 sys.exit(run(CASES))

@@ -32,7 +32,7 @@
 /* Without memory for input, reading pauses for this time, at most this many times in a row. */
 #define TRP_GATEWAY_STARVED_MS 100u
 #define TRP_GATEWAY_STARVED_MAX 300u
-/* How long a closing session may flush, and how long it then waits for the client to close. */
+/* How long a closing session waits for its client to take more output, and at last to close. */
 #define TRP_GATEWAY_FLUSH_MS 10000u
 #define TRP_GATEWAY_LINGER_MS 2000u
 /* How long a session that was poisoned from outside may handle its earlier mail. */

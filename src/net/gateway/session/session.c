@@ -82,10 +82,21 @@ void trp_gateway_session_lag(trp_gateway_session_t *session)
         session->slow_client_rank, trp_gateway_session_waiting(session));
 }
 
+/* A closing connection stays while its client takes output. The kernel's part counts too, because input after the
+ * close would reset the connection and discard that part. */
 static void session_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    (void)d;
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
+    const uint32_t left =
+        (uint32_t)(trp_gateway_session_waiting(session) + trp_bytes_unsent(session->poll.fd));
+    if (left != session->left_at_check) {
+        session->left_at_check = left;
+        trp_alarm_set(d, alarm,
+                      trp_dispatcher_now_exact(d) + trp_clock_from_ms(left > 0
+                                                                          ? TRP_GATEWAY_FLUSH_MS
+                                                                          : TRP_GATEWAY_LINGER_MS));
+        return;
+    }
     trp_gateway_session_discard(session, TROUPE_UNSENT_LATE);
     trp_gateway_session_free(session);
 }
@@ -97,6 +108,12 @@ static void session_set_deadline(trp_gateway_session_t *session,
     trp_dispatcher_t *d = session->shard->d;
     session->deadline.fn = fn;
     trp_alarm_set(d, &session->deadline, trp_dispatcher_now_exact(d) + trp_clock_from_ms(after_ms));
+}
+
+static void session_linger(trp_gateway_session_t *session)
+{
+    session->left_at_check = 0;
+    session_set_deadline(session, session_on_deadline, TRP_GATEWAY_LINGER_MS);
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
@@ -196,7 +213,7 @@ troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_or
 void trp_gateway_session_dismiss(trp_gateway_session_t *session)
 {
     session_take_over(session);
-    session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
+    session_linger(session);
     trp_writer_flush(session);
 }
 
@@ -351,7 +368,7 @@ void trp_gateway_session_finish(trp_gateway_session_t *session)
      * lose the last output. */
     if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
         session_shutdown(session);
-        session_set_deadline(session, session_on_deadline, TRP_GATEWAY_LINGER_MS);
+        session_linger(session);
     }
     bool is_read = session->is_shut && session->is_ended;
     if (session->is_broken || is_read) {
@@ -436,7 +453,7 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     session->is_ended = was_ended && session->end == TROUPE_SESSION_BY_CLIENT &&
                         session->source->framer.opcode == 0;
     session->is_shut = false; /* A half-close by the actor still needs the full shutdown. */
-    session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
+    session_linger(session);
     if (session->shard->current != session) {
         trp_writer_flush(session);
     }

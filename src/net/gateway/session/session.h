@@ -94,8 +94,11 @@ struct trp_gateway_session {
     union {
         struct { /* Streams only. */
             trp_input_t input;
-            uint32_t metered_size;            /* Leading bytes of `input` that have their tokens. */
-            uint32_t taken_at_beat;           /* Bytes sent before the last heartbeat; wraps. */
+            uint32_t metered_size; /* Leading bytes of `input` that have their tokens. */
+            union {
+                uint32_t taken_at_beat; /* Bytes sent before the last heartbeat; wraps. */
+                uint32_t left_at_check; /* Closing: unsent bytes at the last check; wraps. */
+            };
             trp_node_link_t dirty_link;       /* Linked while a flush is scheduled. */
             trp_node_link_t resume_link;      /* Linked while a read is scheduled. */
             trp_node_link_t slow_client_link; /* See output/slow_clients.h. */
