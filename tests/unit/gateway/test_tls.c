@@ -595,6 +595,28 @@ static void handshakes_that_come_too_fast_wait_and_all_get_in(void)
     finish();
 }
 
+static void clients_that_gave_up_do_not_use_up_the_rates(void)
+{
+    for (uint32_t i = 0; i < 2; i++) {
+        tls_client_t client;
+        prepare();
+        lobby.options.spread = TROUPE_SPREAD_IN_TURN;
+        lobby.options.handshakes_per_second_max = i == 0 ? 4 : 0;
+        lobby.options.accepts_per_second_max = i == 1 ? 4 : 0;
+        lobby_start(&lobby);
+        for (int gone = 0; gone < 60; gone++) {
+            const int fd = client_connect(&lobby);
+            CHECK_TRUE(client_write(fd, "\x16", 1));
+            (void)close(fd);
+        }
+        const uint64_t before = check_now_ms();
+        CHECK_TRUE(enter(&client, &plain_wish));
+        CHECK_LT_U64(check_now_ms() - before, 7000);
+        tls_client_leave(&client);
+        finish();
+    }
+}
+
 static void a_listener_that_ends_sends_home_who_still_greets(void)
 {
     begin();
@@ -686,6 +708,11 @@ static void the_name_that_a_client_asks_for_chooses_the_certificate(void)
     check_shown("a.b.many.test", "chat.test");
     check_shown("many.test", "chat.test");
     check_shown("nobody.test", "chat.test");
+    identities[1] = identities[2];
+    identities[2] = (troupe_tls_identity_t){"a.many.test", one.certificate_file, one.key_file};
+    REQUIRE_OK(troupe_listener_renew_tls(&lobby.stage.node, lobby.listener, &tls));
+    check_shown("a.many.test", "one.test");
+    check_shown("b.many.test", "*.many.test");
     paper_free(&one);
     paper_free(&many);
     finish();
@@ -962,6 +989,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_actor_that_has_ended_its_side_goes_on_reading),
     CHECK_CASE(a_listener_of_1_3_alone_refuses_1_2),
     CHECK_CASE(handshakes_that_come_too_fast_wait_and_all_get_in),
+    CHECK_CASE(clients_that_gave_up_do_not_use_up_the_rates),
     CHECK_CASE(a_listener_that_ends_sends_home_who_still_greets),
     CHECK_CASE(only_clients_that_an_authority_knows_get_in),
     CHECK_CASE(the_name_that_a_client_asks_for_chooses_the_certificate),

@@ -3,6 +3,8 @@
 
 /* Who is believed, on both sides: chains, revoked certificates, and the program's own word. */
 
+#include <sys/stat.h>
+
 #include <troupe/client.h>
 
 #include "net/gateway/tls/tls_client.h"
@@ -439,6 +441,34 @@ static void a_removed_authority_ends_open_connections_and_handshakes(void)
     finish();
 }
 
+static _Atomic uint64_t stores_freed;
+
+static void store_on_free(void *store TRP_UNUSED, void *value TRP_UNUSED,
+                          CRYPTO_EX_DATA *data TRP_UNUSED, int index TRP_UNUSED,
+                          long number TRP_UNUSED, void *context TRP_UNUSED)
+{
+    atomic_fetch_add(&stores_freed, 1);
+}
+
+static void open_connections_keep_no_replaced_list_in_memory(void)
+{
+    tls_client_t client;
+    prepare();
+    tls.crl_file = list_make("list", &authority, &gone, -60, DAY_S);
+    REQUIRE(X509_STORE_get_ex_new_index(0, NULL, NULL, NULL, store_on_free) >= 0);
+    lobby_start(&lobby);
+    REQUIRE(tls_client_enter(&client, lobby_info(&lobby).address, &(tls_wish_t){.paper = &guest}));
+    const uint64_t before = atomic_load(&stores_freed);
+    REQUIRE_OK(troupe_listener_renew_tls(&lobby.stage.node, lobby.listener, &tls));
+    CHECK_EVENTUALLY(atomic_load(&stores_freed) > before, STAGE_PATIENCE_MS);
+    CHECK_EQ_I64(SSL_key_update(client.ssl, SSL_KEY_UPDATE_REQUESTED), 1);
+    CHECK_TRUE(is_served(&client));
+    REQUIRE(rename(list_make("next", &authority, &guest, -60, DAY_S), tls.crl_file) == 0);
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_REVOKED] == 1, STAGE_PATIENCE_MS);
+    tls_client_leave(&client);
+    finish();
+}
+
 static void a_server_whose_certificate_was_revoked_is_not_believed(void)
 {
     prepare();
@@ -527,6 +557,26 @@ static void a_door_whose_list_has_expired_lets_nobody_in_until_there_is_a_fresh_
     CHECK_EVENTUALLY(may_enter(&guest, 0), STAGE_PATIENCE_MS);
     CHECK_FALSE(may_enter(&gone, 0));
     CHECK_EQ_U64(atomic_load(&warnings), 1);
+    finish();
+}
+
+static void an_expired_list_does_not_block_the_list_of_another_authority(void)
+{
+    paper_t other;
+    prepare();
+    paper_make(&other, "other", "Other Authority", NULL);
+    tls.crl_file = list_make("list", &other, &gone, -2 * DAY_S, -DAY_S);
+    struct stat expired;
+    REQUIRE(stat(tls.crl_file, &expired) == 0);
+    list_add(tls.crl_file, &authority, &gone);
+    lobby_start(&lobby);
+    CHECK_TRUE(may_enter(&guest, 0));
+    REQUIRE(truncate(tls.crl_file, expired.st_size) == 0);
+    list_add(tls.crl_file, &authority, &guest);
+    CHECK_OK(troupe_listener_renew_tls(&lobby.stage.node, lobby.listener, &tls));
+    CHECK_FALSE(may_enter(&guest, 0));
+    CHECK_TRUE(may_enter(&gone, 0));
+    paper_free(&other);
     finish();
 }
 
@@ -799,11 +849,13 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_new_list_closes_only_the_open_connections_that_it_names),
     CHECK_CASE(a_client_that_blocks_its_session_and_the_offload_pool_is_revoked),
     CHECK_CASE(a_removed_authority_ends_open_connections_and_handshakes),
+    CHECK_CASE(open_connections_keep_no_replaced_list_in_memory),
     CHECK_CASE(a_server_whose_certificate_was_revoked_is_not_believed),
     CHECK_CASE(an_authority_that_was_revoked_vouches_for_nobody),
     CHECK_CASE(a_connector_reads_files_that_have_changed),
     CHECK_CASE(an_authority_without_a_list_lets_nobody_in),
     CHECK_CASE(a_door_whose_list_has_expired_lets_nobody_in_until_there_is_a_fresh_one),
+    CHECK_CASE(an_expired_list_does_not_block_the_list_of_another_authority),
     CHECK_CASE(a_list_that_expires_while_a_door_is_open_is_told_of),
     CHECK_CASE(a_door_shows_a_new_certificate_once_it_has_its_key_too),
     CHECK_CASE(a_list_that_can_t_be_used_is_told_of),

@@ -4,6 +4,7 @@
 #include "net/gateway/listener/acceptor.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -34,6 +35,7 @@ typedef struct acceptor {
     trp_alarm_t pause;
     trp_gateway_handshake_queue_t handshakes;
     bool is_polled;
+    bool is_throttled; /* The rate limit has left connections in the backlog. */
 } acceptor_t;
 
 /* An accepted connection on its way to an acceptor. In transit it counts as a connection, so that a drain waits for
@@ -71,6 +73,15 @@ static void handoff_refuse(trp_dispatcher_t *d, const acceptor_handoff_t *handof
 static bool handoff_is_limited(const acceptor_handoff_t *handoff)
 {
     return !trp_gateway_listener_trusts(handoff->listener, (const void *)&handoff->client.address);
+}
+
+/* Whether a TLS or WebSocket client has closed in the backlog. If such clients used up the rate, a backlog that is
+ * longer than their timeout would admit nobody. A plain client may send and close, so it is always served. */
+static bool handoff_has_given_up(const acceptor_handoff_t *handoff)
+{
+    const trp_session_origin_t *source = &handoff->listener->source;
+    struct pollfd entry = {.fd = handoff->client.fd, .events = POLLRDHUP};
+    return (source->rules.has_tls || source->framer.opcode != 0) && poll(&entry, 1, 0) > 0;
 }
 
 /* The node ends, or has no memory for the task. */
@@ -431,7 +442,10 @@ static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
     if (handoff.client.fd < 0) {
         return acceptor_can_go_on(errno) ? 0 : errno;
     }
-    if (handoff.listener->config.has_proxy_protocol && !handoff_is_limited(&handoff)) {
+    if (acceptor->is_throttled && handoff_has_given_up(&handoff)) {
+        trp_shared_rate_return(&handoff.listener->accepts);
+        handoff_refuse(d, &handoff, "the client gave up waiting: see accepts_per_second_max");
+    } else if (handoff.listener->config.has_proxy_protocol && !handoff_is_limited(&handoff)) {
         proxy_begin(d, &handoff);
     } else {
         acceptor_take(d, acceptor, &handoff);
@@ -446,11 +460,13 @@ static void acceptor_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t ev
     trp_shared_rate_t *accepts = &acceptor->listener->accepts;
     for (uint32_t i = 0; i < TRP_GATEWAY_ACCEPTS_MAX; i++) {
         if (!trp_shared_rate_take(accepts, d->now)) {
+            acceptor->is_throttled = true;
             acceptor_pause(d, acceptor, trp_shared_rate_wait(accepts, d->now));
             return;
         }
         int error = acceptor_accept(d, acceptor);
         if (error != 0) {
+            acceptor->is_throttled = false;
             trp_shared_rate_return(accepts);
         }
         if (error != 0 && error != EAGAIN) {

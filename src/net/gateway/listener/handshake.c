@@ -167,7 +167,8 @@ static bool handshake_is_admitted(trp_gateway_session_t *session)
     }
     bool is_first = trp_list_is_empty(&queue->waiting);
     trp_counter_add_shared(&session->source->handshakes_delayed, 1);
-    trp_list_push_back(&queue->waiting, &session->resume_link);
+    /* The newest goes first. In an overload, the oldest have given up, or have no time left to finish. */
+    trp_list_push_front(&queue->waiting, &session->resume_link);
     session->is_paused = true;
     trp_gateway_session_watch(session);
     if (is_first) {

@@ -238,7 +238,10 @@ static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t 
 static void listener_verify(trp_session_origin_t *source, trp_gateway_session_t *session)
 {
     trp_tls_context_t *context = trp_gateway_listener_tls(trp_gateway_listener_of(source));
-    if (context != session->tls->context &&
+    if (context != session->tls->context) {
+        trp_tls_context_unref(&session->tls->context); /* Frees replaced CRLs. */
+    }
+    if (session->tls->context == NULL &&
         !trp_tls_peer_is_accepted(&context->config.verifier, context->identities[0],
                                   session->tls->ssl)) {
         trp_gateway_session_abort(session, TROUPE_SESSION_REVOKED);

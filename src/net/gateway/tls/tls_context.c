@@ -16,7 +16,7 @@
 
 /* ---- callbacks ------------------------------------------------------------------------------- */
 
-/* Chooses the certificate by the requested server name (SNI). */
+/* Chooses the certificate by the requested server name (SNI). An exact name wins over a wildcard. */
 static int context_on_name(SSL *ssl, int *ret_alert, void *argument)
 {
     (void)ret_alert;
@@ -25,15 +25,19 @@ static int context_on_name(SSL *ssl, int *ret_alert, void *argument)
     if (name == NULL) {
         return SSL_TLSEXT_ERR_NOACK;
     }
+    SSL_CTX *chosen = NULL;
     for (uint32_t i = 0; i < context->config.identities_len; i++) {
         const char *pattern = context->config.identities[i].server_name;
-        if (pattern[0] != '\0' && trp_tls_name_matches(pattern, name)) {
-            return SSL_set_SSL_CTX(ssl, context->identities[i]) != NULL
-                       ? SSL_TLSEXT_ERR_OK
-                       : SSL_TLSEXT_ERR_ALERT_FATAL;
+        if (strcasecmp(pattern, name) == 0) {
+            chosen = context->identities[i];
+            break;
+        }
+        if (chosen == NULL && pattern[0] != '\0' && trp_tls_name_matches(pattern, name)) {
+            chosen = context->identities[i];
         }
     }
-    return SSL_TLSEXT_ERR_OK;
+    return chosen == NULL || SSL_set_SSL_CTX(ssl, chosen) != NULL ? SSL_TLSEXT_ERR_OK
+                                                                  : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
 static int context_on_protocols(SSL *ssl, const unsigned char **ret_chosen, unsigned char *ret_size,
@@ -188,7 +192,8 @@ troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tl
         err = err == TROUPE_OK ? context_merge_identity(context, i, ret_text) : err;
     }
     if (err == TROUPE_OK && before != NULL) {
-        err = trp_tls_peer_check_lists(&context->config.verifier, context->identities[0], ret_text);
+        err = trp_tls_peer_check_new_lists(&context->config.verifier, context->identities[0],
+                                           before->identities[0], ret_text);
     }
     if (err == TROUPE_OK) {
         err = context_share_tickets(context, before);
@@ -218,6 +223,10 @@ void trp_tls_context_unref(trp_tls_context_t **context_p)
         return;
     }
     for (uint32_t i = 0; i < context->config.identities_len; i++) {
+        /* Open connections keep the SSL_CTX alive, but only a handshake needs its CRLs, which can be large. */
+        if (context->identities[i] != NULL) {
+            SSL_CTX_set_cert_store(context->identities[i], NULL);
+        }
         SSL_CTX_free(context->identities[i]);
     }
     trp_tls_tickets_unref(&context->tickets);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The immutable certificates, keys and settings of a listener's TLS connections. A connection keeps its context
+/* The immutable certificates, keys and settings of a listener's TLS connections. A handshake keeps its context
  * when the listener gets a new one.
  *
  * Thread rule: any. */
@@ -30,7 +30,7 @@ typedef struct trp_tls_context {
 
 /* Loads the files. ENOENT, EPERM: a file is unreadable; EINVAL: its content is invalid; ENOMEM. `ret_text` has
  * details. `before` is the context being replaced, whose ticket keys are inherited if that is safe. If it is NULL,
- * an expired CRL is accepted, because only a running listener can pick up a new one. */
+ * an expired CRL is accepted, because only a running listener can pick up a new one. So is one that `before` has too. */
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
                                     char ret_text[TRP_TLS_TEXT_SIZE],
                                     trp_tls_context_t **ret_context);

@@ -165,19 +165,42 @@ static troupe_err_t list_check_time(const X509_CRL *list, const char *path, char
     return TROUPE_EINVAL;
 }
 
-static troupe_err_t lists_check_time(const STACK_OF(X509_OBJECT) * objects, const char *path,
-                                     char *ret_text)
+static bool list_is_in(const X509_CRL *list, const SSL_CTX *ssl)
+{
+    X509_STORE_CTX *store = X509_STORE_CTX_new();
+    STACK_OF(X509_CRL) *known = NULL;
+    bool is_in = false;
+    if (store != NULL && X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(ssl), NULL, NULL) == 1) {
+        known = X509_STORE_CTX_get1_crls(store, X509_CRL_get_issuer(list));
+    }
+    for (int i = 0; i < sk_X509_CRL_num(known); i++) {
+        is_in |= X509_CRL_match(list, sk_X509_CRL_value(known, i)) == 0;
+    }
+    sk_X509_CRL_pop_free(known, X509_CRL_free);
+    X509_STORE_CTX_free(store);
+    return is_in;
+}
+
+static troupe_err_t lists_check_time(const STACK_OF(X509_OBJECT) * objects, const SSL_CTX *before,
+                                     const char *path, char *ret_text)
 {
     troupe_err_t err = TROUPE_OK;
     for (int i = 0; i < sk_X509_OBJECT_num(objects) && err == TROUPE_OK; i++) {
         const X509_CRL *list = X509_OBJECT_get0_X509_CRL(sk_X509_OBJECT_value(objects, i));
         err = list != NULL ? list_check_time(list, path, ret_text) : TROUPE_OK;
+        err = err != TROUPE_OK && before != NULL && list_is_in(list, before) ? TROUPE_OK : err;
     }
     return err;
 }
 
 troupe_err_t trp_tls_peer_check_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
                                       char ret_text[TRP_TLS_TEXT_SIZE])
+{
+    return trp_tls_peer_check_new_lists(verifier, ssl, NULL, ret_text);
+}
+
+troupe_err_t trp_tls_peer_check_new_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
+                                          SSL_CTX *before, char ret_text[TRP_TLS_TEXT_SIZE])
 {
     X509_STORE *store = SSL_CTX_get_cert_store(ssl);
     if (verifier->crl_file[0] == '\0') {
@@ -188,12 +211,12 @@ troupe_err_t trp_tls_peer_check_lists(const trp_tls_verifier_t *verifier, SSL_CT
     if (objects == NULL) {
         return trp_tls_file_error(ret_text, "the lists can't be checked", verifier->crl_file);
     }
-    troupe_err_t err = lists_check_time(objects, verifier->crl_file, ret_text);
+    troupe_err_t err = lists_check_time(objects, before, verifier->crl_file, ret_text);
     sk_X509_OBJECT_pop_free(objects, X509_OBJECT_free);
 #else
     (void)X509_STORE_lock(store); /* A handshake's CRL lookup may sort the store. */
     troupe_err_t err =
-        lists_check_time(X509_STORE_get0_objects(store), verifier->crl_file, ret_text);
+        lists_check_time(X509_STORE_get0_objects(store), before, verifier->crl_file, ret_text);
     (void)X509_STORE_unlock(store);
 #endif
     return err;

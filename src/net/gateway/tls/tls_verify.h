@@ -18,6 +18,9 @@ troupe_err_t trp_tls_peer_attach(const trp_tls_verifier_t *verifier, SSL_CTX *ss
 /* EINVAL: a CRL is not valid now, so OpenSSL rejects every certificate that it must check against it. Any thread. */
 troupe_err_t trp_tls_peer_check_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
                                       char ret_text[TRP_TLS_TEXT_SIZE]);
+/* The same without the CRLs that `before` has, so that one expired CRL does not block every reload. */
+troupe_err_t trp_tls_peer_check_new_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
+                                          SSL_CTX *before, char ret_text[TRP_TLS_TEXT_SIZE]);
 
 /* Whether the authorities, CRLs and callback of `trust` accept the client of an established connection. Dates are not
  * checked again. */
