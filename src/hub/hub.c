@@ -37,6 +37,7 @@ static void shard_init(trp_hub_shard_t *shard, troupe_hub_t *hub, trp_dispatcher
     /* Bounded by the connections and their groups. */
     trp_table_init(&shard->target_sets, seed, UINT32_MAX);
     trp_list_init(&shard->lagging);
+    trp_list_init(&shard->logins);
     for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
         trp_buf_init(&shard->buffers[i], HUB_GROWTH_MAX * (hub->options.limits.message_size_max +
                                                            TRP_HUB_CAST_OVERHEAD));

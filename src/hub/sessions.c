@@ -112,6 +112,9 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
     }
     const troupe_hub_session_t refresh = {session, session, groups, group_len};
     found_t found = {.refresh = &refresh};
+    for (uint32_t i = 0; i < hub->shards_len; i++) {
+        trp_hub_logins_note(&hub->shards[i], &refresh, false);
+    }
     troupe_err_t err = hub_search_all(
         hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session}, &found);
     /* Continues after a failure, so that the other connections still leave the revoked groups. */
@@ -201,6 +204,7 @@ void trp_hub_sessions_take_order(trp_hub_shard_t *shard, const trp_hub_cast_t *c
         err = texts != NULL ? TROUPE_EBODY : TROUPE_ENOMEM;
     } else if (troupe_text_equal(cast->action, TRP_HUB_TEXT(ORDER_DISCONNECT))) {
         const troupe_hub_target_t target = {.kind = TROUPE_HUB_SESSION, .id = names[0]};
+        trp_hub_logins_note(shard, &(troupe_hub_session_t){names[0], names[0], NULL, 0}, true);
         trp_hub_target_sets_walk(shard, TRP_HUB_OWNER, &target, order_disconnect, NULL);
     } else if (troupe_text_equal(cast->action, TRP_HUB_TEXT(ORDER_REFRESH)) &&
                shard->d->index == shard->hub->runtime->groups[0].first) {

@@ -74,6 +74,8 @@ typedef struct trp_hub_shard {
     /* Held by the owner to change target sets, and by visitors to read them. */
     pthread_mutex_t mutex;
     trp_table_t target_sets;
+    trp_list_t logins; /* connection/logins.h */
+    uint32_t changes_len;
     const troupe_actor_t *shard_actor_cell; /* NULL: it has not begun, or has ended. */
     trp_parking_t senders;                  /* broadcast/publish.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];

@@ -213,6 +213,35 @@ def a_burst_of_large_answers_waits_for_its_client():
         check([client.answer()["id"] for _ in range(16)], [*map(str, range(16))])
 
 
+def a_broadcast_may_wait_behind_answers_that_are_being_read():
+    with Hubgate(broadcast_ms=int(700 * SLOWNESS), socket_buffer_size=BUFFER_SIZE) as gate, \
+            gate.client(buffer_size=BUFFER_SIZE) as client:
+        client.write(requests(60, "test:echo", "a" * 65000))
+        for each in range(60):
+            check(client.answer()["id"], str(each))
+            gate.post(count=1, first=each, size=1)
+            time.sleep(0.04 * SLOWNESS)
+        check([client.event()["data"]["n"] for _ in range(60)], list(range(60)))
+
+
+def rights_that_are_taken_during_a_login_stay_taken():
+    delay = int(1500 * SLOWNESS)
+    with Hubgate() as gate, gate.client("boss") as boss, gate.client() as ann, gate.client() as bob, \
+            gate.client() as cat, gate.client() as dan:
+        for name, client in ("ann", ann), ("bob", bob), ("cat", cat):
+            client.send(f"auth:later:{delay}:{name},red")
+            check(client.command("ping"), "pong")
+        for name, group in ("ann", "red"), ("ann", "blue"), ("dan", "blue"):
+            boss.write(request(1, "test:refresh", {"session": f"s-{name}", "groups": [group]}))
+            boss.answer()
+        boss.call("test:ban", {"session": "s-bob"})
+        check([dan.command("auth:dan,red"), ann.answer(), cat.answer()], ["auth:success"] * 3)
+        for group in "red", "blue":
+            gate.post(group=group, action=group)
+        check([client.event()["action"] for client in (ann, cat, dan)], ["blue", "red", "red"])
+        check(bob.closed(), 1008)
+
+
 def who_does_not_read_its_answers_is_cut():
     with Hubgate(send_size_max=2 << 20) as gate, gate.client(buffer_size=BUFFER_SIZE) as client:
         with contextlib.suppress(ConnectionError):
@@ -299,6 +328,8 @@ CASES = [
     stalled_sockets_are_cut_together_and_delay_nobody,
     too_much_for_a_stalled_socket_cuts_it_sooner,
     a_burst_of_large_answers_waits_for_its_client,
+    a_broadcast_may_wait_behind_answers_that_are_being_read,
+    rights_that_are_taken_during_a_login_stay_taken,
     who_does_not_read_its_answers_is_cut,
     answers_and_broadcasts_keep_their_frames_and_order,
     a_node_that_stops_answers_what_has_come_and_says_1001,

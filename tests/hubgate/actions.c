@@ -201,6 +201,13 @@ static troupe_err_t on_refresh(troupe_hub_request_t *request)
                     troupe_hub_refresh(request->hub, order_text(order, "session"), groups, len));
 }
 
+static troupe_err_t on_ban(troupe_hub_request_t *request)
+{
+    cJSON *order = order_of(request);
+    return conclude(request, order,
+                    troupe_hub_disconnect(request->hub, order_text(order, "session")));
+}
+
 static troupe_err_t on_close(troupe_hub_request_t *request)
 {
     cJSON *order = order_of(request);
@@ -231,6 +238,7 @@ static const troupe_hub_action_t actions[] = {
     {.name = "notify", .run = on_notify},
     {.name = "broadcast", .run = on_broadcast},
     {.name = "refresh", .run = on_refresh},
+    {.name = "ban", .run = on_ban},
     {.name = "close", .run = on_close},
     {.name = "stats", .run = on_stats},
 };

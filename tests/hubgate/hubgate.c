@@ -44,6 +44,7 @@
  *                                first (0), pad has size bytes. With confirmed:true the answer is
  *                                the receipt {connections,error}
  *     refresh {session,groups}   troupe_hub_refresh
+ *     ban {session}              troupe_hub_disconnect
  *     close {code,reason}        closes the connection; 1000 by default
  *     stats                      what the hub counts, and of this connection "running" (delay and
  *                                never) and "running_max"

@@ -3,6 +3,7 @@
 
 #include "hub/broadcast/fanout.h"
 
+#include "base/number.h"
 #include "hub/broadcast/target_index.h"
 #include "hub/codec/transcode.h"
 #include "hub/connection/output.h"
@@ -236,6 +237,19 @@ static bool deadline_is_met(const trp_hub_connection_t *connection,
     return connection->socket->bytes_out >= deadline->bytes || connection->socket->output.size == 0;
 }
 
+static bool deadline_extend(trp_hub_connection_t *connection, uint64_t now)
+{
+    const uint64_t taken = connection->socket->bytes_out - connection->lag_offset;
+    if (taken == 0 || 2 * connection->own_size < taken) {
+        return false;
+    }
+    connection->own_size -= trp_min(connection->own_size, taken);
+    connection->lag_offset += taken;
+    connection->oldest_deadline.due_ns = now + shard_timeout_ns(connection->shard);
+    connection->newest_deadline.due_ns = connection->oldest_deadline.due_ns;
+    return true;
+}
+
 static void deadline_check(trp_hub_connection_t *connection, uint64_t now)
 {
     if (connection->oldest_deadline.due_ns <= now) {
@@ -245,7 +259,7 @@ static void deadline_check(trp_hub_connection_t *connection, uint64_t now)
         trp_list_remove(&connection->lagging);
     } else if (deadline_is_met(connection, &connection->oldest_deadline)) {
         connection->oldest_deadline = connection->newest_deadline;
-    } else if (connection->oldest_deadline.due_ns <= now) {
+    } else if (connection->oldest_deadline.due_ns <= now && !deadline_extend(connection, now)) {
         trp_hub_output_cut(connection);
     }
 }
@@ -282,6 +296,8 @@ static void deadline_set(trp_hub_connection_t *connection)
     }
     if (!trp_list_is_linked(&connection->lagging)) {
         connection->oldest_deadline = connection->newest_deadline;
+        connection->lag_offset = socket->bytes_out;
+        connection->own_size = trp_min(connection->own_size, socket->output.size);
         trp_list_push_back(&shard->lagging, &connection->lagging);
     }
 }

@@ -32,7 +32,10 @@ uint64_t trp_hub_fanout_flush(trp_hub_shard_t *shard);
  * that keep up cost nothing, and no client needs a timer.
  *
  * Only the deadlines of a socket's oldest and newest broadcast are kept. So a stalled client is disconnected on
- * time, and one that trickles after at most twice the limit. */
+ * time, and one that trickles after at most twice the limit.
+ *
+ * A client on a slow link may ask for more answers and replays than it can read in that time. So the time begins again
+ * if such output accounts for at least half of what the client has taken. */
 
 /* Call when the connection ends. */
 void trp_hub_deadline_cancel(trp_hub_connection_t *connection);

@@ -33,6 +33,26 @@ static bool connection_identify(trp_hub_connection_t *connection, trp_hub_identi
                                     trp_hub_membership_identify(connection, identity));
 }
 
+/* Sets the authenticator's session, and then applies what has happened to that session meanwhile. */
+static bool connection_admit(trp_hub_connection_t *connection, trp_hub_identity_t *identity)
+{
+    const bool is_set = connection_identify(connection, identity);
+    if (!is_set || identity == NULL || !connection->is_authenticating) {
+        return is_set;
+    }
+    trp_hub_identity_t *refreshed = NULL;
+    const troupe_err_t err = trp_hub_logins_review(connection->shard, &connection->login,
+                                                   &identity->session, &refreshed);
+    if (err == TROUPE_EPERM) {
+        trp_hub_output_close(connection, TROUPE_CLOSE_POLICY, "");
+        return false;
+    }
+    const bool is_admitted = trp_hub_connection_check(connection, "login", err) &&
+                             (refreshed == NULL || connection_identify(connection, refreshed));
+    trp_hub_identity_unref(&refreshed);
+    return is_admitted;
+}
+
 static bool connection_hook(trp_hub_connection_t *connection, const char *name,
                             troupe_err_t (*hook)(troupe_actor_t *self, void *context))
 {
@@ -50,8 +70,15 @@ static void authenticator_ask(trp_hub_call_t *call, troupe_text_t token)
     call->request.data = token;
     call->request.context = connection->hub->options.context;
     connection->is_authenticating = true;
+    trp_hub_logins_begin(connection->shard, &connection->login);
     trp_hub_call_run(call, connection->hub->options.authenticate);
     trp_hub_identity_unref(&before);
+}
+
+static void authenticator_end(trp_hub_connection_t *connection)
+{
+    connection->is_authenticating = false;
+    trp_hub_logins_end(connection->shard, &connection->login);
 }
 
 /* ---- the upgrade ----------------------------------------------------------------------------- */
@@ -60,7 +87,7 @@ void trp_hub_auth_open(trp_hub_connection_t *connection, trp_hub_identity_t *ide
 {
     const troupe_hub_hooks_t *hooks = &connection->hub->options.hooks;
     if (!trp_hub_connection_check(connection, "open", trp_hub_membership_begin(connection)) ||
-        !connection_identify(connection, identity)) {
+        !connection_admit(connection, identity)) {
         return;
     }
     connection->is_open = true;
@@ -76,7 +103,6 @@ static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *re
     trp_hub_connection_t *connection = call->connection;
     const bool is_excused =
         result->failure != TROUPE_OK && connection->hub->options.admits_on_failure;
-    connection->is_authenticating = false;
     call->request.http = NULL; /* Freed when the upgrade is answered. */
     if (result->error != NULL && !is_excused) {
         trp_hub_count(connection->shard, TRP_HUB_REFUSED, 1);
@@ -87,6 +113,7 @@ static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *re
     } else {
         troupe_stop(connection->self);
     }
+    authenticator_end(connection);
     return TROUPE_OK;
 }
 
@@ -121,14 +148,14 @@ static troupe_err_t login_finish(trp_hub_call_t *call, troupe_hub_result_t *resu
 {
     (void)result;
     trp_hub_connection_t *connection = call->connection;
-    connection->is_authenticating = false;
     if (call->admitted == NULL) {
         login_refuse(connection);
-    } else if (connection_identify(connection, call->admitted) &&
+    } else if (connection_admit(connection, call->admitted) &&
                connection_hook(connection, "authenticated",
                                connection->hub->options.hooks.authenticated)) {
         trp_hub_output_send_text(connection, "auth:success");
     }
+    authenticator_end(connection);
     return TROUPE_OK;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/tsan.h"
 #include "hub/connection/identity.h"
+#include "hub/connection/logins.h"
 #include "hub/state.h"
 
 /* Replaces a socket, and receives the same frames, in JSON. */
@@ -59,12 +60,15 @@ typedef struct trp_hub_connection {
     trp_node_link_t lagging;
     trp_hub_deadline_t oldest_deadline;
     trp_hub_deadline_t newest_deadline;
+    uint64_t lag_offset; /* The socket's `bytes_out` when its time began. */
+    uint64_t own_size;   /* Recent output for this client alone: see broadcast/fanout.h. */
 
     troupe_actor_t *self;
     troupe_hub_t *hub;
     trp_hub_shard_t *shard;
     trp_hub_identity_t *identity;          /* NULL: anonymous. */
     _Atomic(trp_hub_identity_t *) refresh; /* New groups, not applied yet. Any thread. */
+    trp_hub_login_entry_t login;
     trp_hub_membership_t *memberships;
     uint32_t memberships_len;
     uint32_t running_len; /* Unanswered entries of `calls`. */

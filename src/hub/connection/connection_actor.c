@@ -156,6 +156,7 @@ static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reas
     trp_hub_membership_end(connection);
     trp_hub_auth_refresh(connection); /* Frees a pending refresh. */
     trp_hub_deadline_cancel(connection);
+    trp_hub_logins_end(connection->shard, &connection->login);
     trp_hub_count(connection->shard, TRP_HUB_CUT,
                   connection->socket != NULL && connection->socket->end == TROUPE_SESSION_SLOW);
     trp_hub_count(connection->shard, TRP_HUB_CONNECTIONS, was_open ? (uint64_t)-1 : 0);

@@ -92,6 +92,7 @@ static bool output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *piec
                              ? socket_send_packed(connection, pieces)
                              : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views,
                                                  pieces->len, pieces->size) == TROUPE_OK;
+    connection->own_size += pieces->size;
     if (TRP_UNLIKELY(!is_sent)) {
         trp_hub_output_cut(connection);
     }

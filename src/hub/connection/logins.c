@@ -1,0 +1,88 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/logins.h"
+
+#include "base/memory.h"
+
+#define LOGINS_CHANGES_MAX 65536u /* Beyond this, the oldest login fails. */
+
+#define ENTRY_OF(at) TRP_CONTAINER_OF(at, trp_hub_login_entry_t, link)
+
+/* Frees the changes that no login needs, and drops old logins until fewer than `limit` changes are left. */
+static void logins_trim(trp_hub_shard_t *shard, uint32_t limit)
+{
+    TRP_LIST_FOREACH_SAFE (at, &shard->logins) {
+        trp_hub_login_entry_t *entry = ENTRY_OF(at);
+        if (entry->change == NULL && shard->changes_len < limit) {
+            return;
+        }
+        trp_list_remove(at);
+        if (entry->change != NULL) {
+            shard->changes_len--;
+            trp_hub_identity_unref(&entry->change);
+            trp_free(entry);
+        }
+    }
+}
+
+void trp_hub_logins_begin(trp_hub_shard_t *shard, trp_hub_login_entry_t *login)
+{
+    (void)pthread_mutex_lock(&shard->mutex);
+    trp_list_push_back(&shard->logins, &login->link);
+    (void)pthread_mutex_unlock(&shard->mutex);
+}
+
+static bool logins_add(trp_hub_shard_t *shard, const troupe_hub_session_t *change, bool is_ban)
+{
+    trp_hub_login_entry_t *entry = trp_calloc(1, sizeof(*entry));
+    if (entry == NULL || trp_hub_identity_create(change, &entry->change) != TROUPE_OK) {
+        trp_free(entry);
+        return false;
+    }
+    entry->is_ban = is_ban;
+    trp_list_push_back(&shard->logins, &entry->link);
+    shard->changes_len++;
+    return true;
+}
+
+void trp_hub_logins_note(trp_hub_shard_t *shard, const troupe_hub_session_t *change, bool is_ban)
+{
+    (void)pthread_mutex_lock(&shard->mutex);
+    if (!trp_list_is_empty(&shard->logins)) {
+        logins_trim(shard, logins_add(shard, change, is_ban) ? LOGINS_CHANGES_MAX : 0);
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+}
+
+troupe_err_t trp_hub_logins_review(trp_hub_shard_t *shard, trp_hub_login_entry_t *login,
+                                   const troupe_hub_session_t *admitted,
+                                   trp_hub_identity_t **ret_identity)
+{
+    const trp_hub_identity_t *latest = NULL;
+    (void)pthread_mutex_lock(&shard->mutex);
+    troupe_err_t err = trp_list_is_linked(&login->link) ? TROUPE_OK : TROUPE_EOVERLOAD;
+    for (trp_node_link_t *at = trp_list_last(&shard->logins);
+         err == TROUPE_OK && shard->changes_len > 0 && at != &login->link; at = at->prev) {
+        const trp_hub_login_entry_t *entry = ENTRY_OF(at);
+        if (entry->change != NULL && troupe_text_equal(entry->change->session.id, admitted->id)) {
+            latest = latest != NULL ? latest : entry->change;
+            err = entry->is_ban ? TROUPE_EPERM : TROUPE_OK;
+        }
+    }
+    if (err == TROUPE_OK && latest != NULL) {
+        troupe_hub_session_t next = latest->session;
+        next.user = admitted->user;
+        err = trp_hub_identity_create(&next, ret_identity);
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return err;
+}
+
+void trp_hub_logins_end(trp_hub_shard_t *shard, trp_hub_login_entry_t *login)
+{
+    (void)pthread_mutex_lock(&shard->mutex);
+    trp_list_unlink(&login->link);
+    logins_trim(shard, LOGINS_CHANGES_MAX);
+    (void)pthread_mutex_unlock(&shard->mutex);
+}
