@@ -141,6 +141,36 @@ def test_the_pulls_of_a_connection_take_turns(_, edge):
         equal({worker.read().sid for _ in range(6)}, {"a", "b"})
 
 
+def test_connections_share_a_burst(_, edge):
+    for server in jetstream_server(), edge:
+        writer = Worker(server, "burst").create()
+        workers = [Worker(server, "burst") for _ in range(4)]
+        for worker in workers:
+            worker.pull(batch=500)
+        until(lambda: writer.state()["num_waiting"] == 4)
+        writer.append(*"x" * 100)
+        counts = [0] * 4
+
+        def total():
+            counts[:] = [count + len(worker.flush()) for count, worker in zip(counts, workers)]
+            return sum(counts)
+
+        until(lambda: total() == 100)
+        assert max(counts) <= 60, counts
+
+
+def test_max_waiting_counts_the_pulls_of_all_connections(_, edge):
+    for server in jetstream_server(), edge:
+        first, second = Worker(server, "queue").create(max_waiting=2), Worker(server, "queue")
+        first.pull(batch=1)
+        until(lambda: first.state()["num_waiting"])
+        second.pull(batch=1)
+        equal(second.next().headers, block(status=" 409 Exceeded MaxWaiting"))
+        Worker(server, "queue").append("a", "b")
+        equal({first.read().body, second.read().body}, {"a", "b"})
+        equal(second.next(expires=100 * MS).headers, timeout(1))
+
+
 def test_appends_that_find_no_store_leave_room_for_other_input(*_):
     """A PONG shows that all earlier appends have begun, or were refused."""
     client = Client(Node())

@@ -146,6 +146,30 @@ static troupe_err_t consumer_take_verdicts(trp_durable_topic_t *topic, trp_curso
     return err;
 }
 
+/* If the worker has got no entries and its pulls exceed `max_waiting`, tells it how many to refuse. */
+static troupe_err_t consumer_limit_pulls(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                         uint64_t worker)
+{
+    const uint64_t limit = cursor->window.options.stated_waiting;
+    if (limit == 0 || cursor->pulls_len <= limit || cursor->reading != 0) {
+        return TROUPE_OK;
+    }
+    trp_multimap_link_t *link = trp_multimap_find(&cursor->by_worker, worker).first;
+    if (link == NULL) {
+        return TROUPE_OK;
+    }
+    trp_cursor_waiter_t *waiter = TRP_CONTAINER_OF(link, trp_cursor_waiter_t, by_worker);
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_ANSWER,
+                                        .size = cursor->pulls_len - limit};
+    trp_buf_clear(&topic->out);
+    const troupe_err_t err = trp_durable_put_frame(&topic->out, &answer);
+    if (err == TROUPE_OK) {
+        trp_durable_answer_send(topic, waiter->asker);
+        trp_cursor_remove_waiter(cursor, waiter);
+    }
+    return err;
+}
+
 static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                    const trp_durable_frame_t *frame)
 {
@@ -184,6 +208,7 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
                                         .serial = frame->serial,
                                         .len = frame->len,
                                         .flags = frame->flags,
+                                        .pulls_len = is_pull ? (uint32_t)frame->window : 0,
                                         .is_pull = is_pull,
                                         .until_ns = troupe_now(topic->self) +
                                                     trp_clock_from_ms(frame->wait_ms)};
@@ -191,8 +216,10 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
         trp_multimap_add(&cursor->by_worker, &waiter->by_worker, waiter->worker);
         cursor->waits_until_ns = trp_min(cursor->waits_until_ns, waiter->until_ns);
         cursor->waiters_len++;
+        cursor->pulls_len += waiter->pulls_len;
     }
-    return err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+    err = err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+    return err == TROUPE_OK && is_pull ? consumer_limit_pulls(topic, cursor, frame->id) : err;
 }
 
 static void consumer_note_progress(const trp_durable_topic_t *topic, trp_cursor_t *cursor,

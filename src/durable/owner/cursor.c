@@ -17,6 +17,7 @@
 #define CURSOR_LOADED_SIZE_MAX ((size_t)4 * 1024 * 1024)
 #define CURSOR_DOUBLINGS_MAX 6u
 #define CURSOR_REREAD_NS TRP_NS_PER_S
+#define CURSOR_RECENT_NS TRP_NS_PER_S
 #define CURSOR_WAKE_TIMER 1u
 /* How often to check for workers whose node is down, and for room in the store. */
 #define CURSOR_LOOK_NS (100 * TRP_NS_PER_MS)
@@ -110,6 +111,7 @@ void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter)
     trp_list_remove(&waiter->link);
     trp_multimap_remove(&cursor->by_worker, &waiter->by_worker);
     cursor->waiters_len--;
+    cursor->pulls_len -= waiter->pulls_len;
     trp_free(waiter);
 }
 
@@ -449,6 +451,19 @@ static uint64_t cursor_free_len(const trp_window_t *window, uint64_t now)
     return len;
 }
 
+/* NATS libraries ask for hundreds of entries and handle them one by one, so a pull gets only its part of the backlog. */
+static uint64_t cursor_share(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
+{
+    const uint64_t now = troupe_now(topic->self);
+    const uint64_t len = trp_min(trp_cursor_lag(topic, cursor), cursor->window.options.len);
+    if (cursor->waiters_len >= cursor->recent_len || now >= cursor->recent_until_ns) {
+        cursor->recent_len = cursor->waiters_len;
+        cursor->recent_until_ns = now + CURSOR_RECENT_NS;
+    }
+    TRP_ASSERT(cursor->recent_len > 0);
+    return (len + cursor->recent_len - 1) / cursor->recent_len;
+}
+
 /* Writes the answer with the entries that are due, up to one that is not loaded. An entry that has failed goes alone, so
  * that it cannot take others with it if it crashes its worker. Pulls are exempt, since their batches are merged. */
 static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t *cursor,
@@ -464,6 +479,8 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         .len = topic->entries.last,
         .window = waiter->is_pull ? cursor_free_len(window, now) : 0,
         .ack_timeout_ms = window->options.ack_timeout_ms};
+    const uint64_t len_max =
+        waiter->is_pull ? trp_min(waiter->len, cursor_share(topic, cursor)) : waiter->len;
     trp_window_slot_t *last = NULL;
     uint64_t len = 0;
     trp_buf_clear(&topic->out);
@@ -492,7 +509,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         if (waiter->is_pull) {
             trp_cursor_keep(cursor, slot);
         }
-        if (++len == waiter->len || goes_alone || topic->out.size >= TRP_DURABLE_BATCH_SIZE) {
+        if (++len >= len_max || goes_alone || topic->out.size >= TRP_DURABLE_BATCH_SIZE) {
             break;
         }
     }

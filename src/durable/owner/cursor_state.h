@@ -20,6 +20,7 @@ typedef struct trp_cursor_waiter {
     uint64_t len;
     uint64_t flags;
     uint64_t until_ns;
+    uint32_t pulls_len; /* The open pulls of its NATS client. */
     bool is_pull;
 } trp_cursor_waiter_t;
 
@@ -35,6 +36,9 @@ typedef struct trp_cursor {
     uint64_t reread_ns;  /* When that entry may be read again. */
     trp_list_t waiters;
     uint32_t waiters_len;
+    uint64_t pulls_len;  /* The sum over the waiters. */
+    uint32_t recent_len; /* The most waiters of late. An answered one soon comes back for more. */
+    uint64_t recent_until_ns;
     trp_multimap_t by_worker;
     uint64_t waits_until_ns; /* No waiter times out before this. */
     trp_table_entry_t by_name;

@@ -44,7 +44,7 @@ typedef struct trp_window_options {
         start_seq; /* From the CONFIGURE that created the consumer. NATS clients compare it with their own. */
     uint64_t stated_len; /* They also compare these two, which are neither lowered nor rounded. */
     uint64_t stated_timeout_ns;
-    uint64_t stated_waiting; /* These two are only repeated to them. */
+    uint64_t stated_waiting; /* The most pulls that may wait; 0: no limit. */
     char description[TRP_DURABLE_DESCRIPTION_SIZE];
 } trp_window_options_t;
 

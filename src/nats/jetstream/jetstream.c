@@ -397,7 +397,10 @@ static void jetstream_take_entries(jetstream_consumer_t *consumer,
             (void)jetstream_settle(consumer, &back, TRP_NATS_TEXT(""));
         }
     }
-    /* An answer without a lease only says that the topic moves, or that the consumer has changed. */
+    for (uint64_t i = 0; i < answer->size && !trp_list_is_empty(&consumer->pulls); i++) {
+        jetstream_end_pull(consumer, PULL_OF(trp_list_last(&consumer->pulls)), JETSTREAM_CROWDED);
+    }
+    /* An answer without a lease only says that the topic moves, that the consumer has changed, or that it is crowded. */
     if (answer->items.size > 0 || answer->id == 0) {
         return;
     }
@@ -449,6 +452,7 @@ static void jetstream_run_pulls(jetstream_consumer_t *consumer)
     TRP_LIST_FOREACH (link, &consumer->pulls) {
         const jetstream_pull_t *pull = PULL_OF(link);
         frame.len = trp_min(frame.len + pull->wanted, TRP_DURABLE_BATCH_LEN);
+        frame.window++;
         frame.wait_ms = pull->ends_if_empty ? 0 : frame.wait_ms;
         jetstream_wake_at(consumer, trp_min(pull->until_ns, pull->heartbeat_ns != 0
                                                                 ? pull->sent_ns + pull->heartbeat_ns
