@@ -103,7 +103,9 @@ struct trp_rpc {
     troupe_type_t leave_type; /* Between a host and its instances. */
     _Atomic bool is_stopped;
     _Atomic uint32_t endpoint_calls; /* Actors' calls to endpoints: see client/actor_call.c. */
-    _Atomic uint32_t remote_dues;    /* Deferred calls from other nodes. */
+    _Atomic uint32_t lingering;      /* Closed proxies that still send: see client/proxy.c. */
+    _Atomic uint64_t linger_end_ns;
+    _Atomic uint32_t remote_dues; /* Deferred calls from other nodes. */
     trp_cancelled_t cancelled;
     trp_service_directory_t directory;
     trp_client_stats_table_t client_stats_table;

@@ -16,6 +16,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/number.h"
+#include "base/tsan.h"
 #include "rpc/client/actor_call.h"
 #include "rpc/client/session_window.h"
 #include "rpc/discovery/announce.h"
@@ -33,6 +34,7 @@
 /* A sweep looks at every open call, so it may take only this fraction of the time of the system dispatcher. */
 #define SWEEP_SHARE 10u
 #define SWEEP_PAUSE_MAX_NS (20 * TRP_NS_PER_MS)
+#define LINGER_NS (30 * TRP_NS_PER_S) /* How long the end of a node waits for closed proxies. */
 
 /* ---- shards ----------------------------------------------------------------------------------- */
 
@@ -221,6 +223,7 @@ troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rp
     rpc->sweep.fn = sweep_on_alarm;
     trp_announce_init(&rpc->announce);
     trp_drain_ack_init(&rpc->drain_ack);
+    atomic_init(&rpc->linger_end_ns, TRP_CLOCK_NEVER);
     atomic_init(&rpc->sweep_ns, TRP_CLOCK_NEVER);
     trp_service_directory_init(&rpc->directory);
     trp_cancelled_init(&rpc->cancelled);
@@ -255,6 +258,13 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
     while (atomic_load_explicit(&rpc->endpoint_calls, memory_order_acquire) > 0) {
         (void)sched_yield();
     }
+    atomic_store(&rpc->linger_end_ns, trp_clock_now() + LINGER_NS);
+    while (atomic_load(&rpc->lingering) > 0) {
+        trp_latch_t pause;
+        trp_latch_init(&pause);
+        (void)trp_latch_wait(&pause, trp_clock_now() + TRP_NS_PER_MS);
+    }
+    trp_tsan_take(&rpc->lingering);
     if (rpc->runtime->callers.context == rpc) {
         rpc->runtime->callers.context = NULL;
     }

@@ -18,6 +18,8 @@
 #include "base/memory.h"
 #include "base/random.h"
 #include "base/sized.h"
+#include "base/text.h"
+#include "base/thread.h"
 #include "base/tsan.h"
 #include "rpc/cancel.h"
 #include "rpc/discovery/version_check.h"
@@ -25,6 +27,7 @@
 
 #define PROXY_CALLS_MAX 65536u
 #define PROXY_DISPATCH_MS 1000u
+#define PROXY_LINGERING_MAX 1024u /* Threads of one node. */
 
 static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
                                  troupe_ref_t *ret_ref);
@@ -215,6 +218,53 @@ static bool slot_is_of(const troupe_slot_t *slot, const void *proxy)
     return slot->inflight.proxy == proxy;
 }
 
+typedef struct proxy_linger {
+    troupe_proxy_t *proxy; /* Reference. */
+    trp_rpc_t *rpc;        /* Its destruction waits for `lingering`. */
+    char service[TROUPE_TYPE_NAME_SIZE_MAX + 1];
+} proxy_linger_t;
+
+static void proxy_linger(const proxy_linger_t *linger, const _Atomic uint64_t *end_ns)
+{
+    const uint64_t left = trp_rpc_connection_linger(linger->proxy->connection, end_ns);
+    if (left > 0) {
+        TRP_LOG(linger->rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "proxy.unsent",
+                "service=%s bytes=%llu", linger->service, (unsigned long long)left);
+    }
+    trp_proxy_unref(linger->proxy);
+    trp_tsan_give(&linger->rpc->lingering);
+    atomic_fetch_sub(&linger->rpc->lingering, 1);
+}
+
+static void *proxy_run_linger(void *context)
+{
+    const proxy_linger_t linger = *(proxy_linger_t *)context;
+    trp_free(context);
+    proxy_linger(&linger, &linger.rpc->linger_end_ns);
+    return NULL;
+}
+
+/* An actor must not wait for a slow endpoint, so a thread takes the reference and sends the remaining one-way calls. */
+static void proxy_start_linger(troupe_proxy_t *proxy, trp_rpc_t *rpc)
+{
+    proxy_linger_t linger = {.proxy = proxy, .rpc = rpc};
+    (void)trp_text_copy(linger.service, sizeof(linger.service), proxy->service->name);
+    proxy_linger_t *copy = atomic_fetch_add(&rpc->lingering, 1) < PROXY_LINGERING_MAX
+                               ? trp_alloc(sizeof(*copy))
+                               : NULL;
+    if (copy != NULL) {
+        pthread_t thread;
+        *copy = linger;
+        if (trp_thread_start("troupe-linger", proxy_run_linger, copy, &thread) == TROUPE_OK) {
+            (void)pthread_detach(thread);
+            return;
+        }
+        trp_free(copy);
+    }
+    const _Atomic uint64_t end_ns = trp_clock_now() + TRP_NS_PER_S;
+    proxy_linger(&linger, &end_ns);
+}
+
 void troupe_proxy_close(troupe_proxy_t **proxy_p)
 {
     TRP_DEFER_CANCEL();
@@ -227,6 +277,10 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
     if (proxy->connection != NULL) {
         if (*trp_here == NULL) {
             trp_rpc_connection_await_oneways(proxy->connection);
+        } else if (trp_rpc_shard_of((*trp_here)->dispatcher) != NULL &&
+                   trp_rpc_connection_detach(proxy->connection)) {
+            proxy_start_linger(proxy, trp_rpc_shard_of((*trp_here)->dispatcher)->rpc);
+            return;
         }
         trp_rpc_connection_close(proxy->connection);
     } else {

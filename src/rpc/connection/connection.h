@@ -38,6 +38,11 @@ troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options
                                      trp_rpc_connection_t **ret_connection);
 /* Waits until the endpoint has passed on the one-way calls, or has stalled. Not on a dispatcher. */
 void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection);
+/* If one-way calls have not left yet, ends all calls and threads but keeps the socket, and returns true. */
+bool trp_rpc_connection_detach(trp_rpc_connection_t *connection);
+/* Sends the rest of a detached connection, until it breaks or stalls or `end_ns` has passed. Returns the bytes left. */
+uint64_t trp_rpc_connection_linger(trp_rpc_connection_t *connection,
+                                   const _Atomic uint64_t *end_ns);
 /* Flushes the output, then ends all calls with ESTOPPED. Their results can still be taken. */
 void trp_rpc_connection_close(trp_rpc_connection_t *connection);
 /* No slot of its pending table may be in use. Accepts NULL. */

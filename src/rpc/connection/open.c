@@ -24,6 +24,7 @@
  * their order is at stake, and the close waits for at most ORDER. */
 #define CONNECTION_STALL_NS (30 * TRP_NS_PER_S)
 #define CONNECTION_ORDER_NS (5 * TRP_NS_PER_S)
+#define CONNECTION_DISCARD_SIZE 16384u
 #define CONNECTION_SLICE_NS (10 * TRP_NS_PER_MS)
 
 /* ---- opening ------------------------------------------------------------------------------------ */
@@ -168,6 +169,49 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
             trp_leader_pass(&connection->leader);
         }
     }
+}
+
+bool trp_rpc_connection_detach(trp_rpc_connection_t *connection)
+{
+    (void)pthread_mutex_lock(&connection->mutex);
+    const bool has_rest = !trp_rpc_connection_is_confirmed(connection) &&
+                          trp_rpc_connection_flush(connection) == TROUPE_OK &&
+                          connection->out.size + trp_bytes_unsent(connection->sock.fd) > 0;
+    (void)pthread_mutex_unlock(&connection->mutex);
+    if (has_rest) {
+        atomic_store(&connection->is_closed, true);
+        trp_pending_table_close(connection->pending);
+        trp_lazy_thread_stop(&connection->lazy_thread);
+        trp_goaways_stop(connection);
+    }
+    return has_rest;
+}
+
+/* Answers are discarded, because the program may have freed the service. An endpoint stalls unless they are read. */
+uint64_t trp_rpc_connection_linger(trp_rpc_connection_t *connection, const _Atomic uint64_t *end_ns)
+{
+    const uint64_t epoch = atomic_load(&connection->epoch);
+    uint64_t left = 0;
+    uint64_t stall_ns = 0;
+    for (bool is_open = epoch != 0; is_open;) {
+        uint8_t answers[CONNECTION_DISCARD_SIZE];
+        size_t got = 0;
+        const uint64_t now = trp_clock_now();
+        (void)pthread_mutex_lock(&connection->mutex);
+        is_open = trp_rpc_connection_flush(connection) == TROUPE_OK;
+        const uint64_t size = connection->out.size + trp_bytes_unsent(connection->sock.fd);
+        (void)pthread_mutex_unlock(&connection->mutex);
+        stall_ns = size != left ? now + CONNECTION_STALL_NS : stall_ns;
+        left = size;
+        if (!is_open || left == 0 || now >= stall_ns || now >= atomic_load(end_ns)) {
+            break;
+        }
+        const troupe_err_t err = trp_client_socket_read(&connection->sock, answers, sizeof(answers),
+                                                        now + CONNECTION_SLICE_NS, &got);
+        is_open = err == TROUPE_OK || err == TROUPE_ETIMEOUT;
+    }
+    trp_rpc_connection_lose(connection, epoch, TROUPE_ESTOPPED);
+    return left;
 }
 
 void trp_rpc_connection_close(trp_rpc_connection_t *connection)

@@ -279,7 +279,37 @@ static void the_next_proxy_does_not_overtake_a_closed_one(void)
     booth_close(&booth);
 }
 
-static void a_close_loses_no_one_way_call_behind_a_full_socket(void)
+static troupe_err_t closer_init(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                const void *args)
+{
+    troupe_proxy_t *proxy = *(troupe_proxy_t *const *)args;
+    troupe_proxy_close(&proxy);
+    return TROUPE_OK;
+}
+
+static troupe_err_t closer_receive(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                   const troupe_message_t *message TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
+/* The actor's node ends right after the close. */
+static void close_in_actor(troupe_proxy_t **proxy_p)
+{
+    static const troupe_behavior_t closer = {
+        .size = sizeof(closer), .name = "closer", .init = closer_init, .receive = closer_receive};
+    const troupe_spawn_options_t spawn = {
+        .size = sizeof(spawn), .args = proxy_p, .args_size = sizeof(*proxy_p)};
+    const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_t *node = NULL;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_node_spawn(node, &closer, &spawn, NULL));
+    CHECK_OK(troupe_node_stop(node, PATIENCE_MS));
+    troupe_node_destroy(&node);
+}
+
+static void check_close_behind_a_full_socket(void (*close_fn)(troupe_proxy_t **proxy_p))
 {
     troupe_proxy_t *proxy = NULL;
     booth_t booth;
@@ -297,9 +327,19 @@ static void a_close_loses_no_one_way_call_behind_a_full_socket(void)
     while (atomic_load(&booth_counts.notes) == 0 && troupe_proxy_send(&note) == TROUPE_OK) {
         sent++;
     }
-    troupe_proxy_close(&proxy);
+    close_fn(&proxy);
     CHECK_EVENTUALLY(atomic_load(&booth_counts.notes) == sent, PATIENCE_MS / 2);
     booth_close(&booth);
+}
+
+static void a_close_loses_no_one_way_call_behind_a_full_socket(void)
+{
+    check_close_behind_a_full_socket(troupe_proxy_close);
+}
+
+static void a_close_in_an_actor_loses_no_one_way_call(void)
+{
+    check_close_behind_a_full_socket(close_in_actor);
 }
 
 /* ---- sizes --------------------------------------------------------------------------------------- */
@@ -405,6 +445,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_idle_connection_is_closed_and_made_anew),
     CHECK_CASE(the_next_proxy_does_not_overtake_a_closed_one),
     CHECK_CASE(a_close_loses_no_one_way_call_behind_a_full_socket),
+    CHECK_CASE(a_close_in_an_actor_loses_no_one_way_call),
     CHECK_CASE(messages_of_all_sizes_go_both_ways),
     CHECK_CASE(what_is_too_large_is_refused_alone),
     CHECK_CASE(a_client_skips_a_reply_beyond_its_contract),
