@@ -181,9 +181,9 @@ def test_a_client_that_floods_itself_loses_nothing(a, _):
 
 
 def test_a_slow_queue_member_slows_a_thread(a, b):
-    reader = subscriber(a, "SUB h q 1\r\n", b)
-    reading = POOL.submit(read_bytes, reader, 10000 * (len("MSG h 1 10000\r\n\r\n") + 10000), 40e6)
-    b.tool("pub", "--lines", "h", stdin=("x" * 10000 + "\n") * 10000)
+    reader = subscriber(a, "SUB flood q 1\r\n", b)
+    reading = POOL.submit(read_bytes, reader, 10000 * (len("MSG flood 1 10000\r\n\r\n") + 10000), 40e6)
+    Client(b).flush(pub("c.flood"))
     reading.result()
 
 

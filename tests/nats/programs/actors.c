@@ -8,6 +8,7 @@
  *     c.typed    replies with a contract's message
  *     c.opaque   replies with a type that clients cannot get
  *     c.ask      sends a request to the topic in the body, and passes on the answer
+ *     c.flood    has a plain thread publish 100 MB to "flood"
  *     c.publish  publishes to the topic in the body */
 
 #include <stdio.h>
@@ -23,12 +24,12 @@ typedef struct actor {
     troupe_ref_t asker;
 } actor_t;
 
-enum { ECHO, FAIL, TYPED, OPAQUE, ASK, PUBLISH, STORE, TOPICS };
+enum { ECHO, FAIL, TYPED, OPAQUE, ASK, PUBLISH, STORE, FLOOD, TOPICS };
 
 static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *args)
 {
     static const char *const topics[TOPICS] = {"c.echo", "c.fail",    "c.typed", "c.opaque",
-                                               "c.ask",  "c.publish", "c.store"};
+                                               "c.ask",  "c.publish", "c.store", "c.flood"};
     const troupe_type_options_t opaque = {.size = sizeof(opaque), .name = "opaque"};
     troupe_subscribe_options_t options = {.size = sizeof(options), .no_ack = true};
     actor_t *actor = state;
@@ -79,6 +80,27 @@ static troupe_err_t actor_store(troupe_actor_t *self, const actor_t *actor, cons
                             : err;
 }
 
+static troupe_err_t flood_work(void *node)
+{
+    static const char body[10000];
+    troupe_port_t *port = NULL;
+    troupe_err_t err = troupe_port_open(node, &port);
+    for (int i = 0; i < 10000 && err == TROUPE_OK; i++) {
+        err = troupe_port_publish(port, "flood", TROUPE_TYPE_BYTES, body, sizeof(body), 20000);
+    }
+    troupe_port_close(&port);
+    return err;
+}
+
+static troupe_err_t flood_done(troupe_actor_t *self, void *state, troupe_err_t result,
+                               void *context)
+{
+    (void)self;
+    (void)state;
+    (void)context;
+    return result;
+}
+
 static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
@@ -105,6 +127,8 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
                               actor_on_reply, NULL);
     case STORE:
         return actor_store(self, actor, topic);
+    case FLOOD:
+        return troupe_offload(self, flood_work, flood_done, troupe_actor_node(self));
     case PUBLISH:
         return troupe_publish_name(self, message->body, message->size, TROUPE_TYPE_TEXT, "from C",
                                    6);
