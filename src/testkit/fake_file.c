@@ -115,7 +115,7 @@ int trp_fake_open(const char *path, int flags, ...)
         return only_reads ? open(path, flags, 0) : trp_fail_with(EROFS);
     }
     file_node_t *file = file_find(host, path);
-    if (file == NULL && (flags & O_CREAT) == 0 && strcmp(path, "/dev/null") != 0) {
+    if (file == NULL && (flags & O_CREAT) == 0) {
         return -1;
     }
     file = file != NULL ? file : file_create(host, path);

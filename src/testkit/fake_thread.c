@@ -84,6 +84,7 @@ TRP_FAKE_FAILS(process_vm_readv, ENOSYS);
 TRP_FAKE_SUCCEEDS(pthread_detach);
 TRP_FAKE_SUCCEEDS(pthread_setname_np);
 TRP_FAKE_SUCCEEDS(pthread_setaffinity_np);
+TRP_FAKE_SUCCEEDS(pthread_setschedparam);
 TRP_FAKE_SUCCEEDS(pthread_sigmask);
 TRP_FAKE_SUCCEEDS(pthread_atfork); /* A simulated node has no threads, so it survives a fork. */
 
@@ -198,6 +199,9 @@ long trp_fake_syscall(long number, ...)
     }
     if (number == SYS_sched_getscheduler) {
         return SCHED_OTHER;
+    }
+    if (number == SYS_sched_getparam) {
+        return 0;
     }
     if (number != SYS_futex) {
         trp_world_abort("the library has made a system call that is not simulated");

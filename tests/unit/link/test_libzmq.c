@@ -6,7 +6,11 @@
 
 #include <dlfcn.h>
 #include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "proxy.h"
@@ -277,7 +281,70 @@ static void a_start_without_threads_returns_an_error(void)
     }
 }
 
+/* ---- sandboxes -------------------------------------------------------------------------------- */
+
+/* Makes a system call fail, unless its second argument is `allowed`. Returns false under an emulator. */
+static bool deny_call(uint32_t number, uint32_t allowed)
+{
+    struct sock_filter steps[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, number, 0, 3),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1])),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, allowed, 1, 0),
+        BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM),
+        BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
+    };
+    const struct sock_fprog filter = {TRP_ARRAY_LEN(steps), steps};
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+           prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+}
+
+static void check_start_without(uint32_t call, uint32_t allowed, troupe_err_t expected)
+{
+    int status = 0;
+    pid_t child = fork();
+    if (child == 0) {
+        pair_end_t a;
+        pair_prepare(&a, UID_A);
+        if (allowed == SCHED_OTHER) {
+            /* glibc passes this policy on to new threads, and the kernel does not. */
+            (void)pthread_setschedparam(pthread_self(), SCHED_OTHER | SCHED_RESET_ON_FORK,
+                                        &(struct sched_param){0});
+        }
+        if (!deny_call(call, allowed)) {
+            _exit((int)expected);
+        }
+        troupe_err_t err = pair_start(&a);
+        trp_link_destroy(&a.link);
+        _exit((int)err);
+    }
+    REQUIRE(waitpid(child, &status, 0) == child);
+    CHECK_EQ_I64(WIFEXITED(status) ? WEXITSTATUS(status) : -1, expected);
+}
+
+static void a_start_without_scheduling_calls_returns_an_error(void)
+{
+    check_start_without(SYS_sched_setscheduler, UINT32_MAX, TROUPE_ESYSTEM);
+    check_start_without(SYS_sched_getparam, UINT32_MAX, TROUPE_ESYSTEM);
+}
+
+/* The filter stands for the privilege that a real-time policy needs. */
+static void a_thread_whose_policy_is_not_inherited_can_start_a_link(void)
+{
+    if (syscall(SYS_sched_getscheduler, 0) == SCHED_OTHER) {
+        check_start_without(SYS_sched_setscheduler, SCHED_OTHER, TROUPE_OK);
+    }
+}
+
+static void a_start_opens_no_file(void)
+{
+    check_start_without(SYS_openat, UINT32_MAX, TROUPE_OK);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_start_without_scheduling_calls_returns_an_error),
+    CHECK_CASE(a_thread_whose_policy_is_not_inherited_can_start_a_link),
+    CHECK_CASE(a_start_opens_no_file),
     CHECK_CASE(a_start_without_descriptors_returns_an_error),
     CHECK_CASE(a_start_without_threads_returns_an_error),
     CHECK_CASE(an_interrupted_send_is_repeated),

@@ -417,16 +417,16 @@ static void running_out_of_descriptors_is_survived(void)
     trp_link_destroy(&b.link);
 }
 
-/* Descriptors below `end` that lead nowhere, as the one that a link keeps in reserve. */
+/* Counts the eventfds below `end`. A link's reserve is one of them. */
 static uint32_t descriptors_idle(int end)
 {
     uint32_t len = 0;
     for (int fd = 0; fd < end; fd++) {
         char name[32];
-        char target[16] = "";
+        char target[32] = "";
         (void)snprintf(name, sizeof(name), "/proc/self/fd/%d", fd);
         ssize_t size = readlink(name, target, sizeof(target) - 1);
-        len += size > 0 && strcmp(target, "/dev/null") == 0 ? 1 : 0;
+        len += size > 0 && strcmp(target, "anon_inode:[eventfd]") == 0 ? 1 : 0;
     }
     return len;
 }

@@ -10,6 +10,7 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -92,7 +93,7 @@ static troupe_err_t listener_port(int fd, uint16_t *ret_port)
 static troupe_err_t listener_keep(trp_listener_fd_t *listener, int fd)
 {
     listener->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
-    listener->reserve = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    listener->reserve = eventfd(0, EFD_CLOEXEC);
     if (listener->fd < 0 || listener->reserve < 0) {
         trp_listener_close(listener);
         return TROUPE_ESYSTEM;
@@ -154,7 +155,7 @@ void trp_listener_close(trp_listener_fd_t *listener)
 bool trp_listener_reopen_reserve(trp_listener_fd_t *listener)
 {
     if (listener->fd >= 0 && listener->reserve < 0) {
-        listener->reserve = open("/dev/null", O_RDONLY | O_CLOEXEC);
+        listener->reserve = eventfd(0, EFD_CLOEXEC);
     }
     return listener->fd < 0 || listener->reserve >= 0;
 }

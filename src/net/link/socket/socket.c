@@ -358,13 +358,22 @@ static uint32_t router_io_threads(const trp_link_t *link)
     return trp_tsan_is_marked() ? 1 : (uint32_t)trp_min(trp_max(len, 1), SOCKET_IO_THREADS_MAX);
 }
 
+/* The first socket of a context starts ZeroMQ's threads. */
+static void router_create(void *context)
+{
+    trp_link_t *link = context;
+    trp_tsan_hide(true);
+    link->router = zmq_socket(link->context, ZMQ_ROUTER);
+    trp_tsan_hide(false);
+}
+
 troupe_err_t trp_router_open(trp_link_t *link)
 {
     /* ZeroMQ aborts if it lacks descriptors or threads when it makes its first socket. */
     const uint32_t io_threads = router_io_threads(link);
     if (!trp_system_has_descriptors(link->epoll_fd,
                                     SOCKET_CONTEXT_DESCRIPTORS + 2 * (io_threads - 1)) ||
-        !trp_system_has_threads(io_threads + 1)) {
+        !trp_system_has_threads(io_threads + 2)) { /* With the reaper and the starter. */
         return TROUPE_ESYSTEM;
     }
     link->context = zmq_ctx_new();
@@ -375,16 +384,20 @@ troupe_err_t trp_router_open(trp_link_t *link)
     (void)zmq_ctx_set(link->context, ZMQ_MAX_SOCKETS, 16384);
     (void)zmq_ctx_set(link->context, ZMQ_BLOCKY, 0);
     (void)zmq_ctx_set(link->context, ZMQ_IO_THREADS, (int)io_threads);
+    if (trp_system_run_starter(router_create, link) == TROUPE_EPERM) {
+        TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_ERROR, "link.start_failed", "text=%s",
+                "ZeroMQ needs the system calls sched_getparam, sched_getscheduler and "
+                "sched_setscheduler; allow them in the sandbox");
+    }
+    if (link->router == NULL) {
+        return TROUPE_ESYSTEM;
+    }
     if (trp_tsan_is_marked()) {
         router_hide_reaper(link);
     }
     troupe_err_t err = trp_curve_open_zap(link);
     if (err != TROUPE_OK) {
         return err;
-    }
-    link->router = zmq_socket(link->context, ZMQ_ROUTER);
-    if (link->router == NULL) {
-        return TROUPE_ESYSTEM;
     }
     err = router_tune(link);
     if (err != TROUPE_OK) {

@@ -89,6 +89,41 @@ bool trp_system_has_threads(uint32_t len)
     return made == len;
 }
 
+typedef struct system_starter {
+    system_probe_t probe;
+    void (*start)(void *);
+    void *context;
+    bool is_allowed;
+} system_starter_t;
+
+/* Each thread of ZeroMQ sets the policy that pthread_getschedparam reports. glibc copies that value from the creating
+ * thread, even if the kernel has reset the policy (SCHED_RESET_ON_FORK). Setting the real policy corrects the copy. */
+static void *system_starter_main(void *argument)
+{
+    system_starter_t *starter = argument;
+    struct sched_param priority = {0};
+    const int policy = (int)syscall(SYS_sched_getscheduler, 0);
+    starter->probe.id = gettid();
+    starter->is_allowed = policy >= 0 && syscall(SYS_sched_getparam, 0, &priority) == 0 &&
+                          pthread_setschedparam(pthread_self(), policy, &priority) == 0;
+    if (starter->is_allowed) {
+        starter->start(starter->context);
+    }
+    return NULL;
+}
+
+troupe_err_t trp_system_run_starter(void (*start)(void *), void *context)
+{
+    system_starter_t starter = {.start = start, .context = context};
+    const troupe_err_t err =
+        trp_thread_start("troupe-starter", system_starter_main, &starter, &starter.probe.thread);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    system_probe_join(&starter.probe);
+    return starter.is_allowed ? TROUPE_OK : TROUPE_EPERM;
+}
+
 static bool system_tcp_info(int fd, struct tcp_info *info)
 {
     socklen_t size = sizeof(*info);

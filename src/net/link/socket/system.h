@@ -12,6 +12,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <troupe/error.h>
+
 #define TRP_SYSTEM_NO_DESCRIPTORS                                                                  \
     "this process has no file descriptors left; raise its limit of open files (ulimit -n)"
 
@@ -20,6 +22,10 @@ bool trp_system_has_descriptors(int fd, uint32_t len);
 
 /* Whether `len` threads could be started now. */
 bool trp_system_has_threads(uint32_t len);
+
+/* Calls `start` on a temporary thread from which ZeroMQ can start its own threads, and waits for it. EPERM: the system
+ * refuses the scheduling calls without which those threads abort. ESYSTEM: no thread can be started. */
+troupe_err_t trp_system_run_starter(void (*start)(void *), void *context);
 
 /* All zero if the descriptor is not a TCP connection. */
 typedef struct trp_tcp_counts {
