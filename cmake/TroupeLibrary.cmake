@@ -17,6 +17,21 @@ set_source_files_properties("${PROJECT_SOURCE_DIR}/src/actor/threads/inbox.c" "$
                             PROPERTIES COMPILE_OPTIONS -fexceptions)
 
 add_library(troupe_shared SHARED $<TARGET_OBJECTS:troupe_objects>)
+# hiredis has no symbol versions, and its structs changed in 1.0. A program's own hiredis would take over our calls, so
+# the library gets a hidden copy of an older one, if the system has an archive that fits into a shared library.
+if(PkgConfig::TRP_HIREDIS IN_LIST troupe_dependencies AND TRP_HIREDIS_VERSION VERSION_LESS 1)
+    get_target_property(folders PkgConfig::TRP_HIREDIS INTERFACE_LINK_LIBRARIES) # Debian's module has a wrong libdir.
+    list(TRANSFORM folders REPLACE "/[^/]*$" "")
+    find_library(TRP_HIREDIS_ARCHIVE libhiredis.a PATHS ${folders} NO_DEFAULT_PATH)
+    if(TRP_HIREDIS_ARCHIVE)
+        include(CheckLinkerFlag)
+        check_linker_flag(C "-shared;-Wl,--no-undefined,--undefined=redisReaderCreate;${TRP_HIREDIS_ARCHIVE}"
+                          TRP_HIREDIS_ARCHIVE_LINKS)
+    endif()
+    if(TRP_HIREDIS_ARCHIVE AND TRP_HIREDIS_ARCHIVE_LINKS)
+        target_link_libraries(troupe_shared PRIVATE "${TRP_HIREDIS_ARCHIVE}")
+    endif()
+endif()
 target_link_libraries(troupe_shared PRIVATE troupe_flags Threads::Threads ${troupe_dependencies})
 target_link_options(
     troupe_shared

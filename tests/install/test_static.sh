@@ -27,6 +27,11 @@ if [ -e "$TROUPE_BUILD_DIR/libtroupe.so" ]; then # Otherwise, the library needs 
     # dlclose must not unmap the code of a name lookup that outlives its node.
     run 0 readelf --dynamic "$TROUPE_BUILD_DIR/libtroupe.so"
     has OUT NODELETE
+    # A program's hiredis 1.x must not get calls that were compiled for the structs of 0.14.
+    if pkg-config --exists 'hiredis < 1' && [ -e "$(cc -print-file-name=libhiredis.a)" ]; then
+        run 0 nm --dynamic "$TROUPE_BUILD_DIR/libtroupe.so"
+        lacks OUT redisReader
+    fi
 fi
 
 printf '%s\n' prefix=/usr 'Name: msgpack-c' 'Description: relative' 'Version: 6.0.1' 'Cflags: -Iinclude' >"$WORK/msgpack-c.pc"
