@@ -89,14 +89,18 @@ static unsigned psk_on_server(SSL *ssl, const char *identity, unsigned char *ret
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
+void trp_psk_disable_openssl_cleanup(void)
+{
+    (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+}
+
 trp_psk_context_t *trp_psk_context_create(uint64_t uid, trp_psk_find_fn find, void *user)
 {
     trp_psk_context_t *context = trp_alloc(sizeof(*context));
     if (context == NULL) {
         return NULL;
     }
-    /* A program may exit while the link thread still encrypts. */
-    (void)OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, NULL);
+    trp_psk_disable_openssl_cleanup();
     SSL_CTX *ssl = SSL_CTX_new(TLS_method());
     BIO_METHOD *method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "troupe lane");
     *context = (trp_psk_context_t){ssl, method, uid, find, user};

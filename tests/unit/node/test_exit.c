@@ -1,0 +1,52 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Tests a node that outlives main, as one in a static C++ object does. */
+
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <openssl/ssl.h>
+
+#include <troupe/node.h>
+
+#include "support/check.h"
+
+static troupe_node_t *node;
+
+static bool has_tls(void)
+{
+    SSL_CTX *context = SSL_CTX_new(TLS_method());
+    const bool is_made = context != NULL;
+    SSL_CTX_free(context);
+    return is_made;
+}
+
+static void destroy_node(void)
+{
+    const bool works = node != NULL && has_tls();
+    troupe_node_destroy(&node);
+    _exit(works ? EXIT_SUCCESS : EXIT_FAILURE);
+}
+
+static void openssl_outlives_a_node_that_ends_at_exit(void)
+{
+    int status = -1;
+    const pid_t child = fork();
+    if (child == 0) {
+        const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+        if (atexit(destroy_node) == 0 && troupe_node_create(&options, &node) == TROUPE_OK) {
+            (void)has_tls();
+        }
+        exit(EXIT_FAILURE); /* NOLINT(concurrency-mt-unsafe): the node has no threads yet. */
+    }
+    REQUIRE(waitpid(child, &status, 0) == child);
+    CHECK_EQ_I64(status, 0);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(openssl_outlives_a_node_that_ends_at_exit),
+};
+
+CHECK_MAIN("node.exit", cases)
