@@ -6,11 +6,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
-#include <strings.h>
 #include <time.h>
 
 #include <troupe/log.h>
 
+#include "base/ascii.h"
 #include "base/attr.h"
 #include "base/json.h"
 #include "base/text.h"
@@ -40,7 +40,7 @@ troupe_err_t troupe_log_level_parse(const char *name, troupe_log_level_t *ret_le
         return TROUPE_EINVAL;
     }
     for (size_t i = TROUPE_LOG_TRACE; i < TRP_ARRAY_LEN(log_level_names); i++) {
-        if (strcasecmp(name, log_level_names[i]) == 0) {
+        if (trp_ascii_casecmp(name, log_level_names[i]) == 0) {
             *ret_level = (troupe_log_level_t)i;
             return TROUPE_OK;
         }
@@ -54,7 +54,7 @@ troupe_err_t troupe_log_room_parse(const char *name, troupe_log_room_t *ret_room
         return TROUPE_EINVAL;
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(log_room_names); i++) {
-        if (strcasecmp(name, log_room_names[i]) == 0) {
+        if (trp_ascii_casecmp(name, log_room_names[i]) == 0) {
             *ret_room = (troupe_log_room_t)i;
             return TROUPE_OK;
         }

@@ -10,8 +10,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/number.h"
 
@@ -50,12 +50,20 @@ const char *trp_text_of_errno(int number)
 
 bool trp_text_matches(const char *text, const char *pattern)
 {
-    regex_t compiled;
-    if (regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB) != 0) {
+    /* In the program's locale, a range such as a-z may lack letters. */
+    locale_t plain = newlocale(LC_ALL_MASK, "C", NULL);
+    if (plain == NULL) {
         return false;
     }
-    const bool matches = regexec(&compiled, text, 0, NULL, 0) == 0;
-    regfree(&compiled);
+    locale_t before = uselocale(plain);
+    regex_t compiled;
+    bool matches = false;
+    if (regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB) == 0) {
+        matches = regexec(&compiled, text, 0, NULL, 0) == 0;
+        regfree(&compiled);
+    }
+    (void)uselocale(before);
+    freelocale(plain);
     return matches;
 }
 
@@ -87,7 +95,7 @@ static uint64_t text_time_unit(const char *unit)
     } units[] = {{"us", 1},       {"ms", 1000},      {"s", 1000000},
                  {"m", 60000000}, {"min", 60000000}, {"h", 3600000000}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(units); i++) {
-        if (strcasecmp(units[i].name, unit) == 0) {
+        if (trp_ascii_casecmp(units[i].name, unit) == 0) {
             return units[i].us;
         }
     }

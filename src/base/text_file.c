@@ -6,9 +6,9 @@
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
-#include <strings.h>
 #include <unistd.h>
 
+#include "base/ascii.h"
 #include "base/attr.h"
 #include "base/file.h"
 #include "base/memory.h"
@@ -281,7 +281,7 @@ const char *trp_text_hide_secret(char *out, size_t capacity, const char *text)
     for (size_t at = 0; at < shown; at++) {
         for (size_t i = 0; i < TRP_ARRAY_LEN(labels); i++) {
             const size_t end = at + strlen(labels[i]);
-            if (end < shown && strncasecmp(text + at, labels[i], end - at) == 0 &&
+            if (end < shown && trp_ascii_ncasecmp(text + at, labels[i], end - at) == 0 &&
                 strchr("=: \t\"", text[end]) != NULL) {
                 shown = end + 1;
             }

@@ -7,8 +7,8 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/text.h"
@@ -294,7 +294,7 @@ static uint64_t option_unit(const char *unit)
         {"G", 1u << 30},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(units); i++) {
-        if (strcasecmp(units[i].name, unit) == 0) {
+        if (trp_ascii_casecmp(units[i].name, unit) == 0) {
             return units[i].bytes;
         }
     }
@@ -353,10 +353,10 @@ static troupe_err_t option_set_number(const option_job_t *job, const char *value
 
 static troupe_err_t option_set_bool(const option_job_t *job, const char *value)
 {
-    bool is_true = strcasecmp(value, "true") == 0 || strcasecmp(value, "yes") == 0 ||
-                   strcasecmp(value, "on") == 0 || strcmp(value, "1") == 0;
-    bool is_false = strcasecmp(value, "false") == 0 || strcasecmp(value, "no") == 0 ||
-                    strcasecmp(value, "off") == 0 || strcmp(value, "0") == 0;
+    bool is_true = trp_ascii_casecmp(value, "true") == 0 || trp_ascii_casecmp(value, "yes") == 0 ||
+                   trp_ascii_casecmp(value, "on") == 0 || strcmp(value, "1") == 0;
+    bool is_false = trp_ascii_casecmp(value, "false") == 0 || trp_ascii_casecmp(value, "no") == 0 ||
+                    trp_ascii_casecmp(value, "off") == 0 || strcmp(value, "0") == 0;
     if (!is_true && !is_false) {
         return option_fail(job, value, "is neither true nor false");
     }
@@ -377,7 +377,7 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
         if (texts[len][0] == '\0') {
             break;
         }
-        if (strcasecmp(value, texts[len]) == 0) {
+        if (trp_ascii_casecmp(value, texts[len]) == 0) {
             *(uint32_t *)job->field = (uint32_t)len + 1;
             return TROUPE_OK;
         }

@@ -3,9 +3,11 @@
 
 /* Formatting, numbers, escaping, UTF-8, percent-encoding, suggestions. */
 
+#include "base/ascii.h"
 #include "base/text.h"
 
 #include <errno.h>
+#include <locale.h>
 #include <string.h>
 
 #include "support/check.h"
@@ -183,6 +185,28 @@ static void the_nearest_word_is_suggested(void)
     CHECK_NULL(trp_text_suggest("listen", words, 0));
 }
 
+static void only_ascii_letters_have_a_case(void)
+{
+    CHECK(trp_ascii_casecmp("AZ INFO", "az info") == 0);
+    CHECK(trp_ascii_casecmp("in", "INFO") < 0);
+    CHECK(trp_ascii_casecmp("INFO", "in") > 0);
+    CHECK(trp_ascii_casecmp("[", "{") != 0);
+    CHECK(trp_ascii_casecmp("\xc4", "\xe4") < 0);
+    CHECK(trp_ascii_ncasecmp("MIB", "min", 2) == 0);
+    CHECK(trp_ascii_ncasecmp("MIB", "min", 3) < 0);
+}
+
+static void patterns_ignore_the_locale(void)
+{
+    locale_t wide = newlocale(LC_ALL_MASK, "C.UTF-8", NULL);
+    locale_t before = uselocale(wide);
+    CHECK(trp_text_matches("\xc3\xa4", "^..$"));
+    if (wide != NULL) {
+        CHECK(uselocale(before) == wide);
+        freelocale(wide);
+    }
+}
+
 static void misuse_is_noticed(void)
 {
     char out[4];
@@ -205,6 +229,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(wrong_percents_are_refused),
     CHECK_CASE(distance_counts_single_changes),
     CHECK_CASE(the_nearest_word_is_suggested),
+    CHECK_CASE(only_ascii_letters_have_a_case),
+    CHECK_CASE(patterns_ignore_the_locale),
     CHECK_CASE(misuse_is_noticed),
 };
 

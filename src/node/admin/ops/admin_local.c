@@ -14,6 +14,7 @@
 
 #include "actor/api/mailbox.h"
 #include "base/array.h"
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"
@@ -178,7 +179,7 @@ static const char *local_mismatch(const trp_atom_t *name, trp_view_t topic)
     (void)trp_text_escape(texts[0], sizeof(texts[0]), own.data, own.size);
     (void)trp_text_escape(texts[1], sizeof(texts[1]), topic.data, topic.size);
     if (name->space == TRP_SPACE_PATTERN) {
-        return strncasecmp(texts[0], texts[1], strcspn(texts[0], ".*")) == 0
+        return trp_ascii_ncasecmp(texts[0], texts[1], strcspn(texts[0], ".*")) == 0
                    ? "no: the pattern does not match"
                    : NULL;
     }

@@ -8,8 +8,8 @@
  *     services.permits: {ann: teller audit} */
 
 #include <string.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -49,7 +49,7 @@ static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char
 {
     static const char *const words[] = {"single", "call", "caller", "key"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
-        if (strcasecmp(value, words[i]) == 0) {
+        if (trp_ascii_casecmp(value, words[i]) == 0) {
             rpc_servers->is_wanted = true;
             rpc_servers->options.instances = (troupe_instances_t)i;
             return TROUPE_OK;
