@@ -148,7 +148,7 @@ def check_calls(errors):
         for number, line in enumerate(strip(path.read_text()).split("\n"), 1):
             for name in CALLS.findall(line):
                 errors.append(f"{path}:{number}: {name}() is not for this file")
-            if re.match(r"src/(base|node)/", str(path)) and re.search(r"\bstrn?casecmp\(", line):
+            if re.search(r"\bstrn?casecmp\(", line):
                 errors.append(f"{path}:{number}: use base/ascii.h, which ignores the program's locale")
             if re.search(r"atomic_fetch_sub\w*\(.*refs, .*\) [=!<>]", line):
                 errors.append(f"{path}:{number}: use trp_refs_drop, which ThreadSanitizer sees")

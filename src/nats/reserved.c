@@ -5,10 +5,9 @@
 
 #include "nats/reserved.h"
 
-#include <strings.h>
-
 #include <troupe/durable.h>
 
+#include "base/ascii.h"
 #include "base/memory.h"
 #include "base/multimap.h"
 #include "base/text.h"
@@ -665,7 +664,7 @@ static bool reserved_read_headers(reserved_request_t *request, const char *key_n
     trp_view_t rest = trp_buf_view(&headers);
     for (troupe_header_t header; trp_publish_headers_next(&rest, &header);) {
         if (header.name.size == strlen(key_name) &&
-            strncasecmp(header.name.data, key_name, header.name.size) == 0) {
+            trp_ascii_ncasecmp(header.name.data, key_name, header.name.size) == 0) {
             request->key = header.value;
         } else if (request->headers_len == RESERVED_HEADERS_MAX) {
             return false;

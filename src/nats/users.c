@@ -10,9 +10,9 @@
 #include <dlfcn.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <strings.h>
 
 #include "base/arena.h"
+#include "base/ascii.h"
 #include "base/map.h"
 #include "base/memory.h"
 #include "base/number.h"
@@ -330,7 +330,7 @@ static bool users_is_separator(const char *word)
     const size_t size = strcspn(word, ":=");
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         if (size == strlen(words[i]) && strlen(word) <= size + 1 &&
-            strncasecmp(word, words[i], size) == 0) {
+            trp_ascii_ncasecmp(word, words[i], size) == 0) {
             return true;
         }
     }
@@ -344,7 +344,7 @@ static bool users_is_slip(const char *word, bool is_last)
                                           "deny_sub", "deny_queue", "deny-consume", "deny_consume"};
     bool is_slip = !is_last && (users_is_separator(word) || word[strlen(word) - 1] == '#');
     for (size_t i = 0; i < TRP_ARRAY_LEN(denials); i++) {
-        is_slip = is_slip || strncasecmp(word, denials[i], strlen(denials[i])) == 0;
+        is_slip = is_slip || trp_ascii_ncasecmp(word, denials[i], strlen(denials[i])) == 0;
     }
     return is_slip && word[-1] != '"' && word[-1] != '\'';
 }
@@ -393,19 +393,19 @@ static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t
     if (key[0] == '#') {
         return NULL;
     }
-    if (strcasecmp(key, "user") == 0) {
+    if (trp_ascii_casecmp(key, "user") == 0) {
         return users_add(users, rest, line);
     }
     if (users->first == NULL) {
         return "expected `user NAME`";
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(credentials); i++) {
-        if (strcasecmp(key, credentials[i]) == 0) {
+        if (trp_ascii_casecmp(key, credentials[i]) == 0) {
             return users_set_credential(users, (trp_nats_credential_t)i, rest);
         }
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(rules); i++) {
-        if (strcasecmp(key, rules[i]) == 0) {
+        if (trp_ascii_casecmp(key, rules[i]) == 0) {
             return users_add_rules(users, (trp_nats_action_t)(i % TRP_NATS_ACTION_LEN),
                                    i >= TRP_NATS_ACTION_LEN, rest);
         }

@@ -8,12 +8,12 @@
 #include <dlfcn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <troupe/config.h>
 
+#include "base/ascii.h"
 #include "base/hash.h"
 #include "base/text.h"
 #include "base/text_file.h"
@@ -29,7 +29,7 @@ static bool load_has_keyword(const char *url)
         const size_t size = strcspn(at, " =");
         for (size_t i = 0; i < TRP_ARRAY_LEN(keywords) && at[size + strspn(at + size, " ")] == '=';
              i++) {
-            if (strlen(keywords[i]) == size && strncasecmp(at, keywords[i], size) == 0) {
+            if (strlen(keywords[i]) == size && trp_ascii_ncasecmp(at, keywords[i], size) == 0) {
                 return true;
             }
         }
@@ -66,7 +66,8 @@ static const char *load_doubt(const char *url)
     if (strstr(url, ":memory:") != NULL) {
         return "names a database in memory, which would lose its data";
     }
-    if (has_scheme && (strncasecmp(url, "sqlite", 6) == 0 || strncasecmp(url, "file:", 5) == 0)) {
+    if (has_scheme &&
+        (trp_ascii_ncasecmp(url, "sqlite", 6) == 0 || trp_ascii_ncasecmp(url, "file:", 5) == 0)) {
         return "has a prefix such as sqlite: or file:, which a path does not take";
     }
     if (is_remote || strstr(url, "jdbc:") == url ||

@@ -4,8 +4,8 @@
 #include "hub/backplane/redis_server.h"
 
 #include <string.h>
-#include <strings.h>
 
+#include "base/ascii.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
@@ -91,10 +91,10 @@ troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint
     static const char secure[] = "rediss://";
     troupe_err_t err = TROUPE_OK;
     text = trp_text_trim(text);
-    if (strncasecmp(text, secure, strlen(secure)) == 0) {
+    if (trp_ascii_ncasecmp(text, secure, strlen(secure)) == 0) {
         server->wants_tls = true;
         err = url_parse(server, text + strlen(secure), default_port);
-    } else if (strncasecmp(text, plain, strlen(plain)) == 0) {
+    } else if (trp_ascii_ncasecmp(text, plain, strlen(plain)) == 0) {
         err = url_parse(server, text + strlen(plain), default_port);
     } else {
         (void)trp_text_copy(server->name, sizeof(server->name), text);

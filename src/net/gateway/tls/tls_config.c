@@ -5,13 +5,13 @@
 
 #include <errno.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include <openssl/err.h>
 
+#include "base/ascii.h"
 #include "base/hash.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -28,10 +28,10 @@ static bool config_text(char *out, size_t capacity, const char *text)
 bool trp_tls_name_matches(const char *pattern, const char *name)
 {
     if (strncmp(pattern, "*.", 2) != 0) {
-        return strcasecmp(pattern, name) == 0;
+        return trp_ascii_casecmp(pattern, name) == 0;
     }
     const char *dot = strchr(name, '.'); /* The wildcard matches one nonempty label. */
-    return dot != NULL && dot != name && strcasecmp(pattern + 1, dot) == 0;
+    return dot != NULL && dot != name && trp_ascii_casecmp(pattern + 1, dot) == 0;
 }
 
 /* ---- identities ------------------------------------------------------------------------------ */

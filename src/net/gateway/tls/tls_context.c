@@ -3,11 +3,10 @@
 
 #include "net/gateway/tls/tls_context.h"
 
-#include <strings.h>
-
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "base/ascii.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/tsan.h"
@@ -28,7 +27,7 @@ static int context_on_name(SSL *ssl, int *ret_alert, void *argument)
     SSL_CTX *chosen = NULL;
     for (uint32_t i = 0; i < context->config.identities_len; i++) {
         const char *pattern = context->config.identities[i].server_name;
-        if (strcasecmp(pattern, name) == 0) {
+        if (trp_ascii_casecmp(pattern, name) == 0) {
             chosen = context->identities[i];
             break;
         }
@@ -119,7 +118,7 @@ static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t 
     SSL_CTX *own = context->identities[index];
     STACK_OF(X509) *chain = NULL;
     uint32_t first = 0;
-    while (strcasecmp(identities[first].server_name, identities[index].server_name) != 0) {
+    while (trp_ascii_casecmp(identities[first].server_name, identities[index].server_name) != 0) {
         first++;
     }
     (void)SSL_CTX_get0_chain_certs(own, &chain);
