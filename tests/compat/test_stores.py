@@ -140,7 +140,8 @@ def a_postgres_database_opens_whole_and_so_does_an_imported_backup():
             check(url)
         for path, check in unpacked(WITH_BACKUP, "backup.db"):
             psql(url, empty)
-            output(TOOL, "store", "import", path, f"--store.url={url}")
+            # The tool loads its own engine, even if the other programs get an instrumented library.
+            output("env", "-u", "LD_LIBRARY_PATH", TOOL, "store", "import", path, f"--store.url={url}")
             check(url)
 
 
