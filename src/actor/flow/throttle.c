@@ -184,9 +184,10 @@ static void throttle_settle(trp_throttles_t *throttles, throttle_t *throttle, ui
     throttle->has_told_of_replies = false;
     if (throttle->threads > 0) {
         int64_t left = trp_credits_left(&throttle->credits);
+        /* Unlimited credit gives no turns, because a share of it would outlast the next limit. */
+        left = left <= UINT32_MAX ? left : 0;
         throttle->turns = left > 0 ? (uint32_t)trp_min((uint64_t)left, throttle->threads) : 0;
-        throttle->share =
-            left > 0 ? (uint32_t)trp_min((uint64_t)left / throttle->turns, UINT32_MAX) : 0;
+        throttle->share = left > 0 ? (uint32_t)left / throttle->turns : 0;
         throttle->openings++;
         pthread_cond_broadcast(&throttles->changed);
     }
