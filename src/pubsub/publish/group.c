@@ -20,6 +20,7 @@
 /* The bytes that a busy member gives up at a time, and the number of messages that are searched for them. */
 #define GROUP_SHED_SIZE_MAX (1u << 20)
 #define GROUP_SHED_LOOKS_MAX 4096u
+#define GROUP_SHED_KINDS_MAX 256u
 
 /* ---- the dispatcher or node ------------------------------------------------------------------- */
 
@@ -486,19 +487,26 @@ bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_me
     return true;
 }
 
+/* A job's kind is its topic and group. If two kinds have the same slot, the older job's kind takes it. */
 typedef struct group_search {
-    trp_job_words_t job; /* Without a topic and a group until the first job is found. */
+    uint64_t member;
     uint32_t looks;
-    bool is_found;
+    trp_job_words_t kinds[GROUP_SHED_KINDS_MAX];
 } group_search_t;
 
-/* Finds the member's oldest job, and matches nothing. */
+static trp_job_words_t *group_kind_slot(group_search_t *search, const trp_job_words_t *job)
+{
+    return &search->kinds[(job->topic + 31 * job->group) % GROUP_SHED_KINDS_MAX];
+}
+
+/* Collects the kinds of the member's jobs, and matches nothing. */
 static bool group_peek(trp_message_t *message, const void *context)
 {
     group_search_t *search = *(group_search_t *const *)context;
-    if (!search->is_found && group_job_words(message).member == search->job.member) {
-        search->job = group_job_words(message);
-        search->is_found = true;
+    const trp_job_words_t job = group_job_words(message);
+    trp_job_words_t *kind = group_kind_slot(search, &job);
+    if (job.member == search->member && kind->member == 0) {
+        *kind = job;
     }
     return false;
 }
@@ -508,7 +516,19 @@ static bool group_is_like(trp_message_t *message, const void *context)
     group_search_t *search = *(group_search_t *const *)context;
     const trp_job_words_t job = group_job_words(message);
     search->looks++;
-    return memcmp(&job, &search->job, sizeof(job)) == 0;
+    return job.member == search->member &&
+           memcmp(&job, group_kind_slot(search, &job), sizeof(job)) == 0;
+}
+
+/* A test without a lock, for the common case that all members are busy. */
+static bool group_may_have_free(trp_pubsub_shard_t *shard, const trp_job_words_t *job)
+{
+    const trp_route_cache_topic_t *topic = trp_topic_of_word(shard, job->topic);
+    const trp_target_group_t *group =
+        topic != NULL ? trp_snapshot_group(topic->targets, trp_name_word_id(job->group)) : NULL;
+    return group != NULL &&
+           (topic->targets->members[group->member_first + group->member_len - 1].free_through > 0 ||
+            atomic_load(&shard->pubsub->is_withdrawn));
 }
 
 /* A node of an older release never says that its members are busy. */
@@ -527,16 +547,31 @@ static bool group_has_free(trp_pubsub_shard_t *shard, const trp_job_words_t *job
             (other->node == 0 || trp_link_takes_credit(shard->d, other->node)));
 }
 
+/* Keeps the kinds that another member can take. Returns whether any is left. */
+static bool group_keep_movable(trp_pubsub_shard_t *shard, group_search_t *search)
+{
+    bool has_any = false;
+    for (trp_job_words_t *kind = search->kinds; kind < search->kinds + GROUP_SHED_KINDS_MAX;
+         kind++) {
+        if (kind->member != 0 && group_may_have_free(shard, kind) && group_has_free(shard, kind)) {
+            has_any = true;
+        } else {
+            kind->member = 0;
+        }
+    }
+    return has_any;
+}
+
 /* Half at a time, so that two members of the same speed end up with the same backlog. */
 void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    group_search_t state = {.job.member = ~cell->id};
+    group_search_t state = {.member = ~cell->id};
     group_search_t *search = &state;
     if (shard != NULL) {
         (void)trp_mailbox_take_oldest(cell, group_peek, &search, GROUP_SHED_LOOKS_MAX);
     }
-    if (!state.is_found || !group_has_free(shard, &state.job)) {
+    if (shard == NULL || !group_keep_movable(shard, search)) {
         return;
     }
     uint32_t left = (trp_mailbox_backlog(cell).len + 1) / 2;
