@@ -3,6 +3,7 @@
 
 /* Groups whose members join, drain, stop or are slow. Node 0 publishes. */
 
+#include <stdio.h>
 #include <string.h>
 
 #include <troupe/troupe.h>
@@ -11,6 +12,7 @@
 
 #define DISPATCHERS 8u
 #define JOBS_MAX 100000u
+#define QUEUE TROUPE_QUEUE_GROUP "g"
 #define KEYS 16u
 #define PATIENCE_MS 60000u
 
@@ -495,6 +497,83 @@ static void keys_stay_with_a_slow_member(void)
     finish_without_loss();
 }
 
+/* Publishes plainly, to `topics` topics in turn. Returns the number of publishes that were accepted in that time. */
+static uint64_t offer_for(uint32_t duration_ms, const char *prefix, uint32_t topics)
+{
+    const uint64_t before = jobs.sent;
+    const uint64_t end_ms = troupe_sim_now_ms(sim) + duration_ms;
+    while (troupe_sim_now_ms(sim) < end_ms) {
+        char name[32];
+        const uint32_t number = (uint32_t)jobs.sent;
+        (void)snprintf(name, sizeof(name), "%s%.0u", prefix, number % topics);
+        if (troupe_port_publish(port, name, TROUPE_TYPE_BYTES, &number, sizeof(number), 100) ==
+                TROUPE_OK &&
+            ++jobs.sent % 10 == 0) {
+            troupe_sim_sleep(sim, 1);
+        }
+    }
+    return jobs.sent - before;
+}
+
+static void the_last_slow_member_still_paces_a_thread(void)
+{
+    member_t stays = {.group = QUEUE, .work_ms = 20};
+    member_t goes = stays;
+    start();
+    join(&stays, 1, 0);
+    join(&goes, 2, 0);
+    (void)offer_for(2000, "jobs", 1);
+    order(&goes, 2, 'k');
+    (void)offer_for(1000, "jobs", 1);
+    CHECK_LE_U64(offer_for(1000, "jobs", 1), 100);
+    finish();
+}
+
+/* Keyed jobs cannot move, so the slow member stays at its limit. */
+static void a_new_member_frees_the_publishers_of_a_full_group(void)
+{
+    static const uint32_t topics[] = {1, 3, 100};
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(topics); i++) {
+        member_t slow = {.group = QUEUE, .by_pattern = i > 0, .work_ms = 50};
+        member_t quick = {.group = QUEUE, .by_pattern = i > 0};
+        start();
+        join(&slow, 1, 0);
+        publish(900, TROUPE_ROUTING_HASH);
+        (void)offer_for(1500, "jobs", topics[i]);
+        CHECK_LE_U64(offer_for(500, "jobs", topics[i]), 100);
+        join(&quick, 2, 0);
+        CHECK_GE_U64(offer_for(1000, "jobs", topics[i]), 6000);
+        finish();
+    }
+}
+
+static void a_stuck_member_gives_up_the_jobs_of_many_topics(void)
+{
+    member_t stuck = {.group = QUEUE, .by_pattern = true, .holds = true};
+    member_t quick = {.group = QUEUE, .by_pattern = true};
+    start();
+    join(&stuck, 1, 0);
+    (void)offer_for(100, "jobs", 1000);
+    join(&quick, 2, 0);
+    troupe_sim_sleep(sim, 3000);
+    CHECK_EQ_U64(quick.jobs, jobs.sent);
+    finish_without_loss();
+}
+
+static void jobs_that_cannot_move_do_not_hold_back_others(void)
+{
+    member_t stuck = {.group = QUEUE, .by_pattern = true, .holds = true};
+    member_t quick = {.group = QUEUE};
+    start();
+    join(&stuck, 1, 0);
+    (void)offer_for(1, "other", 1);
+    const uint64_t movable = offer_for(10, "jobs", 1);
+    join(&quick, 2, 0);
+    troupe_sim_sleep(sim, 3000);
+    CHECK_EQ_U64(quick.jobs, movable);
+    finish();
+}
+
 /* ---- draining -------------------------------------------------------------------------------- */
 
 static void a_drain_delivers_what_was_published_before_it(void)
@@ -593,6 +672,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_job_passes_a_full_mailbox),
     CHECK_CASE(a_slow_member_gets_only_the_jobs_that_it_can_do),
     CHECK_CASE(keys_stay_with_a_slow_member),
+    CHECK_CASE(the_last_slow_member_still_paces_a_thread),
+    CHECK_CASE(a_new_member_frees_the_publishers_of_a_full_group),
+    CHECK_CASE(a_stuck_member_gives_up_the_jobs_of_many_topics),
+    CHECK_CASE(jobs_that_cannot_move_do_not_hold_back_others),
     CHECK_CASE(a_drain_delivers_what_was_published_before_it),
     CHECK_CASE(a_draining_member_gets_no_jobs_and_keeps_its_deadline),
     CHECK_CASE(subscribing_again_ends_a_drain),

@@ -575,6 +575,48 @@ static void wrong_requests_and_replies_are_refused(void)
     finish();
 }
 
+static troupe_err_t publish_page(troupe_port_t *from, const char *topic)
+{
+    static const char page[30000];
+    return troupe_port_publish(from, topic, TROUPE_TYPE_BYTES, page, sizeof(page), 300);
+}
+
+static void publish_until_full(troupe_port_t *from, const char *topic)
+{
+    for (uint32_t i = 0; publish_page(from, topic) == TROUPE_OK; i++) {
+        REQUIRE(i < 10000);
+    }
+}
+
+static void check_unsubscribe(uint32_t index, const char *pattern,
+                              troupe_subscribe_options_t options)
+{
+    troupe_port_t *from = NULL;
+    start(0);
+    options.size = sizeof(options);
+    options.cluster = true;
+    options.group_size = options.group != NULL ? strlen(options.group) : 0;
+    REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, index), &from));
+    subscribe("kept", TROUPE_SLOW_MAILBOX, 0);
+    REQUIRE_OK(pattern != NULL ? troupe_inbox_subscribe_pattern(inbox, pattern, &options)
+                               : troupe_inbox_subscribe(inbox, "left.1", &options));
+    publish_until_full(from, "left.1");
+    publish_until_full(from, "kept");
+    REQUIRE_OK(pattern != NULL ? troupe_inbox_unsubscribe_pattern(inbox, pattern, &options)
+                               : troupe_inbox_unsubscribe(inbox, "left.1", &options));
+    CHECK_OK(publish_page(from, "left.1"));
+    CHECK_ERR(publish_page(from, "kept"), TROUPE_EFULL);
+    troupe_port_close(&from);
+    finish();
+}
+
+static void a_full_inbox_lets_go_of_only_the_topic_that_it_leaves(void)
+{
+    check_unsubscribe(0, NULL, (troupe_subscribe_options_t){0});
+    check_unsubscribe(1, "left.*", (troupe_subscribe_options_t){.drain = true});
+    check_unsubscribe(1, NULL, (troupe_subscribe_options_t){.group = TROUPE_QUEUE_GROUP "g"});
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_message_is_in_flight_until_the_program_takes_it),
     CHECK_CASE(what_a_stopped_inbox_holds_can_be_read_or_is_counted),
@@ -588,6 +630,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_request_stays_behind_the_publishes_of_its_port),
     CHECK_CASE(a_client_that_reads_no_replies_waits_and_its_server_does_not),
     CHECK_CASE(a_slow_server_paces_the_requests_of_a_port),
+    CHECK_CASE(a_full_inbox_lets_go_of_only_the_topic_that_it_leaves),
     CHECK_CASE(wrong_requests_and_replies_are_refused),
 };
 

@@ -259,4 +259,15 @@ void trp_ask_set_node(trp_dispatcher_t *d, uint64_t id, uint64_t node);
 void *trp_ask_context(trp_dispatcher_t *d, uint64_t id);
 const troupe_actor_t *trp_ask_owner(trp_dispatcher_t *d, uint64_t id);
 
+/* ---- subscriptions --------------------------------------------------------------------------- */
+
+/* Whether any actor of the dispatcher is congested. */
+bool trp_congestion_exists(const trp_dispatcher_t *d);
+
+/* One of the actor's subscriptions has ended. If the actor limits its publishers, it soon lets them go. */
+void trp_congestion_unsubscribed(trp_dispatcher_t *d, uint64_t id);
+
+/* A group of the actor has grown. `arrival` describes the jobs that the actor would get now. */
+void trp_congestion_group_grew(trp_dispatcher_t *d, uint64_t id, const trp_arrival_t *arrival);
+
 #endif

@@ -3,6 +3,7 @@
 
 #include "actor/flow/congestion.h"
 
+#include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/client_pacing.h"
 #include "actor/flow/sources.h"
@@ -696,6 +697,28 @@ bool trp_congestion_limits_senders(const troupe_actor_t *cell)
 {
     const trp_congestion_t *congestion = congestion_of(cell);
     return congestion != NULL && !trp_sources_is_empty(&congestion->sources);
+}
+
+bool trp_congestion_exists(const trp_dispatcher_t *d)
+{
+    return trp_core(d)->flow.congested_len > 0;
+}
+
+void trp_congestion_unsubscribed(trp_dispatcher_t *d, uint64_t id)
+{
+    const troupe_actor_t *cell = trp_cell_find(d, id);
+    if (cell != NULL && trp_congestion_limits_senders(cell)) {
+        congestion_of(cell)->sources.has_unsubscribed = true;
+    }
+}
+
+void trp_congestion_group_grew(trp_dispatcher_t *d, uint64_t id, const trp_arrival_t *arrival)
+{
+    const troupe_actor_t *cell = trp_cell_find(d, id);
+    if (cell != NULL && trp_congestion_limits_senders(cell) &&
+        trp_sources_raise_members(&congestion_of(cell)->sources, arrival)) {
+        congestion_of(cell)->renew_at = 0;
+    }
 }
 
 void trp_congestion_on_request(trp_dispatcher_t *d, void *payload, size_t size)

@@ -18,6 +18,7 @@
 #define SOURCES_SETS_NS TRP_NS_PER_S /* How often sets follow the subscriptions. */
 #define SOURCES_SET_RATIO 2048u      /* Sets are worth this many subscriptions for each source. */
 #define SOURCES_RETIRE_MS 100u       /* The time that a sender gets to fetch a new set. */
+#define SOURCES_PRUNE_NS 5000u       /* Between two prunings, for each subscription. */
 
 typedef struct trp_source {
     trp_node_link_t link;
@@ -25,6 +26,7 @@ typedef struct trp_source {
     uint64_t node;
     uint64_t subject;
     uint64_t group;
+    uint64_t subscription; /* The key of the subscription of its first message, or 0. */
     uint32_t members;
     trp_flow_space_t space;
     uint64_t demand; /* Arrivals. Older ones count less. */
@@ -111,9 +113,17 @@ static trp_source_t *source_find(trp_sources_t *sources, uint64_t node,
     return value != NULL ? (trp_source_t *)(uintptr_t)*value : NULL;
 }
 
+static TRP_NOINLINE uint64_t source_subscription(const trp_arrival_t *arrival)
+{
+    const trp_destination_t by = trp_arrival_subscription(arrival);
+    const bool is_publish =
+        arrival->by.space == TRP_FLOW_TOPIC || arrival->by.space == TRP_FLOW_PATH;
+    return is_publish ? trp_subscription_key(&by) : 0;
+}
+
 /* Without memory the senders go on, and the bound of the mailbox takes over. */
 static void source_add(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t node,
-                       const trp_arrival_t *arrival, trp_view_t name)
+                       const trp_arrival_t *arrival, trp_view_t name, uint64_t subscription)
 {
     const uint64_t key = source_key(node, arrival);
     trp_source_t *source =
@@ -126,6 +136,7 @@ static void source_add(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t nod
                              .node = node,
                              .subject = arrival->by.ref.id,
                              .group = arrival->group,
+                             .subscription = subscription,
                              .members = arrival->members,
                              .space = arrival->by.space,
                              .granted_at = d->now,
@@ -162,7 +173,7 @@ static bool source_add_sets(trp_dispatcher_t *d, trp_sources_t *sources, const t
                                                      : set->members};
         const trp_source_t *found = source_find(sources, source->node, &by_set);
         if (found == NULL && set->len > 0) {
-            source_add(d, sources, source->node, &by_set, by_set.by.name);
+            source_add(d, sources, source->node, &by_set, by_set.by.name, 0);
         }
         is_replaced = is_replaced && found != source;
     }
@@ -255,10 +266,34 @@ bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t
     }
     if (may_add && level != TRP_NOTICES_NONE) {
         bool names_topic = level == TRP_NOTICES_PAUSES && node != d->uid;
-        source_add(d, sources, node, &instead, names_topic ? topic : instead.by.name);
+        source_add(d, sources, node, &instead, names_topic ? topic : instead.by.name,
+                   instead.by.space != TRP_FLOW_SET ? source_subscription(arrival) : 0);
         sources_try_sets(d, sources, node);
     }
     return false;
+}
+
+bool trp_sources_raise_members(trp_sources_t *sources, const trp_arrival_t *arrival)
+{
+    const trp_topic_set_t *set =
+        sources->sets != NULL ? trp_topic_sets_find(sources->sets, arrival) : NULL;
+    const trp_arrival_t by_pattern = {.by = trp_arrival_subscription(arrival),
+                                      .group = arrival->group};
+    bool has_changed = false;
+    TRP_LIST_FOREACH (link, &sources->credited) {
+        trp_source_t *source = source_of(link);
+        if (source->members == 0 || source->members >= arrival->members) {
+            continue;
+        }
+        const trp_arrival_t *by = source->space == TRP_FLOW_PATTERN ? &by_pattern : arrival;
+        if (source->space == TRP_FLOW_SET ? set != NULL && set->id == source->subject
+                                          : source->key == source_key(source->node, by)) {
+            source->members = arrival->members;
+            source->demand = 0; /* Earlier jobs say nothing about the new member. */
+            has_changed = true;
+        }
+    }
+    return has_changed;
 }
 
 void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources)
@@ -266,8 +301,58 @@ void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources)
     const trp_arrival_t self = {
         .by = {.space = TRP_FLOW_SENDER, .ref.id = sources->notice.receiver}};
     if (!source_hear(sources, d->uid, &self)) {
-        source_add(d, sources, d->uid, &self, self.by.name);
+        source_add(d, sources, d->uid, &self, self.by.name, 0);
     }
+}
+
+/* ---- ended subscriptions --------------------------------------------------------------------- */
+
+typedef struct sources_walk {
+    trp_map_t ended; /* The sources' subscriptions that the walk has not met. */
+    uint64_t len;
+} sources_walk_t;
+
+static bool sources_visit(void *context, const trp_paced_subscription_t *subscription)
+{
+    sources_walk_t *walk = context;
+    (void)trp_map_remove(&walk->ended, trp_subscription_key(&subscription->by), NULL);
+    walk->len++;
+    return walk->ended.len > 0;
+}
+
+/* Returns the number of lifted sources. */
+static uint32_t sources_lift_ended(trp_dispatcher_t *d, trp_sources_t *sources, trp_list_t *list,
+                                   const trp_map_t *ended)
+{
+    uint32_t len = 0;
+    TRP_LIST_FOREACH_SAFE (link, list) {
+        trp_source_t *source = source_of(link);
+        if (source->subscription != 0 && trp_map_find(ended, source->subscription) != NULL) {
+            source_tell(d, sources, source, TRP_NOTICE_LIFT, 0);
+            source_free(sources, source);
+            len++;
+        }
+    }
+    return len;
+}
+
+/* Lifts the sources whose subscription has ended. Without memory they stay until the backlog is gone or has stalled. */
+static TRP_NOINLINE void sources_prune(trp_dispatcher_t *d, trp_sources_t *sources)
+{
+    sources_walk_t walk = {0};
+    TRP_MAP_FOREACH(at, &sources->by_key)
+    {
+        const trp_source_t *source = (const trp_source_t *)(uintptr_t)at->value;
+        if (source->subscription != 0) {
+            (void)!trp_map_put(&walk.ended, source->subscription, 1);
+        }
+    }
+    (void)d->runtime->topics.walk(d, sources->notice.receiver, sources_visit, &walk);
+    sources->credited_len -= sources_lift_ended(d, sources, &sources->credited, &walk.ended);
+    (void)sources_lift_ended(d, sources, &sources->paused, &walk.ended);
+    trp_map_fini(&walk.ended);
+    sources->has_unsubscribed = false;
+    sources->prune_at = d->now + walk.len * SOURCES_PRUNE_NS;
 }
 
 /* ---- notices --------------------------------------------------------------------------------- */
@@ -334,6 +419,9 @@ void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_gr
         TRP_LIST_FOREACH (link, &sources->paused) {
             source_tell(d, sources, source_of(link), TRP_NOTICE_CREDIT, 0);
         }
+    }
+    if (sources->has_unsubscribed && d->now >= sources->prune_at) {
+        sources_prune(d, sources);
     }
     if (sources->sets != NULL && d->now >= sources->sets_at + SOURCES_SETS_NS) {
         sources_update_sets(d, sources, SIZE_MAX);

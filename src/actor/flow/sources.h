@@ -26,6 +26,8 @@ typedef struct trp_sources {
     trp_topic_sets_t *sets; /* NULL while the topics are few. */
     uint64_t sets_at;       /* When the subscriptions were last read. */
     size_t sets_tried_len;  /* The number of sources after the last attempt to form sets. */
+    uint64_t prune_at;      /* The earliest time to look for sources without a subscription. */
+    bool has_unsubscribed;  /* Since the last look. Set by the owner. */
     /* The owner keeps these current: */
     bool is_overrun; /* The backlog is at twice its limit. */
     bool is_slow;    /* It is known to take long. */
@@ -44,6 +46,8 @@ static inline bool trp_sources_is_empty(const trp_sources_t *sources)
  * it is limited from now on, if it can be. */
 bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t *message,
                       const trp_arrival_t *arrival, bool may_add);
+/* Raises the group's size in the sources of such jobs. Returns whether any has changed. */
+bool trp_sources_raise_members(trp_sources_t *sources, const trp_arrival_t *arrival);
 /* Limits the sends that are made in the receiver's own name. */
 void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources);
 
@@ -53,7 +57,7 @@ typedef struct trp_grant {
     bool must_renew; /* Also notify sources that get no credit. */
 } trp_grant_t;
 
-/* Also lifts the limits of sources that do not use their credit. */
+/* Also lifts the limits of sources that do not use their credit, or whose subscription has ended. */
 void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_grant_t *grant);
 
 void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_paused_only);

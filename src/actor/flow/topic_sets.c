@@ -26,13 +26,6 @@ typedef struct sets_walk {
     size_t len_max;
 } sets_walk_t;
 
-static uint64_t sets_key(const trp_destination_t *by)
-{
-    return trp_hash_bytes(by->name.data, by->name.size,
-                          trp_hash_u64((uint64_t)by->space << 8 | by->to)) |
-           1;
-}
-
 /* ---- the snapshot ---------------------------------------------------------------------------- */
 
 /* The plain subscriptions always have set 0. */
@@ -54,10 +47,11 @@ static bool sets_visit(void *context, const trp_paced_subscription_t *subscripti
     sets_walk_t *walk = context;
     trp_topic_sets_t *sets = &walk->sets;
     const trp_destination_t *by = &subscription->by;
-    if (by->name.size > TRP_NOTICE_TEXT_SIZE_MAX - SET_NAME_HEAD_SIZE) {
+    if (by->space == TRP_FLOW_PATH ||
+        by->name.size > TRP_NOTICE_TEXT_SIZE_MAX - SET_NAME_HEAD_SIZE) {
         return true;
     }
-    const set_entry_t entry = {sets_key(by), (uint32_t)sets->names.size,
+    const set_entry_t entry = {trp_subscription_key(by), (uint32_t)sets->names.size,
                                (uint16_t)(SET_NAME_HEAD_SIZE + by->name.size),
                                sets_place(sets, subscription->members)};
     if (sets->entries == NULL) {
@@ -130,11 +124,8 @@ const trp_topic_set_t *trp_topic_sets_find(const trp_topic_sets_t *sets,
     if (arrival->by.space != TRP_FLOW_TOPIC) {
         return NULL;
     }
-    const bool is_pattern = arrival->pattern.size > 0;
-    const trp_destination_t by = {is_pattern ? TRP_FLOW_PATTERN : TRP_FLOW_TOPIC,
-                                  trp_group_audience(arrival->group),
-                                  .name = is_pattern ? arrival->pattern : arrival->by.name};
-    const uint64_t *index = trp_map_find(&sets->by_key, sets_key(&by));
+    const trp_destination_t by = trp_arrival_subscription(arrival);
+    const uint64_t *index = trp_map_find(&sets->by_key, trp_subscription_key(&by));
     return index != NULL ? &sets->items[*index] : NULL;
 }
 

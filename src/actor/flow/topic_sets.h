@@ -15,6 +15,7 @@
 
 #include "actor/flow/notice.h"
 #include "base/buf.h"
+#include "base/hash.h"
 #include "base/map.h"
 
 #define TRP_TOPIC_SETS_MAX 16u     /* The last takes all further sizes of groups. */
@@ -70,6 +71,22 @@ static inline troupe_publish_to_t trp_group_audience(uint64_t group)
         return TROUPE_TO_SUBSCRIBERS;
     }
     return (~group & TRP_FLOW_QUEUE_GROUP) == 0 ? TROUPE_TO_ALL : TROUPE_TO_GROUPS;
+}
+
+/* The subscription by which a publish has arrived, as in trp_paced_subscription_t. */
+static inline trp_destination_t trp_arrival_subscription(const trp_arrival_t *arrival)
+{
+    const bool is_pattern = arrival->pattern.size > 0;
+    return (trp_destination_t){is_pattern ? TRP_FLOW_PATTERN : arrival->by.space,
+                               trp_group_audience(arrival->group),
+                               .name = is_pattern ? arrival->pattern : arrival->by.name};
+}
+
+static inline uint64_t trp_subscription_key(const trp_destination_t *by)
+{
+    return trp_hash_bytes(by->name.data, by->name.size,
+                          trp_hash_u64((uint64_t)by->space << 8 | by->to)) |
+           1;
 }
 
 #endif

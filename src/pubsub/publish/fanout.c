@@ -5,6 +5,7 @@
 
 #include "pubsub/publish/fanout.h"
 
+#include "actor/api/send.h"
 #include "actor/api/threads.h"
 #include "pubsub/publish/slow_subscriber.h"
 
@@ -69,8 +70,9 @@ bool trp_fanout_is_echo(trp_pubsub_shard_t *shard, const trp_subscription_t *sub
     return (asker != NULL ? asker->id : what->sender) == subscription->actor;
 }
 
-static trp_arrival_t fanout_arrival(const trp_route_cache_topic_t *topic,
-                                    const trp_subscription_t *subscription, bool may_move)
+static TRP_ALWAYS_INLINE trp_arrival_t fanout_arrival(const trp_route_cache_topic_t *topic,
+                                                      const trp_subscription_t *subscription,
+                                                      bool may_move)
 {
     const trp_target_group_t *group =
         subscription->group != NULL ? trp_snapshot_group(topic->targets, subscription->group->id)
@@ -84,6 +86,32 @@ static trp_arrival_t fanout_arrival(const trp_route_cache_topic_t *topic,
         arrival.members = may_move ? group->weight : 0;
     }
     return arrival;
+}
+
+static void fanout_report_members(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                  trp_route_cache_group_t *group)
+{
+    for (uint32_t i = 0; group != NULL && group->avoided_len > 0 && i < group->members.len; i++) {
+        const trp_subscription_t *member =
+            trp_subscriber_subscription(&trp_subscribers_items(&group->members)[i]);
+        if ((member->avoid & TRP_AVOID_BUSY) != 0) {
+            const trp_arrival_t arrival = fanout_arrival(topic, member, true);
+            trp_congestion_group_grew(shard->d, member->actor, &arrival);
+        }
+    }
+}
+
+void trp_fanout_report_growth(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                              const trp_snapshot_t *before)
+{
+    for (uint32_t i = 0; trp_congestion_exists(shard->d) && i < topic->targets->group_len; i++) {
+        const trp_target_group_t *group = &topic->targets->groups[i];
+        const trp_target_group_t *old = trp_snapshot_group(before, group->id);
+        const bool has_grown = old != NULL && group->weight > old->weight;
+        for (uint32_t list = 0; has_grown && list <= topic->targets->pattern_len; list++) {
+            fanout_report_members(shard, topic, trp_fanout_group(shard, topic, group->id, list));
+        }
+    }
 }
 
 /* The slow path of delivery. It serves subscriptions that are pending, have a policy or want the topic, and messages

@@ -19,6 +19,11 @@ trp_route_cache_group_t *trp_fanout_group(trp_pubsub_shard_t *shard,
                                           const trp_route_cache_topic_t *topic, uint32_t group,
                                           uint32_t index);
 
+/* Tells flow control of the groups that have grown since the snapshot `before`. A busy member gets no more jobs then,
+ * so it cannot learn the size from them. */
+void trp_fanout_report_growth(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                              const trp_snapshot_t *before);
+
 /* To the plain and pattern subscribers of this dispatcher. */
 trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                      const trp_publication_t *what);

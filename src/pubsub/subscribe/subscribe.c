@@ -7,11 +7,13 @@
 
 #include <string.h>
 
+#include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "pubsub/confirm/confirm.h"
 #include "pubsub/confirm/confirm_reply.h"
+#include "pubsub/publish/fanout.h"
 #include "pubsub/publish/slow_subscriber.h"
 #include "pubsub/registry/joined_name.h"
 #include "pubsub/subscribe/flush.h"
@@ -71,8 +73,9 @@ static trp_paced_subscription_t subscribe_describe(const trp_route_cache_t *cach
                                                    const trp_subscription_t *subscription)
 {
     const trp_atom_t *name = subscription->name;
+    const trp_flow_space_t exact = name->space == TRP_SPACE_PATH ? TRP_FLOW_PATH : TRP_FLOW_TOPIC;
     trp_paced_subscription_t paced = {
-        .by = {name->space == TRP_SPACE_PATTERN ? TRP_FLOW_PATTERN : TRP_FLOW_TOPIC,
+        .by = {name->space == TRP_SPACE_PATTERN ? TRP_FLOW_PATTERN : exact,
                .name = trp_atom_view(name)}};
     if (subscription->group != NULL) {
         const trp_route_cache_topic_t *topic =
@@ -93,8 +96,7 @@ bool trp_pubsub_shard_walk_fn(trp_dispatcher_t *d, uint64_t id, trp_paced_subscr
     const trp_subscription_t *at = shard != NULL ? trp_subscription_first(&shard->cache, id) : NULL;
     for (; at != NULL; at = at->actor_next) {
         const trp_paced_subscription_t paced = subscribe_describe(&shard->cache, at);
-        if (at->slow == TROUPE_SLOW_MAILBOX && at->name->space != TRP_SPACE_PATH &&
-            !visit(context, &paced)) {
+        if (at->slow == TROUPE_SLOW_MAILBOX && !visit(context, &paced)) {
             return false;
         }
     }
@@ -238,14 +240,19 @@ void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size)
     if (shard == NULL) {
         return;
     }
+    const trp_route_cache_topic_t *used =
+        trp_route_cache_at(&shard->cache, changed.id, changed.generation);
     if (changed.must_forget) {
         (void)trp_route_cache_forget(&shard->cache, changed.id, changed.generation);
-    } else if (trp_route_cache_at(&shard->cache, changed.id, changed.generation) != NULL &&
+    } else if (used != NULL &&
                trp_directory_resolve_id(&shard->pubsub->directory, shard->cache.number, changed.id,
                                         changed.generation, &resolved) == TROUPE_OK) {
+        trp_snapshot_t *before = trp_snapshot_ref(used->targets);
         trp_route_cache_topic_t *topic =
             trp_route_cache_apply(&shard->cache, changed.id, changed.generation, resolved.targets);
         trp_intern_unref(&shard->pubsub->names, &resolved.name);
+        trp_fanout_report_growth(shard, topic, before);
+        trp_snapshot_unref(&before);
         trp_confirm_wake(shard, topic);
     }
     trp_applied_message_t applied = {changed.sequence, d->index};
@@ -388,6 +395,7 @@ static void subscribe_drained(trp_dispatcher_t *d, trp_alarm_t *alarm)
         .error = trp_flush_is_complete(&op->flush) ? TROUPE_OK : TROUPE_ETIMEOUT, .nodes = 1};
     op_free(shard, op);
     subscribe_remove(shard, done.subscription);
+    trp_congestion_unsubscribed(d, done.actor);
     subscribe_tell(shard, &done, &acked);
 }
 
@@ -427,6 +435,7 @@ static troupe_err_t subscribe_leave(const subscribe_call_t *call)
     }
     if (subscription != NULL) {
         subscribe_remove(call->shard, subscription);
+        trp_congestion_unsubscribed(call->shard->d, call->self->id);
     } else {
         acked.error = TROUPE_ENOENT;
     }
