@@ -679,6 +679,11 @@ bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t 
     bool is_complete = core->self->is_settled || trp_voters_are_known(core);
     if (has_lost && core->settle.settled.len > 0 && is_complete) {
         trp_founding_remember(core, ret_view);
+        /* A newcomer's promise may have founded another cluster, which this view does not cover. */
+        if (core->join.last_view != NULL && core->self->up_number == 0 &&
+            !trp_uids_has(&core->settle.settled, core->join.promise.uid)) {
+            ret_view->promise = core->join.promise;
+        }
         return true;
     }
     if (core->join.last_view == NULL || core->self->up_number != 0) {
