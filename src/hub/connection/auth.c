@@ -25,7 +25,7 @@ bool trp_hub_connection_check(trp_hub_connection_t *connection, const char *step
 static bool connection_identify(trp_hub_connection_t *connection, trp_hub_identity_t *identity)
 {
     const troupe_hub_session_t *before = trp_hub_identity_session(connection->identity);
-    if (before == NULL || trp_hub_identity_ends(identity, before) ||
+    if (before == NULL || identity == NULL || trp_hub_identity_ends(identity, before) ||
         !troupe_text_equal(before->user, identity->session.user)) {
         trp_hub_proxies_close(connection);
     }
