@@ -234,12 +234,15 @@ class Relay:
                 pair[0].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 threading.Thread(target=self.copy, args=pair, daemon=True).start()
 
-    @staticmethod
-    def copy(source, target):
+    def copy(self, source, target):
         with contextlib.suppress(OSError):
             while data := source.recv(65536):
                 target.sendall(data)
-        with contextlib.suppress(OSError):
+        self.close_output(target)
+
+    @staticmethod
+    def close_output(target):
+        with contextlib.suppress(OSError):  # The other side may have closed the connection already.
             target.shutdown(socket.SHUT_WR)
 
     def survives(self, client, server, reason):
@@ -251,7 +254,7 @@ class Relay:
             to_server.sendall(CAUSES[reason].encode())
         else:
             to_client.sendall(WORDS[reason].encode())
-            to_client.shutdown(socket.SHUT_WR)
+            self.close_output(to_client)
         print(file=client.stdin, flush=True)
         return client.stdout.readline() == "open\n"
 
