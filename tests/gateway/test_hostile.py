@@ -315,7 +315,8 @@ def garbage_before_a_handshake_is_no_session():
         for i, connection in enumerate(crowd):
             connection.sendall((b"GET / HTTP/1.1\r\n\r\n", b"\x80\x2e\x01\x00\x02", CHANCE.randbytes(300) + b"\xff" * 300,
                                 frame(b"hello"))[i % 4])
-            connection.shutdown(socket.SHUT_WR)
+            with contextlib.suppress(OSError):  # The server may have reset the connection already.
+                connection.shutdown(socket.SHUT_WR)
         all_end(crowd)
         info = gate.info()
         assert (info["opened"], info["handshakes_failed"]) == (NEIGHBOURS, CROWD), info
