@@ -29,8 +29,9 @@ typedef struct load {
     uint32_t stash_len; /* After so many messages, a receiver stashes for a moment. */
     bool uses_threads;
     bool uses_pattern;
-    bool is_mutual;  /* Two nodes publish to each other. */
-    bool also_tells; /* The first receiver gets a tell after each publish. */
+    bool uses_groups; /* Each receiver is a group of its own. Only with threads. */
+    bool is_mutual;   /* Two nodes publish to each other. */
+    bool also_tells;  /* The first receiver gets a tell after each publish. */
     bool may_refuse;
 } load_t;
 
@@ -56,7 +57,11 @@ static const char *topic_name(uint32_t node)
 
 static troupe_err_t receiver_init(troupe_actor_t *self, void *state, const void *args)
 {
-    const troupe_subscribe_options_t options = {.size = sizeof(options), .no_ack = true};
+    const uint64_t group = troupe_self(self).id;
+    const troupe_subscribe_options_t options = {.size = sizeof(options),
+                                                .group = load.uses_groups ? &group : NULL,
+                                                .group_size = load.uses_groups ? sizeof(group) : 0,
+                                                .no_ack = true};
     const char *name = topic_name(*(const uint32_t *)args);
     troupe_topic_t topic;
     (void)state;
@@ -126,11 +131,17 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
 
 static void sender_thread(troupe_node_t *node, void *user)
 {
+    const troupe_publish_options_t options = {
+        .size = sizeof(options), .to = load.uses_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS};
+    const char *name = topic_name(1);
     troupe_port_t *port = NULL;
+    troupe_topic_t topic;
     (void)user;
     REQUIRE_OK(troupe_port_open(node, &port));
+    REQUIRE_OK(troupe_topic_open(node, name, strlen(name), NULL, &topic));
     for (uint32_t i = 0; i < load.len; i++) {
-        CHECK_OK(troupe_port_publish(port, topic_name(1), news, body, load.size, PATIENCE_MS));
+        CHECK_OK(
+            troupe_port_publish_with(port, topic, &options, news, body, load.size, PATIENCE_MS));
     }
     troupe_port_close(&port);
 }
@@ -359,6 +370,38 @@ static void a_fan_out_waits_for_a_slow_crowd(void)
 static void a_crowd_shares_a_large_body(void)
 {
     (void)run((load_t){.nodes = 1, .senders = 1, .receivers = 2000, .len = 2, .size = 50000});
+}
+
+/* Each dispatcher has only a few subscribers, but the node has many. */
+static void a_fan_out_over_many_dispatchers_waits_for_memory(void)
+{
+    static const size_t sizes[] = {40, 600, 8000, 30000};
+    for (size_t i = 0; i < 2 * TRP_ARRAY_LEN(sizes); i++) {
+        const size_t size = sizes[i / 2];
+        (void)run((load_t){.nodes = 1 + i % 2,
+                           .dispatchers = 16,
+                           .senders = 40,
+                           .receivers = 7 * 16,
+                           .len = (uint32_t)(MEMORY / 1024 / (size + 128)) + 1,
+                           .size = size,
+                           .hold_ms = 1,
+                           .uses_threads = true});
+    }
+}
+
+static void copies_for_many_groups_fit_the_memory(void)
+{
+    for (uint32_t nodes = 1; nodes <= 2; nodes++) {
+        (void)run((load_t){.nodes = nodes,
+                           .dispatchers = 16,
+                           .senders = 40,
+                           .receivers = 500,
+                           .len = 2,
+                           .size = 30000,
+                           .hold_ms = 1,
+                           .uses_threads = true,
+                           .uses_groups = true});
+    }
 }
 
 static void a_stash_slows_its_senders(void)
@@ -607,6 +650,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_burst_from_a_link_reaches_a_pattern_in_order),
     CHECK_CASE(a_fan_out_waits_for_a_slow_crowd),
     CHECK_CASE(a_crowd_shares_a_large_body),
+    CHECK_CASE(a_fan_out_over_many_dispatchers_waits_for_memory),
+    CHECK_CASE(copies_for_many_groups_fit_the_memory),
     CHECK_CASE(a_stash_slows_its_senders),
     CHECK_CASE(large_bodies_fill_the_window_of_a_distant_node),
     CHECK_CASE(mail_behind_a_large_body_waits_at_its_sender),

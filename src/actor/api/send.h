@@ -131,6 +131,13 @@ static inline bool trp_budget_is_above(const trp_runtime_t *runtime, uint32_t ei
            trp_budget_used(runtime) > runtime->options.ceiling / 8 * eighths;
 }
 
+/* Whether use has passed half of the ceiling. It costs one load, and may stay true for a while after use has fallen. */
+static inline bool trp_budget_may_be_short(const trp_runtime_t *runtime)
+{
+    return (atomic_load_explicit(&runtime->throttled, memory_order_relaxed) &
+            TRP_THROTTLED_MEMORY) != 0;
+}
+
 bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_mark_t mark);
 
 /* Lets a thread wait before it allocates a message of that size. EFULL. */

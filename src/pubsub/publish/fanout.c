@@ -249,9 +249,6 @@ static inline trp_subscribers_t *fanout_list_of(trp_pubsub_shard_t *shard,
 /* ---- many subscribers ------------------------------------------------------------------------ */
 
 #define FANOUT_WIDE_LEN 8u
-#define FANOUT_COPY_SIZE_MAX 64u /* Sharing a smaller body saves little. */
-/* The copies of one body may take the memory limit divided by this. */
-#define FANOUT_COPIES_SHARE 1024u
 
 /* A publish that waits in the relay, for one list of subscribers. */
 typedef struct fanout_relayed {
@@ -259,6 +256,14 @@ typedef struct fanout_relayed {
     uint32_t pattern;     /* 0: the topic's own list. */
     uint32_t next_subscription; /* Later subscriptions do not get it. */
 } fanout_relayed_t;
+
+/* A few subscribers on each of many dispatchers also multiply a publish, which matters once memory is short. */
+static TRP_ALWAYS_INLINE bool fanout_is_wide(const trp_pubsub_shard_t *shard,
+                                             const trp_subscribers_t *list)
+{
+    return list->len > 1 &&
+           (list->len >= FANOUT_WIDE_LEN || trp_budget_may_be_short(shard->d->runtime));
+}
 
 /* Waiting for memory helps only if the subscribers have mail to free. */
 static bool fanout_must_wait(trp_dispatcher_t *d, trp_subscribers_t *list)
@@ -363,13 +368,7 @@ static TRP_NOINLINE trp_publish_reach_t fanout_wide(trp_pubsub_shard_t *shard,
     trp_subscribers_t *list = fanout_list_of(shard, topic, pattern);
     trp_publish_reach_t reach = {list->len, list->len};
     trp_publication_t shared = *what;
-    const size_t size = trp_publication_space(what);
-    trp_body_t *body = NULL;
-    if (size > FANOUT_COPY_SIZE_MAX &&
-        size * list->len > runtime->options.ceiling / FANOUT_COPIES_SHARE &&
-        trp_publication_share(shard->d, &shared)) {
-        body = shared.shared;
-    }
+    trp_body_t *body = trp_publication_share_among(shard->d, &shared, list->len);
     if ((shard->relayed.len == 0 &&
          trp_depot_used(runtime->depot) <= runtime->options.ceiling / 4) ||
         !may_wait || what->deadline != 0 || !fanout_relay(shard, topic, pattern, &shared)) {
@@ -386,17 +385,20 @@ static TRP_NOINLINE trp_publish_reach_t fanout_patterns(trp_pubsub_shard_t *shar
                                                         const trp_publication_t *what,
                                                         trp_publish_reach_t reach, bool may_wait)
 {
+    trp_publication_t shared = *what;
+    trp_body_t *body = trp_publication_share_among(shard->d, &shared, topic->targets->pattern_len);
     for (uint32_t i = 0; i < topic->targets->pattern_len; i++) {
         const uint32_t pattern = topic->targets->patterns[i];
         trp_subscribers_t *list = fanout_list_of(shard, topic, pattern);
         if (list != NULL) {
             const trp_publish_reach_t more =
-                list->len < FANOUT_WIDE_LEN ? fanout_list(shard, topic, list, what)
-                                            : fanout_wide(shard, topic, pattern, what, may_wait);
+                fanout_is_wide(shard, list) ? fanout_wide(shard, topic, pattern, &shared, may_wait)
+                                            : fanout_list(shard, topic, list, &shared);
             reach.found += more.found;
             reach.taken += more.taken;
         }
     }
+    trp_body_unref(body);
     return reach;
 }
 
@@ -405,9 +407,9 @@ static TRP_ALWAYS_INLINE trp_publish_reach_t fanout_all(trp_pubsub_shard_t *shar
                                                         const trp_publication_t *what,
                                                         bool may_wait)
 {
-    const trp_publish_reach_t reach = topic->subscribers.len < FANOUT_WIDE_LEN
-                                          ? fanout_list(shard, topic, &topic->subscribers, what)
-                                          : fanout_wide(shard, topic, 0, what, may_wait);
+    const trp_publish_reach_t reach = fanout_is_wide(shard, &topic->subscribers)
+                                          ? fanout_wide(shard, topic, 0, what, may_wait)
+                                          : fanout_list(shard, topic, &topic->subscribers, what);
     if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0)) {
         return fanout_patterns(shard, topic, what, reach, may_wait);
     }

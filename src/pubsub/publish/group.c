@@ -596,10 +596,13 @@ void trp_group_here_by_keys(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
 {
     const trp_snapshot_t *targets = topic->targets;
     uint64_t key = 0;
+    trp_publication_t shared = *what;
+    trp_body_t *body = trp_publication_share_among(shard->d, &shared, keys.size / sizeof(key));
     while (trp_view_take_u64(&keys, &key) == TROUPE_OK) {
         words->group = trp_snapshot_group_id(targets, key);
-        trp_group_here(shard, topic, what, words);
+        trp_group_here(shard, topic, &shared, words);
     }
+    trp_body_unref(body);
 }
 
 /* Room for a node and a key of each group. NULL without memory. */
@@ -648,22 +651,25 @@ void trp_group_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
         targets->group_len > 1 && !is_object ? group_scratch(shard, targets->group_len) : NULL;
     trp_routing_words_t words;
     trp_group_words(shard, choice, &words);
+    trp_publication_t shared = *what;
+    trp_body_t *body = trp_publication_share_among(shard->d, &shared, targets->group_len);
     for (uint32_t i = 0; i < targets->group_len; i++) {
         const trp_target_member_t *member =
             trp_group_choose(shard, topic, &targets->groups[i], choice);
-        bool is_shared =
+        bool is_listed =
             nodes != NULL && member->node != 0 && trp_link_takes_trailers(shard->d, member->node);
         if (nodes != NULL) {
-            nodes[i] = is_shared ? member->node : 0;
+            nodes[i] = is_listed ? member->node : 0;
         }
-        if (!is_shared) {
+        if (!is_listed) {
             words.group = targets->groups[i].id;
-            (void)trp_group_send(shard, topic, member, what, &words);
+            (void)trp_group_send(shard, topic, member, &shared, &words);
         }
     }
     if (nodes != NULL) {
         group_send_by_node(shard, topic, what, &words, nodes);
     }
+    trp_body_unref(body);
 }
 
 void trp_group_publish_queues(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
@@ -672,14 +678,17 @@ void trp_group_publish_queues(trp_pubsub_shard_t *shard, trp_route_cache_topic_t
     const trp_choice_t choice = {TROUPE_ROUTING_RANDOM, never_wait, 0};
     trp_routing_words_t words;
     trp_group_words(shard, &choice, &words);
+    trp_publication_t shared = *what;
+    trp_body_t *body = trp_publication_share_among(shard->d, &shared, topic->targets->group_len);
     for (uint32_t i = 0; i < topic->targets->group_len; i++) {
         const trp_target_group_t *group = &topic->targets->groups[i];
         if (group->is_queue) {
             words.group = group->id;
-            (void)trp_group_send(shard, topic, trp_group_choose(shard, topic, group, &choice), what,
-                                 &words);
+            (void)trp_group_send(shard, topic, trp_group_choose(shard, topic, group, &choice),
+                                 &shared, &words);
         }
     }
+    trp_body_unref(body);
 }
 
 /* ---- public ---------------------------------------------------------------------------------- */

@@ -11,6 +11,10 @@
 #include "base/assert.h"
 #include "base/text.h"
 
+#define OUTGOING_COPY_SIZE_MAX 64u /* Sharing a smaller body saves little. */
+/* The copies of one body may take the memory limit divided by this. */
+#define OUTGOING_COPIES_SHARE 1024u
+
 /* ---- cells ----------------------------------------------------------------------------------- */
 
 trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what,
@@ -40,6 +44,16 @@ bool trp_publication_share(trp_dispatcher_t *d, trp_publication_t *what)
                                          trp_view_make(what->data, what->size), what->headers);
     what->headers.size = what->shared != NULL ? 0 : what->headers.size;
     return what->shared != NULL;
+}
+
+trp_body_t *trp_publication_share_among(trp_dispatcher_t *d, trp_publication_t *what, size_t copies)
+{
+    const size_t size = trp_publication_space(what);
+    const bool saves_memory =
+        copies > 1 && size > OUTGOING_COPY_SIZE_MAX &&
+        (size * copies > d->runtime->options.ceiling / OUTGOING_COPIES_SHARE ||
+         trp_budget_may_be_short(d->runtime));
+    return saves_memory && trp_publication_share(d, what) ? what->shared : NULL;
 }
 
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,

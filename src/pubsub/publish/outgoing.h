@@ -101,6 +101,11 @@ static inline bool trp_publication_fit(trp_dispatcher_t *d, trp_publication_t *w
            trp_publication_share(d, what);
 }
 
+/* Shares a publication of which about `copies` cells will be made, if they would be large or memory is short. Returns
+ * the new body, which the caller must release, or NULL. */
+trp_body_t *trp_publication_share_among(trp_dispatcher_t *d, trp_publication_t *what,
+                                        size_t copies);
+
 /* The publication that a cell holds, and its routing words (all 0 for a plain one). */
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
                         trp_routing_words_t *ret_words);

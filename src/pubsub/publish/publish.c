@@ -17,21 +17,21 @@
 
 /* ---- to everybody ---------------------------------------------------------------------------- */
 
-static void publish_to_dispatchers(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                                   const trp_publication_t *what)
+static TRP_NOINLINE void publish_to_dispatchers(trp_pubsub_shard_t *shard,
+                                                trp_route_cache_topic_t *topic,
+                                                const trp_publication_t *what)
 {
-    if (TRP_LIKELY((topic->flags & TRP_ROUTE_CACHE_MANY) == 0)) {
-        for (uint32_t i = 0; i < topic->near_len; i++) {
-            trp_publish_near(shard, topic, topic->near[i], what);
-        }
-        return;
-    }
-    const trp_snapshot_t *targets = topic->targets;
-    for (uint32_t i = 0; i < targets->cache_len; i++) {
-        if (targets->caches[i] != shard->d->index) {
-            trp_publish_near(shard, topic, targets->caches[i], what);
+    const bool has_many = (topic->flags & TRP_ROUTE_CACHE_MANY) != 0;
+    const uint8_t *caches = has_many ? topic->targets->caches : topic->near;
+    const uint32_t len = has_many ? topic->targets->cache_len : topic->near_len;
+    trp_publication_t shared = *what;
+    trp_body_t *body = trp_publication_share_among(shard->d, &shared, len);
+    for (uint32_t i = 0; i < len; i++) {
+        if (caches[i] != shard->d->index) {
+            trp_publish_near(shard, topic, caches[i], &shared);
         }
     }
+    trp_body_unref(body);
 }
 
 void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
@@ -45,7 +45,11 @@ void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
         is_reached = true;
     }
     if ((scope & TRP_SCOPE_HERE) != 0 && topic->near_len > 0) {
-        publish_to_dispatchers(shard, topic, what);
+        if (topic->near_len == 1) {
+            trp_publish_near(shard, topic, topic->near[0], what);
+        } else {
+            publish_to_dispatchers(shard, topic, what);
+        }
         is_reached = true;
     }
     if ((scope & TRP_SCOPE_HERE) != 0 && (topic->flags & TRP_ROUTE_CACHE_HERE) != 0) {
