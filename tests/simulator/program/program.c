@@ -215,7 +215,7 @@ static void program_configure(uint32_t index, troupe_node_options_t *options, vo
     options->offload_threads = record.plan->faults.len;
     options->log = program_on_log;
     options->log_user = (void *)(uintptr_t)index;
-    options->log_level = record.is_verbose ? TROUPE_LOG_INFO : TROUPE_LOG_OFF;
+    options->log_level = TROUPE_LOG_INFO; /* Also without --log, which must not change the run. */
 }
 
 static void program_wait(void)
