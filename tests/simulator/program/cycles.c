@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "simulator/program/program.h"
+#include "simulator/program/deliveries.h"
 
 #define CYCLE_SENDS                                                                                \
     8000u /* Of a slow client or a feeder's source. That is more than a node may hold. */
@@ -66,6 +66,7 @@ void client_run(step_t *step, troupe_node_t *node)
     const uint32_t len = is_slow ? CYCLE_SENDS : 400;
     troupe_inbox_t *inbox = NULL;
     uint32_t asked = 0;
+    uint64_t missed = 0;
     bool goes_on = STEP_TRY(step, troupe_inbox_open(node, NULL, &inbox));
     for (uint32_t read = 0; read < len && goes_on; read++) {
         const uint64_t since_ms = record_now();
@@ -76,6 +77,11 @@ void client_run(step_t *step, troupe_node_t *node)
         }
         uint32_t number = read;
         goes_on = cycle_check(step, "fair-client", cycle_receive(inbox, &number), since_ms);
+        if (number > read && program.quitting == 0 &&
+            missed + (number - read) <= deliveries_link_drops()) {
+            missed += number - read;
+            read = number;
+        }
         EXPECT_UNLESS(excuse_if(program.quitting != 0, EXCUSE_ENDED), "order", number == read,
                       "client %u gets answer %u in place of %u", step->index, number, read);
         troupe_sim_sleep(record.sim, PROGRAM_SLOW_MS);

@@ -221,8 +221,7 @@ static uint64_t count_drops(troupe_drop_t reason)
     return drops;
 }
 
-/* Behind a fault a link stalls, lets its senders go, and drops what its queue cannot hold. */
-static uint64_t count_link_drops(void)
+uint64_t deliveries_link_drops(void)
 {
     return program.hindrance != EXCUSE_NONE ? count_drops(TROUPE_DROP_LINK_QUEUE_FULL) : 0;
 }
@@ -244,7 +243,7 @@ static uint32_t audit_subscriber(const step_t *reader)
     const uint32_t bit = 1u << reader->index;
     uint32_t misses = 0;
     uint32_t senders_seen_last = 0;
-    uint64_t link_drops = count_link_drops();
+    uint64_t link_drops = deliveries_link_drops();
     bool has_order = true;
     for (uint32_t number = 1; number <= deliveries.len; number++) {
         const delivery_t *item = &deliveries.items[number];
@@ -292,7 +291,7 @@ static void audit_jobs(void)
 {
     const uint32_t staying = readers_staying();
     const excuse_t excuse = excuse_of_doomed_member(TOPIC_JOBS);
-    const uint64_t link_drops = count_link_drops();
+    const uint64_t link_drops = deliveries_link_drops();
     uint64_t unseen = 0;
     for (uint32_t number = 1; number <= deliveries.len; number++) {
         const delivery_t *item = &deliveries.items[number];

@@ -20,6 +20,10 @@ uint32_t deliveries_see(const step_t *reader, const void *body);
 /* A request has its result. */
 void deliveries_answer(uint32_t number, troupe_err_t result);
 
+/* Behind a fault a link stalls, lets its senders go, and drops what its queue cannot hold. Returns the count of those
+ * drops, or 0 if the plan has no fault. */
+uint64_t deliveries_link_drops(void);
+
 /* Call once nothing moves any more. */
 void deliveries_audit(void);
 
