@@ -54,12 +54,19 @@ if(TROUPE_SANITIZE)
     set_target_properties(troupe_shared PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
+# Troupe's package defines troupe::dependencies. An outer project's package does not, so it gets the libraries' names.
+set(troupe_exported_dependencies troupe::dependencies)
+if(NOT PROJECT_IS_TOP_LEVEL)
+    list(TRANSFORM troupe_private_libraries REPLACE "^.*/lib([^/]+)[.](so|a)$" "-l\\1"
+         OUTPUT_VARIABLE troupe_exported_dependencies)
+endif()
+
 add_library(troupe_static STATIC $<TARGET_OBJECTS:troupe_objects>)
 target_link_libraries(
     troupe_static
     PUBLIC Threads::Threads
     INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>"
-              "$<INSTALL_INTERFACE:troupe::dependencies>")
+              "$<INSTALL_INTERFACE:${troupe_exported_dependencies}>")
 set_target_properties(troupe_static PROPERTIES OUTPUT_NAME troupe EXPORT_NAME static)
 if(troupe_lto_options)
     # With these sections, gcc would compile the library again at every link, even without -flto.

@@ -36,7 +36,7 @@ add_library(troupe_sim STATIC "${troupe_sim_object}" $<TARGET_OBJECTS:troupe_tes
 target_link_libraries(
     troupe_sim
     PUBLIC Threads::Threads
-    INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>" "$<INSTALL_INTERFACE:troupe::dependencies>")
+    INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>" "$<INSTALL_INTERFACE:${troupe_exported_dependencies}>")
 target_include_directories(troupe_sim INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
                                                 "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
 set_target_properties(troupe_sim PROPERTIES OUTPUT_NAME troupe-sim EXPORT_NAME sim)

@@ -21,6 +21,10 @@ run 0 cmake -S "$WORK" -B "$WORK/build" -G Ninja "-DTROUPE_SOURCE=$TROUPE_SOURCE
 run 0 sed -n '/STREQUAL "x\?Runtime/,/^endif/p' "$WORK/build/cmake_install.cmake"
 has OUT libtroupe-sqlite.so
 run 0 grep -x 'CMAKE_BUILD_TYPE:STRING=' "$WORK/build/CMakeCache.txt"
+# Only Troupe's own package defines targets with its namespace.
+run 0 find "$WORK/build" -name outer.cmake -exec grep INTERFACE_LINK_LIBRARIES {} +
+has OUT ";-lzmq;"
+lacks OUT troupe::
 commands all
 has OUT libtroupe.so
 for unwanted in NDEBUG -O3 -Werror libtroupe.a troupec.dir troupec_objects.dir troupe.dir troupe-bench.dir \

@@ -49,6 +49,12 @@ add_executable(version version.c)
 target_link_libraries(version PRIVATE troupe::troupe)
 install(TARGETS version)
 
+# A library of the outer project exports Troupe's libraries with itself.
+add_library(outer_api INTERFACE)
+target_link_libraries(outer_api INTERFACE troupe::troupe troupe::sqlite)
+install(TARGETS outer_api troupe_shared troupe_sqlite troupe_static troupe_sim EXPORT outer)
+install(EXPORT outer DESTINATION lib/cmake/outer)
+
 add_executable(greet EXCLUDE_FROM_ALL greet.c)
 troupe_contract(greet greeting.troupe words/language.troupe)
 target_link_libraries(greet PRIVATE troupe::static)
