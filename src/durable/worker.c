@@ -23,6 +23,7 @@
 #include "durable/client.h"
 #include "entity/mail/send.h"
 #include "entity/state.h"
+#include "entity/state/stored.h"
 #include "entity/state/transaction.h"
 
 #define WORKER_BATCH_LEN 64u
@@ -496,6 +497,13 @@ troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_o
     spawn.place = TROUPE_PLACE_SAME;
     troupe_err_t err = trp_is_here(self) ? worker_init(&worker, troupe_actor_node(self), options)
                                          : trp_here_error(self);
+    if (err == TROUPE_OK && (self->flags & TRP_CELL_ENTITY) != 0) {
+        trp_entity_extra_t *extra = trp_entity_extra(trp_entity_of(self));
+        if (extra == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        extra->is_consumer = true;
+    }
     return err == TROUPE_OK ? troupe_spawn(self, &worker_behavior, &spawn,
                                            ret_child != NULL ? ret_child : &child)
                             : err;

@@ -112,9 +112,13 @@ typedef struct trp_entity_extra {
     uint32_t timers_len;
     /* A handler has held up the timers that were due at this time, so they overtake the mail. 0: none. */
     uint64_t overdue_ms;
+    uint64_t starts_ns;   /* When `awaits_mail` ends; 0: never. */
     bool is_timer_queued; /* The callback that fires the first of them is on its way. */
     bool has_told_itself; /* Such a message may be waiting for a commit. */
-    bool awaits_mail;     /* `start` has failed, and the entity exists only to keep `saved`. */
+    /* The entity does not start without mail. It exists to keep `saved` after `start` has failed, or to start at
+     * `starts_ns`. */
+    bool awaits_mail;
+    bool is_consumer; /* It has spawned a worker of a durable topic. */
     bool is_starting; /* The handler of `start` is open. Set only if timers may have been loaded. */
     uint8_t guard;    /* trp_guard_state_t */
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */

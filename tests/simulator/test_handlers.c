@@ -338,6 +338,42 @@ static void entries_that_crash_a_consumer_do_not_stop_it(void)
     scene_end();
 }
 
+static troupe_err_t consumer_start(troupe_actor_t *self, void *state)
+{
+    return consumer_init(self, state, NULL);
+}
+
+static troupe_err_t entity_consumer_receive(troupe_actor_t *self, void *state,
+                                            const troupe_message_t *message)
+{
+    (void)troupe_consumer_receive(self, message, take_poison, &(taker_t){self, state});
+    return TROUPE_OK;
+}
+
+static void a_keyed_entity_that_consumes_starts_again_after_a_failure(void)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .state_size = sizeof(waiter_t),
+                                               .receive = entity_consumer_receive};
+    for (uint32_t is_durable = 0; is_durable <= 1; is_durable++) {
+        troupe_kind_t *kind = NULL;
+        begin_with_entries(1);
+        troupe_kind_options_t options = scene.kind;
+        options.name = "consumer";
+        options.behavior = &behavior;
+        options.start = consumer_start;
+        options.is_durable = is_durable;
+        REQUIRE_OK(troupe_kind_offer(troupe_sim_node(scene.sim, 0), &options, &kind));
+        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(kind, "a"),
+                                          TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS));
+        troupe_sim_sleep(scene.sim, 100000);
+        for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
+            CHECK_EQ_U64(seen.done[seq], 1);
+        }
+        scene_end();
+    }
+}
+
 static troupe_err_t release(troupe_actor_t *self, void *state TRP_UNUSED,
                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
 {
@@ -628,6 +664,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entry_stays_open_until_its_handler_ends),
     CHECK_CASE(a_start_that_fails_after_a_wait_does_not_loop),
     CHECK_CASE(entries_that_crash_a_consumer_do_not_stop_it),
+    CHECK_CASE(a_keyed_entity_that_consumes_starts_again_after_a_failure),
     CHECK_CASE(a_stopping_consumer_ends_its_entry_and_takes_no_other),
     CHECK_CASE(calls_that_crash_a_servant_do_not_stop_it),
     CHECK_CASE(a_named_principal_holds_only_inside_its_function),

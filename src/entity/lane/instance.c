@@ -13,7 +13,7 @@
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
 
-/* Before a timer or a singleton starts an entity that has failed. */
+/* Before a timer, a singleton or a consumer starts an entity that has failed. */
 #define INSTANCE_RETRY_MS 1000u
 #define INSTANCE_RESTART_MS 10u /* Before a singleton that has stopped itself starts again. */
 
@@ -195,15 +195,20 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
     bool has_own_mail = entity->has_failed && trp_transaction_redirect(entity, cell) > 0;
     bool has_work = has_own_mail || instance_has_mail(cell) ||
                     (saved.size > 0 && entity->has_failed && !is_closing);
+    /* A consumer's mail comes from its worker, which has ended with it. */
+    bool must_consume = !has_work && entity->has_failed && !is_closing && entity->extra != NULL &&
+                        entity->extra->is_consumer &&
+                        !trp_entity_config(entity)->options.is_singleton;
     bool may_follow = (entity->has_started || keeps_state) &&
                       (reason == TROUPE_OK || entity->has_failed) &&
                       (cell->flags & TRP_CELL_KILLED) == 0 && !trp_shard_is_lost(local, shard) &&
                       (!is_closing || local->d->now < shard->until_ns);
     trp_entity_t *successor = NULL;
     troupe_store_row_t state;
-    troupe_err_t err = has_work && may_follow ? instance_start(local, shard, trp_entity_key(entity),
-                                                               entity->has_failed, &successor)
-                                              : TROUPE_ESTOPPED;
+    troupe_err_t err =
+        (has_work || must_consume) && may_follow
+            ? instance_start(local, shard, trp_entity_key(entity), entity->has_failed, &successor)
+            : TROUPE_ESTOPPED;
     if (err == TROUPE_OK) {
         if (entity->has_started) {
             instance_pass_mail(local->d, cell, successor->cell);
@@ -215,6 +220,9 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
             successor->extra = entity->extra;
             successor->extra->entity = successor;
             entity->extra = NULL;
+        } else if (must_consume && trp_entity_extra(successor) != NULL) {
+            successor->extra->awaits_mail = true;
+            successor->extra->starts_ns = local->d->now + trp_clock_from_ms(INSTANCE_RETRY_MS);
         }
     } else if (is_closing && trp_rows_take(&saved, &state)) {
         shard->reopenings_left = 0; /* The key would start here again without its state. */
