@@ -20,6 +20,7 @@
 
 uint32_t trp_fork_depth;
 static _Atomic pid_t signals_reader;
+static _Atomic uint64_t signals_ignored_until;
 static TRP_THREAD_LOCAL struct {
     uint64_t valid_until;
     int niceness;
@@ -46,7 +47,7 @@ static void signals_on_signal(int number)
         is_sent = gettid() != reader && syscall(SYS_tgkill, getpid(), reader, number) == 0;
     }
     /* A forked child has no reader, and a reader that has unblocked the signal no longer reads it. */
-    if (!is_sent) {
+    if (!is_sent && trp_clock_now() >= signals_ignored_until) {
         (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
         (void)raise(number);
     }
@@ -56,11 +57,24 @@ void trp_signals_forward(const sigset_t *signals)
 {
     const struct sigaction action = {.sa_handler = signals_on_signal, .sa_flags = SA_RESTART};
     signals_reader = gettid();
+    signals_ignored_until = 0;
     for (int number = 1; number < NSIG; number++) {
         if (sigismember(signals, number) == 1) {
             (void)sigaction(number, &action, NULL);
         }
     }
+}
+
+void trp_signals_restore(int number, const struct sigaction *before, uint64_t until_ns)
+{
+    const struct sigaction late = {.sa_handler = signals_on_signal, .sa_flags = SA_RESTART};
+    const bool is_late = before->sa_handler == SIG_DFL && until_ns > trp_clock_now();
+    if (is_late) {
+        signals_ignored_until = until_ns;
+    }
+    (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_IGN}, NULL);
+    signals_reader = 0;
+    (void)sigaction(number, is_late ? &late : before, NULL);
 }
 
 /* A program may block signals for a signalfd after its node has started. Bit 0 is signal 1. */

@@ -26,6 +26,10 @@ void trp_signals_block(sigset_t *ret_before);
 /* Makes the calling thread, which blocks `signals`, get them even if another thread takes them. For troupe_main. */
 void trp_signals_forward(const sigset_t *signals);
 
+/* Ends the forwarding of a signal, discards it if it is pending, and gives it the action `before`. If that is the
+ * default action, the signal is ignored until `until_ns`, which is 0 or the same for all signals. */
+void trp_signals_restore(int number, const struct sigaction *before, uint64_t until_ns);
+
 /* Gives this thread the mask of a thread of the program, which a program that it starts inherits. Signals stay blocked
  * if they are in `blocked`, or if taking them here could end the process against the program's will. */
 void trp_signals_unblock(sigset_t blocked);

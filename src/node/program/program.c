@@ -38,6 +38,9 @@
 /* Signals within this time count as one, because timeout(1) signals its child and then its whole group. */
 #define NODE_SAME_WISH_NS TRP_NS_PER_S
 
+/* SIGPIPE is among them, because a log whose reader has gone must not end the node. */
+static const int node_signals[] = {SIGTERM, SIGINT, SIGHUP, SIGPIPE};
+
 /* Why an incarnation of the node ends. */
 typedef enum node_end {
     NODE_RUNS = 0,
@@ -56,6 +59,8 @@ typedef struct node_program {
     trp_notify_t notify;
     char log_file[NODE_PATH_SIZE];
     char admin_socket[NODE_PATH_SIZE];
+    sigset_t mask_before;
+    struct sigaction actions_before[TRP_ARRAY_LEN(node_signals)];
     int signal_fd;
     int event_fd; /* Written when `state` has changed, or a stop has ended. */
     troupe_node_t *node;
@@ -175,16 +180,33 @@ static bool node_open_fds(node_program_t *program)
 {
     sigset_t signals;
     sigemptyset(&signals);
-    sigaddset(&signals, SIGTERM);
-    sigaddset(&signals, SIGINT);
-    sigaddset(&signals, SIGHUP);
-    sigaddset(&signals, SIGPIPE); /* A log whose reader has gone must not end the node. */
+    for (size_t i = 0; i < TRP_ARRAY_LEN(node_signals); i++) {
+        sigaddset(&signals, node_signals[i]);
+        sigaction(node_signals[i], NULL, &program->actions_before[i]);
+    }
     trp_signals_forward(&signals);
-    pthread_sigmask(SIG_BLOCK, &signals, NULL);
+    pthread_sigmask(SIG_BLOCK, &signals, &program->mask_before);
     sigdelset(&signals, SIGPIPE);
     program->signal_fd = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
     program->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     return program->signal_fd >= 0 && program->event_fd >= 0;
+}
+
+/* A signal that closely follows the first still does not count, even if the node has stopped by then. */
+static void node_restore_signals(const node_program_t *program)
+{
+    const uint64_t until_ns = program->ends_asked > 0 ? program->asked_ns + NODE_SAME_WISH_NS : 0;
+    sigset_t blocked;
+    sigemptyset(&blocked);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(node_signals); i++) {
+        const int number = node_signals[i];
+        trp_signals_restore(number, &program->actions_before[i],
+                            number == SIGTERM || number == SIGINT ? until_ns : 0);
+        if (sigismember(&program->mask_before, number) == 0) {
+            sigaddset(&blocked, number);
+        }
+    }
+    pthread_sigmask(SIG_UNBLOCK, &blocked, NULL);
 }
 
 /* ---- signals and states --------------------------------------------------------------------------- */
@@ -487,5 +509,6 @@ trp_exit_t trp_program_run(const char *name, troupe_config_t *config,
     (void)close(program.event_fd);
     trp_notify_close(&program.notify);
     trp_log_sink_close(&program_sink);
+    node_restore_signals(&program);
     return code;
 }

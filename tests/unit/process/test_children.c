@@ -16,6 +16,7 @@
 
 #include <troupe/troupe.h>
 
+#include "base/clock.h"
 #include "node/node_private.h"
 #include "support/check.h"
 
@@ -290,6 +291,46 @@ static void troupe_main_gets_an_early_threads_signals_and_the_second_ends_its_se
     CHECK(WIFEXITED(status) && WEXITSTATUS(status) == 1);
 }
 
+static troupe_err_t hang_up_and_terminate(troupe_node_t *own TRP_UNUSED,
+                                          troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+{
+    CHECK(raise(SIGPIPE) == 0 && kill(getpid(), SIGHUP) == 0 && kill(getpid(), SIGTERM) == 0);
+    return TROUPE_OK;
+}
+
+static volatile sig_atomic_t hang_ups;
+
+static void count_hang_up(int number TRP_UNUSED)
+{
+    hang_ups = hang_ups + 1;
+}
+
+static void run_main_and_go_on(void)
+{
+    sigset_t mask;
+    (void)sigemptyset(&mask);
+    (void)sigaddset(&mask, SIGINT);
+    CHECK(pthread_sigmask(SIG_SETMASK, &mask, NULL) == 0 && signal(SIGPIPE, SIG_DFL) != SIG_ERR &&
+          signal(SIGHUP, count_hang_up) != SIG_ERR);
+    const uint64_t begun_ns = trp_clock_now();
+    run_main_with(hang_up_and_terminate);
+    CHECK(pthread_sigmask(SIG_BLOCK, NULL, &mask) == 0 && sigismember(&mask, SIGINT) == 1);
+    CHECK(raise(SIGHUP) == 0 && hang_ups == 1);
+    /* A repeated SIGTERM is still ignored within a second of the first, and a later one ends the process. */
+    const pid_t child = fork();
+    while (child == 0 && hang_ups == 1 && raise(SIGTERM) == 0) {
+        (void)usleep(10000);
+    }
+    int status = 0;
+    CHECK(child > 0 && waitpid(child, &status, 0) == child && status == SIGTERM);
+    CHECK_GE_U64(trp_clock_now() - begun_ns, TRP_NS_PER_S);
+}
+
+static void troupe_main_gives_the_signals_back(void)
+{
+    run_in_child(run_main_and_go_on);
+}
+
 /* ---- the log --------------------------------------------------------------------------------- */
 
 static troupe_err_t fill_the_log(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
@@ -474,6 +515,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(under_troupe_main_a_job_in_system_does_not_swallow_sigint),
     CHECK_CASE(troupe_main_tells_of_its_stop_and_keeps_the_node_for_an_open_port),
     CHECK_CASE(troupe_main_gets_an_early_threads_signals_and_the_second_ends_its_setup),
+    CHECK_CASE(troupe_main_gives_the_signals_back),
     CHECK_CASE(troupe_main_drops_and_counts_records_while_nobody_reads_its_log),
     CHECK_CASE(an_embedded_node_drops_and_counts_records_while_nobody_reads_stderr),
     CHECK_CASE(a_node_comes_back_while_a_forked_worker_lives),
