@@ -140,8 +140,9 @@ typedef struct trp_rpc_shard {
     uint32_t due_fresh;
     uint32_t due_free; /* Index + 1. */
     trp_table_t dues_by_caller;
-    trp_list_t streams; /* trp_reply_stream_out: with replies to be sent. */
-    trp_list_t pieces;  /* Large answers that wait for the link: see server/chunked_reply.c. */
+    trp_table_t stream_rests; /* See server/stream_rest.h. */
+    trp_list_t streams;       /* trp_reply_stream_out: with replies to be sent. */
+    trp_list_t pieces; /* Large answers that wait for the link: see server/chunked_reply.c. */
     trp_alarm_t pieces_alarm;
     trp_actor_call_t *actor_call_free;
     trp_forward_t *forwards; /* All records of endpoint/forward.c. */
@@ -179,6 +180,21 @@ static inline troupe_type_t trp_rpc_type_of(const trp_rpc_t *rpc, const uint8_t 
 static inline trp_rpc_shard_t *trp_rpc_shard_of(const trp_dispatcher_t *d)
 {
     return d->ext[TRP_EXT_RPC];
+}
+
+/* A drain waits for the deferred calls of other nodes, so they are counted. Any thread. */
+static inline void trp_rpc_add_remote_due(trp_rpc_t *rpc)
+{
+    atomic_fetch_add(&rpc->remote_dues, 1);
+}
+
+static inline void trp_rpc_end_remote_due(trp_rpc_t *rpc)
+{
+    if (atomic_fetch_sub(&rpc->remote_dues, 1) == 1 && rpc->announce.is_draining) {
+        (void)pthread_mutex_lock(&rpc->announce.mutex);
+        (void)pthread_cond_broadcast(&rpc->announce.changed);
+        (void)pthread_mutex_unlock(&rpc->announce.mutex);
+    }
 }
 
 /* Frees the records of endpoint/forward.c. */

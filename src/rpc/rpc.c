@@ -25,6 +25,7 @@
 #include "rpc/server/chunked_reply.h"
 #include "rpc/server/instance_router.h"
 #include "rpc/server/servant.h"
+#include "rpc/server/stream_rest.h"
 
 #define REQUEST_TYPE "troupe.call"
 #define ANSWER_TYPE "troupe.answer"
@@ -53,6 +54,7 @@ static troupe_err_t shard_attach(void *context, trp_dispatcher_t *d)
     trp_buf_init(&shard->out, UINT32_MAX);
     trp_dispatcher_add_scratch(d, &shard->out);
     trp_dues_init(shard);
+    trp_stream_rests_init(shard);
     trp_chunked_reply_init(shard);
     d->ext[TRP_EXT_RPC] = shard;
     return TROUPE_OK;
@@ -69,6 +71,7 @@ static void shard_detach(void *context, trp_dispatcher_t *d)
     }
     d->ext[TRP_EXT_RPC] = NULL;
     trp_dues_fini(shard);
+    trp_stream_rests_fini(shard);
     trp_chunked_reply_fini(shard);
     trp_actor_call_free_all(shard);
     trp_forwards_fini(shard);
@@ -202,7 +205,8 @@ static troupe_err_t rpc_hook(trp_rpc_t *rpc)
         err = trp_runtime_add_hook(rpc->runtime, &hook);
     }
     if (err == TROUPE_OK) {
-        rpc->runtime->callers = (trp_caller_port_t){rpc, rpc_answer, rpc_node_down};
+        rpc->runtime->callers =
+            (trp_caller_port_t){rpc, rpc_answer, rpc_node_down, trp_reply_stream_on_undelivered};
     }
     return err;
 }

@@ -232,6 +232,9 @@ typedef struct trp_caller_port {
     bool (*answer)(void *context, const trp_caller_answer_t *answer);
     /* A node has gone for good. Fails the callers that wait for it. */
     void (*node_down)(void *context, uint64_t uid, troupe_err_t reason);
+    /* Offers a user message that its actor cannot take. True: it has been handled. The message is borrowed. May run
+     * inside any callback, and may be NULL. */
+    bool (*undelivered)(trp_dispatcher_t *d, trp_message_t *message);
 } trp_caller_port_t;
 
 static inline bool trp_id_is_caller(uint64_t id)

@@ -137,6 +137,19 @@ TRP_NOINLINE void trp_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_d
     trp_message_free(&d->pool, message);
 }
 
+TRP_NOINLINE void trp_drop_undelivered(trp_dispatcher_t *d, trp_message_t *message,
+                                       troupe_drop_t reason)
+{
+    const trp_caller_port_t *callers = &d->runtime->callers;
+    if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_FAILED)) != 0 ||
+        callers->undelivered == NULL || !callers->undelivered(d, message)) {
+        trp_drop(d, message, reason);
+        return;
+    }
+    trp_balance_take(d, TRP_USER);
+    trp_message_free(&d->pool, message);
+}
+
 void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message)
 {
     bool is_task = (message->flags & TRP_MESSAGE_SYSTEM) != 0 && message->type == TRP_SYSTEM_TASK &&

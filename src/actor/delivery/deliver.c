@@ -115,7 +115,7 @@ static void deliver_dead(trp_dispatcher_t *d, trp_message_t *message)
     trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(message->target));
     bool was_alive =
         entry != NULL && trp_slot_generation(entry) != trp_id_generation(message->target);
-    trp_drop(d, message, was_alive ? TROUPE_DROP_STALE : TROUPE_DROP_NO_ACTOR);
+    trp_drop_undelivered(d, message, was_alive ? TROUPE_DROP_STALE : TROUPE_DROP_NO_ACTOR);
 }
 
 TRP_NOINLINE void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)

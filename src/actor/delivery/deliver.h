@@ -32,6 +32,8 @@ troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_
 
 /* ---- dead letters ---------------------------------------------------------------------------- */
 
+/* Like trp_drop, for a message to an actor of this dispatcher. The hook `undelivered` may handle it instead. */
+void trp_drop_undelivered(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason);
 /* Frees an undelivered message and its payload at shutdown. */
 void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message);
 /* The same for a whole channel, including its outbox if the producer has gone. */

@@ -3,6 +3,7 @@
 
 #include "actor/delivery/mailbox.h"
 
+#include "actor/delivery/deliver.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
@@ -282,7 +283,7 @@ TRP_NOINLINE void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t
     }
     troupe_drop_t reason = trp_mailbox_offer(d, cell, message, NULL);
     if (reason != TROUPE_DROP_LEN) {
-        trp_drop(d, message, reason);
+        trp_drop_undelivered(d, message, reason);
     }
 }
 

@@ -9,6 +9,7 @@
 #include "actor/behavior/hold.h"
 #include "actor/behavior/stash.h"
 #include "actor/behavior/timers.h"
+#include "actor/delivery/deliver.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"
@@ -151,7 +152,7 @@ static void end_drop_mail(trp_dispatcher_t *d, troupe_actor_t *cell)
            (message = trp_mailbox_pop(d, cell)) != NULL ||
            (message = trp_stash_pop(cell)) != NULL) {
         if (!end_hand_over(d, cell, message)) {
-            trp_drop(d, message, reason);
+            trp_drop_undelivered(d, message, reason);
         }
     }
 }

@@ -9,7 +9,6 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "net/link/limits.h"
 #include "rpc/payload.h"
 #include "rpc/server/chunked_reply.h"
 #include "rpc/server/servant.h"
@@ -190,9 +189,8 @@ void trp_call_close(troupe_call_t *call, const trp_reply_t *reply)
 troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_view_t answer)
 {
     trp_dispatcher_t *d = call->self->dispatcher;
-    bool is_remote_caller = call->caller.node != d->uid && trp_id_is_caller(call->caller.id);
-    if (TRP_UNLIKELY(answer.size > TRP_LINK_ORDINARY_SIZE_MAX) && is_remote_caller) {
-        trp_chunked_reply_send(trp_rpc_shard_of(d), call, answer);
+    if (trp_chunked_reply_is_needed(d, call->caller, answer.size)) {
+        trp_chunked_reply_send(trp_rpc_shard_of(d), call, call->self->id, answer);
         return TROUPE_OK;
     }
     const trp_letter_spec_t letter = {call->caller, call->self->id, type, answer.data, answer.size};

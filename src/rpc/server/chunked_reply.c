@@ -123,16 +123,17 @@ static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *se
     return true;
 }
 
-void trp_chunked_reply_send(trp_rpc_shard_t *shard, const troupe_call_t *call, trp_view_t whole)
+void trp_chunked_reply_send(trp_rpc_shard_t *shard, const troupe_call_t *call, uint64_t servant,
+                            trp_view_t whole)
 {
     chunked_reply_t chunked_reply = {.caller = call->caller,
                                      .id = call->id,
-                                     .sender = call->self->id,
+                                     .sender = servant,
                                      .deadline_ns = call->deadline_ns,
                                      .whole = whole};
     /* An entity's first piece belongs to its transaction, even if the link is busy. If the writes are discarded, so is
  * that piece, and the call fails. */
-    const troupe_err_t err = trp_cell_is_stateful(call->self)
+    const troupe_err_t err = call->self != NULL && trp_cell_is_stateful(call->self)
                                  ? chunked_reply_send_one(shard->d, &chunked_reply)
                                  : TROUPE_OK;
     if (err != TROUPE_OK || (!chunked_reply_go_on(shard->d, &chunked_reply) &&

@@ -13,21 +13,6 @@
 #define DUE_AGAIN_NS TRP_NS_PER_S         /* Retry of an expiry that had no effect. */
 #define DUE_HEADERS_KEEP 256u             /* A free due keeps a buffer up to this size. */
 
-/* A drain waits for the deferred calls of other nodes, so they are counted. */
-static void drain_add_due(trp_rpc_t *rpc)
-{
-    atomic_fetch_add(&rpc->remote_dues, 1);
-}
-
-static void drain_end_due(trp_rpc_t *rpc)
-{
-    if (atomic_fetch_sub(&rpc->remote_dues, 1) == 1 && rpc->announce.is_draining) {
-        (void)pthread_mutex_lock(&rpc->announce.mutex);
-        (void)pthread_cond_broadcast(&rpc->announce.changed);
-        (void)pthread_mutex_unlock(&rpc->announce.mutex);
-    }
-}
-
 /* ---- the pool ---------------------------------------------------------------------------- */
 
 static trp_due_t *dues_at(const trp_rpc_shard_t *shard, uint32_t index)
@@ -92,11 +77,6 @@ void trp_dues_fini(trp_rpc_shard_t *shard)
     }
 }
 
-static uint64_t due_id(const trp_due_t *due)
-{
-    return (uint64_t)due->generation << 32 | due->index;
-}
-
 /* ---- deferring ------------------------------------------------------------------------------- */
 
 /* The servant receives the expiry as a cancel request. */
@@ -104,7 +84,7 @@ void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     const trp_request_t cancel = {
-        .kind = TRP_REQUEST_CANCEL, .contract = due_id(due), .id = due->call.id};
+        .kind = TRP_REQUEST_CANCEL, .contract = trp_due_id(due), .id = due->call.id};
     trp_request_put(frame, &cancel);
     const trp_incoming_t in = {
         .target = due->call.self->id,
@@ -158,7 +138,7 @@ static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_du
     due->since_ns = shard->d->now;
     due->is_remote = call->caller.node != shard->d->uid;
     if (due->is_remote) {
-        drain_add_due(shard->rpc);
+        trp_rpc_add_remote_due(shard->rpc);
     }
     trp_list_push_back(&call->instance->dues, &due->link);
     call->instance->due_len++;
@@ -177,7 +157,7 @@ TRP_NOINLINE troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *r
         return TROUPE_ETHREAD;
     }
     if (call->due != NULL && call->due->stream != NULL) { /* A stream is already deferred. */
-        ret_due->id = due_id(call->due);
+        ret_due->id = trp_due_id(call->due);
         return TROUPE_OK;
     }
     if (call->is_answered || call->due != NULL || troupe_ref_is_none(call->caller)) {
@@ -197,8 +177,14 @@ TRP_NOINLINE troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *r
         return err;
     }
     call->due = due;
-    ret_due->id = due_id(due);
+    ret_due->id = trp_due_id(due);
     return TROUPE_OK;
+}
+
+trp_due_t *trp_due_find_by_id(const trp_rpc_shard_t *shard, uint64_t id)
+{
+    trp_due_t *due = (uint32_t)id < shard->due_fresh ? dues_at(shard, (uint32_t)id) : NULL;
+    return due != NULL && due->is_open && due->generation == id >> 32 ? due : NULL;
 }
 
 troupe_call_t *troupe_call_due(troupe_actor_t *self, troupe_due_t due)
@@ -207,13 +193,8 @@ troupe_call_t *troupe_call_due(troupe_actor_t *self, troupe_due_t due)
         return NULL;
     }
     const trp_rpc_shard_t *shard = trp_rpc_shard_of(self->dispatcher);
-    uint32_t index = (uint32_t)due.id;
-    if (shard == NULL || index >= shard->due_fresh) {
-        return NULL;
-    }
-    trp_due_t *found = dues_at(shard, index);
-    bool is_it = found->is_open && found->generation == due.id >> 32 && found->call.self == self;
-    return is_it ? &found->call : NULL;
+    trp_due_t *found = shard != NULL ? trp_due_find_by_id(shard, due.id) : NULL;
+    return found != NULL && found->call.self == self ? &found->call : NULL;
 }
 
 /* ---- ends ------------------------------------------------------------------------------------ */
@@ -233,7 +214,7 @@ void trp_due_end(trp_due_t *due)
         trp_system_send(shard->d, troupe_self(due->call.self), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
     if (due->is_remote) {
-        drain_end_due(shard->rpc);
+        trp_rpc_end_remote_due(shard->rpc);
     }
     dues_put(shard, due);
 }
@@ -272,7 +253,7 @@ TRP_NOINLINE troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, trou
     if (due == NULL || due->call.self != self) {
         return TROUPE_OK; /* It was answered meanwhile. */
     }
-    const troupe_due_t id = {due_id(due)};
+    const troupe_due_t id = {trp_due_id(due)};
     troupe_due_fn on_due = due->call.instance->served->servant.on_due;
     trp_call_drop(&due->call, TROUPE_ECANCELED);
     trp_due_end(due);
@@ -306,6 +287,9 @@ void trp_dues_orphan(trp_instance_t *instance)
                                .text = troupe_text_from("the servant ended before it answered")};
     while (!trp_list_is_empty(&instance->dues)) {
         trp_due_t *due = TRP_CONTAINER_OF(trp_list_first(&instance->dues), trp_due_t, link);
+        if (due->stream != NULL && trp_reply_stream_detach(due)) {
+            continue;
+        }
         (void)!trp_call_answer(&due->call, &reply);
         if (due->stream != NULL) {
             trp_reply_stream_flush(due);

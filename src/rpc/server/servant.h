@@ -104,6 +104,11 @@ struct trp_due {
     struct trp_reply_stream_out *stream; /* NULL: not a stream. */
 };
 
+static inline uint64_t trp_due_id(const trp_due_t *due)
+{
+    return (uint64_t)due->generation << 32 | due->index;
+}
+
 /* A servant's behavior is embedded in its trp_served_t. */
 static inline const trp_served_t *trp_served_of(const troupe_actor_t *self)
 {
@@ -171,6 +176,8 @@ void trp_call_log_trouble(const troupe_call_t *call, const trp_reply_t *reply);
 
 /* ---- deferred calls ---------------------------------------------------------------------- */
 
+/* NULL: no open call has that id. */
+trp_due_t *trp_due_find_by_id(const trp_rpc_shard_t *shard, uint64_t id);
 /* Releases a call that was answered or cancelled. */
 void trp_due_end(trp_due_t *due);
 /* Ends a cancelled or expired call. It is found by `stream`, or by `caller` if that is 0. */
@@ -200,6 +207,11 @@ troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply);
 troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply);
 /* Sends the buffered replies if the caller is waiting. Sending the final answer ends the call. */
 void trp_reply_stream_flush(trp_due_t *due);
+/* If the program has ended the stream, ends the call and leaves the unread rest to the dispatcher (stream_rest.h).
+ * False: the call is still open. */
+bool trp_reply_stream_detach(trp_due_t *due);
+/* The hook `undelivered` of trp_caller_port_t. */
+bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message);
 /* Handles a pull request. */
 troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message, const trp_request_t *request);

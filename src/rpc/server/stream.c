@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/mailbox.h"
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"
@@ -13,9 +14,9 @@
 #include "rpc/client/stream.h"
 #include "rpc/payload.h"
 #include "rpc/server/servant.h"
+#include "rpc/server/stream_rest.h"
 
 #define STREAM_SIZE_MAX 60000u   /* Bytes buffered between pulls; fits in one envelope. */
-#define STREAM_SILENT_MS 30000u  /* A stream expires after this long without a pull. */
 #define ITEMS_INITIAL_SIZE 1024u /* The initial capacity. */
 
 /* The stream state of a deferred call. */
@@ -33,13 +34,17 @@ struct trp_reply_stream_out {
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
+static troupe_type_t stream_items_type(const trp_due_t *due)
+{
+    const trp_rpc_t *rpc = due->call.instance->served->rpc;
+    return due->call.is_local ? rpc->local_answer_type : rpc->answer_type;
+}
+
 /* Fills in the frame's head, and sends it. If the send fails, the caller times out. */
 static void stream_send(trp_due_t *due, trp_rpc_buffer_t *frame, uint8_t flags)
 {
-    const trp_answer_t head = {
-        .flags = flags, .id = due->call.id, .detail = (uint64_t)due->generation << 32 | due->index};
-    const trp_rpc_t *rpc = due->call.instance->served->rpc;
-    troupe_type_t type = due->call.is_local ? rpc->local_answer_type : rpc->answer_type;
+    const trp_answer_t head = {.flags = flags, .id = due->call.id, .detail = trp_due_id(due)};
+    troupe_type_t type = stream_items_type(due);
     if (frame == &due->stream->items) {
         trp_answer_put(frame->data, &head);
     } else {
@@ -135,7 +140,7 @@ static void stream_watch(trp_due_t *due)
 {
     trp_dispatcher_t *d = due->call.self->dispatcher;
     uint64_t now = trp_dispatcher_now(d);
-    uint64_t at = now + trp_clock_from_ms(STREAM_SILENT_MS);
+    uint64_t at = now + trp_clock_from_ms(TRP_STREAM_SILENT_MS);
     if (due->stream->is_wanted && due->call.deadline_ns > now) {
         at = now + (due->call.deadline_ns - now) / 2;
     }
@@ -248,6 +253,61 @@ troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply)
     return TROUPE_OK;
 }
 
+/* ---- servants that stop ---------------------------------------------------------------------- */
+
+/* The replies of a stateful entity may describe writes that are never committed, so they end with the entity. */
+bool trp_reply_stream_detach(trp_due_t *due)
+{
+    struct trp_reply_stream_out *stream = due->stream;
+    if (!stream->has_ended || trp_cell_is_stateful(due->call.self)) {
+        return false;
+    }
+    stream_flush(due, false);
+    if (!due->is_open) {
+        return true;
+    }
+    const bool has_end = stream->end.size > 0;
+    const trp_answer_t head = {.flags = has_end ? TRP_ANSWER_MORE : 0, .detail = trp_due_id(due)};
+    trp_answer_put(stream->items.data, &head);
+    trp_stream_answer_t replies = {stream->items, stream_items_type(due)};
+    if (has_end && replies.frame.size == TRP_ANSWER_SIZE) {
+        replies.frame.size = 0;
+    }
+    if (trp_stream_rest_keep(due, replies, (trp_stream_answer_t){stream->end, stream->end_type}) !=
+        TROUPE_OK) {
+        return false;
+    }
+    stream->items.data = NULL;
+    stream->end.data = NULL;
+    trp_call_drop(&due->call, stream->error);
+    trp_due_end(due);
+    return true;
+}
+
+bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+    if (shard == NULL || !trp_rpc_is_request(shard->rpc, (troupe_type_t){message->type})) {
+        return false;
+    }
+    const troupe_message_t view = trp_message_view(d, message);
+    trp_request_t request;
+    trp_view_t headers;
+    trp_view_t body;
+    if (trp_request_get(trp_view_make(view.body, view.size), &request, &headers, &body) !=
+            TROUPE_OK ||
+        request.kind == TRP_REQUEST_CALL) {
+        return false;
+    }
+    /* A servant that waits for its children to end takes no mail, but still has its calls. */
+    trp_due_t *due = trp_due_find_by_id(shard, request.contract);
+    if (due != NULL && due->stream != NULL && due->call.self->id == message->target &&
+        (due->call.self->flags & TRP_CELL_STOPPING) != 0) {
+        (void)trp_reply_stream_detach(due);
+    }
+    return trp_stream_rest_serve(shard, message->target, view.sender, &request);
+}
+
 /* ---- pulls ----------------------------------------------------------------------------------- */
 
 TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state,
@@ -256,6 +316,10 @@ TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *stat
 {
     const troupe_due_t id = {request->contract};
     troupe_call_t *call = troupe_call_due(self, id);
+    if (call == NULL && trp_stream_rest_serve(trp_rpc_shard_of(self->dispatcher), self->id,
+                                              message->sender, request)) {
+        return TROUPE_OK; /* The servant has restarted. */
+    }
     if (call == NULL || call->due->stream == NULL || call->due->stream->is_wanted ||
         trp_due_set_caller(call->due, message->sender) != TROUPE_OK) {
         trp_servant_refuse(self, message, request, TROUPE_ECANCELED, "there is no such stream");

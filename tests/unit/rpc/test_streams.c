@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "calc.h"
+#include "nodes.h"
 #include "support/check.h"
 
 /* ---- the servant: counts from a to b ----------------------------------------------------------- */
@@ -217,6 +218,135 @@ static void a_stream_ends_with_its_servant(void)
     scene_end(&scene);
 }
 
+/* ---- servants that end before their readers --------------------------------------------------- */
+
+#define WAIT_MS 30000
+#define REST_LAST 200
+
+static _Atomic uint32_t quitter_stops;
+static _Atomic bool child_is_stopping;
+static _Atomic bool child_may_end;
+
+static void child_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)state;
+    (void)reason;
+    atomic_store(&child_is_stopping, true);
+    CHECK_EVENTUALLY(atomic_load(&child_may_end), WAIT_MS);
+}
+
+static troupe_err_t child_init(troupe_actor_t *self, void *state, const void *args)
+{
+    (void)state;
+    (void)args;
+    return troupe_tell(self, troupe_parent(self), TROUPE_TYPE_TEXT, "s", 1);
+}
+
+/* Finishes the open stream, and stops. 'e': the stream fails. 'r': the servant restarts. 'c': it awaits a child. */
+static troupe_err_t quitter_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    static const troupe_behavior_t child = {.size = sizeof(child),
+                                            .name = "child",
+                                            .init = child_init,
+                                            .receive = quitter_receive,
+                                            .stop = child_stop};
+    const char how = *(const char *)message->body;
+    if (how == 'c') {
+        const troupe_spawn_options_t options = {.size = sizeof(options), .place = TROUPE_PLACE(1)};
+        return troupe_spawn(self, &child, &options, NULL);
+    }
+    const counter_t *counter = state;
+    troupe_call_t *call = troupe_call_due(self, counter->due);
+    for (int64_t at = counter->next; at <= REST_LAST; at++) {
+        CHECK_OK(troupe_call_reply(call, &(calc_sum_t){at}));
+    }
+    CHECK_OK(how == 'e' ? troupe_call_fail(call, TROUPE_EBUSY, "enough") : troupe_call_end(call));
+    if (how == 'r') {
+        return TROUPE_EFAILED;
+    }
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+static void quitter_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)state;
+    (void)reason;
+    atomic_fetch_add(&quitter_stops, 1);
+}
+
+/* The reader has its first batch, and pulls only after the servant has begun to stop. */
+static void read_after_the_servant(troupe_node_t *server, troupe_proxy_t *proxy, char how)
+{
+    static const troupe_behavior_t quitter = {.size = sizeof(quitter),
+                                              .name = "quitter",
+                                              .state_size = sizeof(counter_t),
+                                              .receive = quitter_receive,
+                                              .stop = quitter_stop};
+    const troupe_servant_t servant = calc_desk_servant(&counter_methods, &quitter);
+    const troupe_spawn_options_t spawn = {.size = sizeof(spawn), .place = TROUPE_PLACE(0)};
+    const troupe_serve_options_t options = {.size = sizeof(options), .spawn = &spawn};
+    const calc_pair_t pair = {16, 16};
+    const troupe_request_t request = calc_request(proxy, CALC_COUNT, &pair);
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    troupe_slot_t *slot = NULL;
+    troupe_port_t *port = NULL;
+    troupe_ref_t ref;
+    atomic_store(&quitter_stops, 0);
+    REQUIRE_OK(troupe_serve(server, &servant, &options, &ref));
+    REQUIRE_OK(troupe_proxy_wait(proxy, WAIT_MS));
+    REQUIRE_OK(troupe_proxy_begin(&request, &slot));
+    REQUIRE_OK(troupe_slots_wait(&slot, 1, 1, WAIT_MS));
+    REQUIRE_OK(troupe_port_open(server, &port));
+    REQUIRE_OK(troupe_port_tell(port, ref, troupe_ref_none(), TROUPE_TYPE_TEXT, &how, 1, WAIT_MS));
+    troupe_port_close(&port);
+    CHECK_EVENTUALLY(how == 'c' ? atomic_load(&child_is_stopping) : atomic_load(&quitter_stops) > 0,
+                     WAIT_MS);
+    for (int64_t at = 16; at <= REST_LAST; at++) {
+        REQUIRE_OK(troupe_slot_next(slot, WAIT_MS, &result));
+        REQUIRE(((const calc_sum_t *)result.reply)->value == at);
+    }
+    CHECK_ERR(troupe_slot_next(slot, WAIT_MS, &result), how == 'e' ? TROUPE_EBUSY : TROUPE_EEND);
+    troupe_slot_cancel(&slot);
+    troupe_result_free(&result);
+    troupe_proxy_close(&proxy);
+}
+
+static void an_ended_stream_outlives_its_servant(void)
+{
+    for (const char *how = "serc"; *how != '\0'; how++) {
+        const troupe_node_options_t options = {.size = sizeof(options), .dispatchers = 2};
+        troupe_node_t *node = NULL;
+        REQUIRE_OK(troupe_node_create(&options, &node));
+        REQUIRE_OK(troupe_node_start(node));
+        read_after_the_servant(node, node_proxy(node), *how);
+        atomic_store(&child_may_end, *how == 'c');
+        node_end(&node);
+    }
+}
+
+static void an_ended_stream_outlives_its_servant_for_remote_readers(void)
+{
+    char url[NODES_URL_SIZE];
+    troupe_node_t *server = node_up(NULL);
+    troupe_node_t *peer = node_up(server);
+    read_after_the_servant(server, node_proxy(peer), 'e');
+    node_end(&peer);
+    node_end(&server);
+
+    const troupe_proxy_options_t options = {
+        .size = sizeof(options), .service = &calc_desk_service, .address = url};
+    troupe_proxy_t *client = NULL;
+    server = node_up(NULL);
+    (void)node_endpoint(server, (troupe_endpoint_options_t)TROUPE_ENDPOINT_OPTIONS_INIT, url);
+    REQUIRE_OK(troupe_proxy_open(NULL, &options, &client));
+    read_after_the_servant(server, client, 's');
+    node_end(&server);
+}
+
 /* ---- actors ------------------------------------------------------------------------------------ */
 
 typedef struct reader {
@@ -286,9 +416,14 @@ static void an_actor_reads_a_stream(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(replies_come_in_order_and_end),  CHECK_CASE(an_error_follows_the_replies_before_it),
-    CHECK_CASE(no_failure_looks_like_the_end),  CHECK_CASE(who_takes_nothing_is_sent_little),
-    CHECK_CASE(a_stream_ends_with_its_servant), CHECK_CASE(an_actor_reads_a_stream),
+    CHECK_CASE(replies_come_in_order_and_end),
+    CHECK_CASE(an_error_follows_the_replies_before_it),
+    CHECK_CASE(no_failure_looks_like_the_end),
+    CHECK_CASE(who_takes_nothing_is_sent_little),
+    CHECK_CASE(a_stream_ends_with_its_servant),
+    CHECK_CASE(an_actor_reads_a_stream),
+    CHECK_CASE(an_ended_stream_outlives_its_servant),
+    CHECK_CASE(an_ended_stream_outlives_its_servant_for_remote_readers),
 };
 
 CHECK_MAIN("rpc.streams", cases)

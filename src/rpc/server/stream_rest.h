@@ -1,0 +1,35 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The unread rest of a stream whose servant has ended it, and has then stopped or restarted. The dispatcher keeps the
+ * last one or two answers, and gives one to each pull.
+ *
+ *     shard: (servant, stream) -> rest: replies | the final answer, if it has an error or headers
+ *
+ * Thread rule: the servant's dispatcher. */
+
+#ifndef TROUPE_RPC_SERVER_STREAM_REST_H
+#define TROUPE_RPC_SERVER_STREAM_REST_H
+
+#include "rpc/server/servant.h"
+
+#define TRP_STREAM_SILENT_MS 30000u /* A stream expires after this long without a pull. */
+#define TRP_STREAM_RESTS_MAX 65536u /* Per dispatcher. */
+
+/* A whole answer frame, except for its call id. */
+typedef struct trp_stream_answer {
+    trp_rpc_buffer_t frame; /* Empty: there is no such answer. */
+    troupe_type_t type;
+} trp_stream_answer_t;
+
+void trp_stream_rests_init(trp_rpc_shard_t *shard);
+void trp_stream_rests_fini(trp_rpc_shard_t *shard);
+
+/* Takes over the buffers of both answers on success. EFULL, ENOMEM. */
+troupe_err_t trp_stream_rest_keep(const trp_due_t *due, trp_stream_answer_t replies,
+                                  trp_stream_answer_t end);
+/* Handles a pull or a cancel that was sent to `servant`. False: no rest of that stream is kept. */
+bool trp_stream_rest_serve(trp_rpc_shard_t *shard, uint64_t servant, troupe_ref_t caller,
+                           const trp_request_t *request);
+
+#endif
