@@ -266,6 +266,12 @@ void trp_ask_set_node(trp_dispatcher_t *d, uint64_t id, uint64_t node);
 void *trp_ask_context(trp_dispatcher_t *d, uint64_t id);
 const troupe_actor_t *trp_ask_owner(trp_dispatcher_t *d, uint64_t id);
 
+/* ---- overflow -------------------------------------------------------------------------------- */
+
+/* An internal policy for a mailbox with bounds of its own. They refuse asks at once. Other mail is limited by flow
+ * control, and exceeds them until the actor stalls, as it exceeds the default bounds. */
+#define TRP_OVERFLOW_REFUSE_ASKS ((troupe_overflow_t)0x4000)
+
 /* ---- subscriptions --------------------------------------------------------------------------- */
 
 /* Whether any actor of the dispatcher is congested. */

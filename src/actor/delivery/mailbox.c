@@ -253,7 +253,10 @@ TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t
     }
     const bool may_overdraw = trp_congestion_offer(d, cell, message, arrival);
     if (mailbox_has_reached(cell, 1)) {
-        if (!may_overdraw && !(d->source_node == 0 && mailbox_is_state_change(d, message)) &&
+        const bool is_refused_ask =
+            (cell->flags & TRP_CELL_BOUNDED) != 0 && trp_id_is_ask(message->sender);
+        if ((!may_overdraw || is_refused_ask) &&
+            !(d->source_node == 0 && mailbox_is_state_change(d, message)) &&
             !mailbox_overflow(d, cell)) {
             trp_mailbox_note_drop(cell);
             return TROUPE_DROP_MAILBOX_FULL;

@@ -481,10 +481,17 @@ void trp_congestion_stashed(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
+/* A mailbox with bounds of its own has usually asked for drops. */
+static bool congestion_is_lossless(const troupe_actor_t *cell)
+{
+    return (cell->flags & TRP_CELL_BOUNDED) == 0 ||
+           cell->extra->overflow == TRP_OVERFLOW_REFUSE_ASKS;
+}
+
 bool trp_congestion_may_overdraw(trp_dispatcher_t *d, const troupe_actor_t *cell)
 {
     const trp_congestion_t *congestion = congestion_of(cell);
-    return (cell->flags & TRP_CELL_BOUNDED) == 0 && congestion != NULL && !congestion->is_stalled &&
+    return congestion_is_lossless(cell) && congestion != NULL && !congestion->is_stalled &&
            !congestion_is_left_behind(d, congestion) &&
            congestion->sampled_at <
                congestion->progress_at + trp_clock_from_ms(d->runtime->options.stall_ms);
@@ -534,7 +541,7 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
                    cell->mail_len >= CONGESTION_MEASURED_LEN) {
             (void)congestion_measure(d, cell);
         }
-        return !is_lossy && (cell->flags & TRP_CELL_BOUNDED) == 0;
+        return !is_lossy && congestion_is_lossless(cell);
     }
     trp_congestion_t *congestion = congestion_of(cell);
     const trp_backlog_t backlog = congestion_backlog(cell);

@@ -71,7 +71,8 @@ static troupe_err_t options_check(const troupe_behavior_t *behavior,
         return TROUPE_OK;
     }
     if (options->args_size > STATE_SIZE_MAX || (options->args == NULL && options->args_size != 0) ||
-        options->overflow > TROUPE_OVERFLOW_DROP_OLDEST ||
+        (options->overflow > TROUPE_OVERFLOW_DROP_OLDEST &&
+         options->overflow != TRP_OVERFLOW_REFUSE_ASKS) ||
         !directive_is_known(options->supervision.directive)) {
         return TROUPE_EINVAL;
     }

@@ -227,6 +227,11 @@ static troupe_err_t served_set_spawn(trp_served_t *served, const troupe_serve_op
     /* A request that finds the mailbox full is answered at once. */
     served->spawn.mailbox_len_max =
         options->queue_len_max != 0 ? options->queue_len_max : TRP_SERVANT_QUEUE_LEN;
+    /* The sender of a one-way call gets no answer, so only a limit that the program has set may drop its call. */
+    if (options->queue_len_max == 0 && served->spawn.mailbox_size_max == 0 &&
+        served->spawn.overflow == TROUPE_OVERFLOW_DROP_NEWEST) {
+        served->spawn.overflow = TRP_OVERFLOW_REFUSE_ASKS;
+    }
     return TROUPE_OK;
 }
 

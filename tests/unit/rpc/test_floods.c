@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Tests of an endpoint's clients that send more than a servant or they themselves can take. */
+/* Tests of callers that send more than a servant or they themselves can take. */
 
 #include <troupe/troupe.h>
 
@@ -15,6 +15,7 @@
 #include "node/node_private.h"
 #include "nodes.h"
 #include "rpc/call_window.h"
+#include "rpc/server/servant.h"
 #include "support/check.h"
 
 #define WAIT_MS 30000
@@ -319,6 +320,72 @@ static void calls_keep_their_order_when_their_session_is_trusted(void)
     scene_end(&scene);
 }
 
+#define BURST_LEN (TRP_SERVANT_QUEUE_LEN + 5000u)
+
+static _Atomic int burst_result;
+static const troupe_call_options_t keyed = {.size = sizeof(keyed), .key = {"k", 1}};
+
+static troupe_err_t burst_on_result(troupe_actor_t *self, void *state,
+                                    const troupe_result_t *result, void *context)
+{
+    (void)self;
+    (void)state;
+    (void)context;
+    atomic_store(&burst_result, (int)result->error);
+    return TROUPE_OK;
+}
+
+/* The node has one dispatcher, so the servant takes nothing meanwhile. */
+static troupe_err_t burst_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_proxy_t *proxy = *(troupe_proxy_t *const *)args;
+    (void)state;
+    for (uint32_t i = 0; i < BURST_LEN; i++) {
+        const calc_pair_t pair = {i, 0};
+        troupe_request_t request = calc_request(proxy, CALC_NOTE, &pair);
+        request.options = &keyed;
+        REQUIRE_OK(troupe_proxy_send(&request));
+    }
+    const calc_pair_t pair = {0, 0};
+    troupe_request_t request = calc_request(proxy, CALC_ADD, &pair);
+    request.options = &keyed;
+    return troupe_proxy_ask(self, &request, burst_on_result, NULL);
+}
+
+static void only_one_way_calls_exceed_the_default_queue(void)
+{
+    static const calc_desk_methods_t methods = {.add = desk_add, .note = desk_note};
+    static const troupe_behavior_t burst = {
+        .size = sizeof(burst), .name = "burst", .init = burst_init, .receive = desk_receive};
+    const troupe_servant_t servant = calc_desk_servant(&methods, NULL);
+    static const troupe_serve_options_t options[] = {
+        {.size = sizeof(*options), .queue_len_max = TRP_SERVANT_QUEUE_LEN},
+        {.size = sizeof(*options)},
+        {.size = sizeof(*options), .instances = TROUPE_INSTANCE_CALLER},
+        {.size = sizeof(*options), .instances = TROUPE_INSTANCE_KEY},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
+        troupe_node_t *node = node_up(NULL);
+        troupe_proxy_t *proxy = node_proxy(node);
+        const troupe_spawn_options_t spawn = {
+            .size = sizeof(spawn), .args = &proxy, .args_size = sizeof(proxy)};
+        troupe_ref_t ref;
+        atomic_store(&served, 0);
+        atomic_store(&burst_result, TROUPE_OK);
+        REQUIRE_OK(troupe_serve(node, &servant, &options[i], &ref));
+        REQUIRE_OK(troupe_proxy_wait(proxy, WAIT_MS));
+        REQUIRE_OK(troupe_node_spawn(node, &burst, &spawn, &ref));
+        if (options[i].instances == TROUPE_INSTANCE_SINGLE) { /* A host may take a retry. */
+            CHECK_EVENTUALLY(atomic_load(&burst_result) == TROUPE_EFULL, WAIT_MS);
+        }
+        const uint64_t len = i == 0 ? TRP_SERVANT_QUEUE_LEN : BURST_LEN;
+        CHECK_EVENTUALLY(atomic_load(&served) >= len, WAIT_MS);
+        troupe_proxy_close(&proxy);
+        node_end(&node);
+        CHECK_EQ_U64(atomic_load(&served), len);
+    }
+}
+
 /* Sends one batch at `now_ms`, whose probe takes `took_ms`. Returns its length. */
 static uint32_t window_batch(trp_call_window_t *window, uint64_t now_ms, uint64_t took_ms)
 {
@@ -360,6 +427,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_burst_of_large_calls_closes_no_client),
     CHECK_CASE(a_client_that_never_reads_is_slowed_and_then_closed),
     CHECK_CASE(calls_keep_their_order_when_their_session_is_trusted),
+    CHECK_CASE(only_one_way_calls_exceed_the_default_queue),
     CHECK_CASE(a_window_grows_despite_distance_and_shrinks_with_queueing),
     CHECK_CASE(quick_calls_leave_little_room_for_slow_ones),
 };
