@@ -386,6 +386,77 @@ static void only_one_way_calls_exceed_the_default_queue(void)
     }
 }
 
+static _Atomic uint64_t unsent_size;
+
+static void log_unsent(const troupe_log_record_t *record, void *user)
+{
+    static const char fields[] = "proxy.unsent service=calc.desk bytes=";
+    char line[512];
+    (void)user;
+    (void)troupe_log_format_text(record, line, sizeof(line));
+    const char *found = strstr(line, fields);
+    if (found != NULL && record->level == TROUPE_LOG_WARN) {
+        atomic_store(&unsent_size, strtoull(found + strlen(fields), NULL, 10));
+    }
+}
+
+/* Sends one-way calls until the socket is full, and closes the proxy. */
+static troupe_err_t closer_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_proxy_t *proxy = *(troupe_proxy_t *const *)args;
+    calc_pair_t pair = {0, 0};
+    const troupe_request_t request = calc_request(proxy, CALC_NOTE, &pair);
+    troupe_err_t err = TROUPE_OK;
+    (void)self;
+    (void)state;
+    while ((err = troupe_proxy_send(&request)) == TROUPE_OK) {
+        pair.a++;
+    }
+    CHECK_ERR(err, TROUPE_EFULL);
+    troupe_proxy_close(&proxy);
+    return TROUPE_OK;
+}
+
+static _Atomic bool is_frozen;
+
+static void scene_on_freeze(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)d;
+    (void)payload;
+    (void)size;
+    atomic_store(&is_frozen, true);
+    CHECK_EVENTUALLY(!atomic_load(&is_frozen), 4 * WAIT_MS);
+}
+
+static void a_closed_proxy_that_gives_up_logs_its_unsent_bytes(void)
+{
+    static const troupe_behavior_t closer = {
+        .size = sizeof(closer), .name = "closer", .init = closer_init, .receive = desk_receive};
+    const troupe_node_options_t options = {
+        .size = sizeof(options), .dispatchers = 1, .log = log_unsent};
+    troupe_node_t *node = NULL;
+    troupe_ref_t ref;
+    scene_t scene;
+    scene_begin(&scene, false);
+    const troupe_spawn_options_t spawn = {
+        .size = sizeof(spawn), .args = &scene.client, .args_size = sizeof(scene.client)};
+    REQUIRE_OK(trp_runtime_post(trp_node_runtime(scene.node), 0, scene_on_freeze, NULL, 0));
+    CHECK_EVENTUALLY(atomic_load(&is_frozen), WAIT_MS);
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_node_spawn(node, &closer, &spawn, &ref));
+    scene.client = NULL;
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    CHECK_EQ_U64(atomic_load(&rpc->lingering), 1);
+    CHECK_EQ_U64(atomic_load(&unsent_size), 0);
+    atomic_store(&rpc->linger_end_ns, 0); /* As if troupe_node_destroy had waited its time. */
+    CHECK_EVENTUALLY(atomic_load(&rpc->lingering) == 0, WAIT_MS);
+    CHECK_GT_U64(atomic_load(&unsent_size), 0);
+    node_end(&node);
+    atomic_store(&is_frozen, false);
+    scene_end(&scene);
+}
+
 /* Sends one batch at `now_ms`, whose probe takes `took_ms`. Returns its length. */
 static uint32_t window_batch(trp_call_window_t *window, uint64_t now_ms, uint64_t took_ms)
 {
@@ -428,6 +499,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_never_reads_is_slowed_and_then_closed),
     CHECK_CASE(calls_keep_their_order_when_their_session_is_trusted),
     CHECK_CASE(only_one_way_calls_exceed_the_default_queue),
+    CHECK_CASE(a_closed_proxy_that_gives_up_logs_its_unsent_bytes),
     CHECK_CASE(a_window_grows_despite_distance_and_shrinks_with_queueing),
     CHECK_CASE(quick_calls_leave_little_room_for_slow_ones),
 };
