@@ -136,7 +136,7 @@ static troupe_err_t session_on_answer(troupe_actor_t *self, void *state,
                         answer->rest.size, session->rules.frame_size_max);
         err = session_refuse(self, trp_load_le64(answer->head + TRP_ANSWER_ID_OFFSET), err, text);
     }
-    if (err != TROUPE_OK) {
+    if (err != TROUPE_OK && err != TROUPE_ESTOPPED) { /* A broken one ends after its input. */
         (void)!troupe_session_close(self);
     }
     session_pace(self, state);

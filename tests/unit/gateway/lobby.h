@@ -11,7 +11,9 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/un.h>
@@ -21,6 +23,7 @@
 
 #include "base/memory.h"
 #include "net/gateway/gateway.h"
+#include "net/gateway/session/session.h"
 #include "net/gateway/sockaddr.h"
 #include "support/runtime.h"
 
@@ -136,6 +139,14 @@ static inline void lobby_note_end(lobby_book_t *book, troupe_actor_t *self)
     atomic_fetch_add(&book->closed, 1);
 }
 
+/* In a session: waits until its client has reset the connection, and then sends an answer. */
+static inline troupe_err_t lobby_answer_too_late(troupe_actor_t *self)
+{
+    struct pollfd hangup = {.fd = trp_gateway_session_of(self)->poll.fd};
+    CHECK_EVENTUALLY(poll(&hangup, 1, 0) == 1, STAGE_PATIENCE_MS);
+    return troupe_session_send(self, "late", 4);
+}
+
 /* Never out of work, so that sessions have to let others have their turn. */
 static inline troupe_err_t restless_receive(troupe_actor_t *self, void *state,
                                             const troupe_message_t *message)
@@ -235,6 +246,13 @@ static inline bool client_is_closed(int fd)
 {
     uint8_t byte = 0;
     return recv(fd, &byte, 1, 0) == 0;
+}
+
+/* Whether the server's kernel has acknowledged all that was written. */
+static inline bool client_is_received(int fd)
+{
+    int size = 0;
+    return ioctl(fd, TIOCOUTQ, &size) == 0 && size == 0;
 }
 
 /* Closes with a reset. */

@@ -72,6 +72,11 @@ static troupe_err_t speaker_frame(troupe_actor_t *self, speaker_t *speaker,
     switch (message->size == 0 ? 'e' : body[0]) {
     case 'n':
         return speaker_number(speaker, body);
+    case 'p': /* Reads nothing more. */
+        trp_gateway_session_hold(trp_gateway_session_of(self), true);
+        return lobby_answer_too_late(self);
+    case 'l':
+        return lobby_answer_too_late(self);
     case 'h':
         return troupe_hold(self, 60000);
     case 't': /* For so long that the client is through with sending. */
@@ -468,6 +473,39 @@ static void a_reset_ends_the_session_as_lost(void)
     lobby_close(&lobby);
 }
 
+/* The session's first write fails while 2,000 frames wait in its socket. */
+static void reset_behind_input(const char *first)
+{
+    int client = enter();
+    CHECK_TRUE(client_send(client, first, 1));
+    CHECK_EVENTUALLY(atomic_load(&record.frames) == 1, STAGE_PATIENCE_MS);
+    send_numbers(client, 0, 2000);
+    CHECK_EVENTUALLY(client_is_received(client), STAGE_PATIENCE_MS);
+    client_reset(client);
+}
+
+static void a_failed_write_discards_no_input(void)
+{
+    begin();
+    reset_behind_input("l");
+    check_all_gone();
+    CHECK_EQ_U64(atomic_load(&record.frames), 2001);
+    CHECK_EQ_U64(atomic_load(&record.unordered), 0);
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_LOST);
+    CHECK_EQ_U64(lobby_traffic(&lobby).sent.unsent[TROUPE_UNSENT_LOST], 1);
+    lobby_close(&lobby);
+}
+
+static void a_broken_connection_ends_if_its_input_is_not_read(void)
+{
+    begin();
+    reset_behind_input("p");
+    check_all_gone();
+    CHECK_EQ_U64(atomic_load(&record.frames), 1);
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_LOST);
+    lobby_close(&lobby);
+}
+
 static void a_frame_that_is_none_ends_only_its_session(void)
 {
     begin();
@@ -643,6 +681,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(what_came_before_the_end_is_handled),
     CHECK_CASE(a_client_that_only_ends_its_stream_gets_all_answers),
     CHECK_CASE(a_reset_ends_the_session_as_lost),
+    CHECK_CASE(a_failed_write_discards_no_input),
+    CHECK_CASE(a_broken_connection_ends_if_its_input_is_not_read),
     CHECK_CASE(a_frame_that_is_none_ends_only_its_session),
     CHECK_CASE(an_actor_that_fails_is_stopped_and_its_client_told),
     CHECK_CASE(a_killed_session_s_client_is_told),

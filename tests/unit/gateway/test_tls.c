@@ -86,6 +86,9 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
         return speaker_flood(self, body);
     case 'n':
         return speaker_number(state, body);
+    case 'l':
+        atomic_fetch_add(&record.looks, 1);
+        return lobby_answer_too_late(self);
     case 'i':
         record.info.size = sizeof(record.info);
         CHECK_OK(troupe_session_get_tls(self, &record.info));
@@ -409,6 +412,28 @@ static void a_stream_that_ends_without_a_good_bye_is_lost(void)
     SSL_set_quiet_shutdown(client.ssl, 1);
     tls_client_leave(&client);
     finish();
+}
+
+static void a_failed_write_discards_no_input(void)
+{
+    tls_client_t client;
+    uint8_t body[5] = {'n'};
+    begin();
+    REQUIRE(enter(&client, &plain_wish));
+    CHECK_TRUE(tls_client_send(&client, "l", 1));
+    CHECK_EVENTUALLY(atomic_load(&record.looks) == 1, STAGE_PATIENCE_MS);
+    for (uint32_t i = 0; i < 100; i++) {
+        memcpy(body + 1, &i, sizeof(i));
+        CHECK_TRUE(tls_client_send(&client, body, sizeof(body)));
+    }
+    CHECK_EVENTUALLY(client_is_received(client.fd), STAGE_PATIENCE_MS);
+    client_reset(client.fd);
+    client.fd = -1;
+    SSL_set_quiet_shutdown(client.ssl, 1);
+    tls_client_leave(&client);
+    finish();
+    CHECK_EQ_U64(atomic_load(&record.numbers), 100);
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_LOST);
 }
 
 static void bytes_that_are_no_record_end_the_session(void)
@@ -980,6 +1005,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_has_ended_its_side_may_read_slowly),
     CHECK_CASE(what_a_client_is_sending_comes_after_the_good_bye_to_it),
     CHECK_CASE(a_stream_that_ends_without_a_good_bye_is_lost),
+    CHECK_CASE(a_failed_write_discards_no_input),
     CHECK_CASE(bytes_that_are_no_record_end_the_session),
     CHECK_CASE(what_is_no_handshake_never_becomes_a_session),
     CHECK_CASE(who_is_silent_has_to_go),

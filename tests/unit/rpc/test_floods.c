@@ -9,6 +9,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "calc.h"
@@ -168,8 +169,7 @@ static void scene_await_frames(const scene_t *scene, uint64_t len)
                      WAIT_MS);
 }
 
-/* Holds the servant, and lets the endpoint read a flood for it. */
-static void scene_flood(scene_t *scene, int method)
+static void scene_hold(scene_t *scene)
 {
     troupe_port_t *port = NULL;
     REQUIRE_OK(troupe_port_open(scene->node, &port));
@@ -177,6 +177,12 @@ static void scene_flood(scene_t *scene, int method)
                                 TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
     troupe_port_close(&port);
     REQUIRE_OK(troupe_inbox_receive(scene->inbox, WAIT_MS, &scene->hold));
+}
+
+/* Holds the servant, and lets the endpoint read a flood for it. */
+static void scene_flood(scene_t *scene, int method)
+{
+    scene_hold(scene);
     for (uint32_t i = 0; i < FLOOD_LEN; i++) {
         const calc_pair_t pair = {i, 1};
         const troupe_request_t request = calc_request(scene->client, method, &pair);
@@ -298,6 +304,61 @@ static troupe_err_t front_init(troupe_actor_t *self, void *state, const void *ar
     return TROUPE_OK;
 }
 
+static int scene_connect(const scene_t *scene)
+{
+    const troupe_listener_info_t info = scene_info(scene);
+    const struct sockaddr_in address = {
+        .sin_family = AF_INET,
+        .sin_port = htons((uint16_t)strtoul(strchr(info.address, ':') + 1, NULL, 10)),
+        .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    const int fd = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0);
+    return fd;
+}
+
+/* The body is the pair {a, 0}, packed. */
+static void call_write(int fd, int method, uint16_t a)
+{
+    uint8_t frame[4 + TRP_REQUEST_SIZE + 32];
+    size_t size = 0;
+    const trp_request_t head = {.kind = TRP_REQUEST_CALL,
+                                .flags = method == CALC_NOTE ? TRP_REQUEST_ONEWAY : 0,
+                                .method = calc_desk_service.methods[method].number,
+                                .left_ns = method == CALC_NOTE ? 0 : trp_clock_from_ms(WAIT_MS),
+                                .contract = calc_desk_service.hash,
+                                .id = a + 1u};
+    trp_request_put(frame + 4, &head);
+    REQUIRE_OK(troupe_layout_pack(&calc_pair_layout, &(calc_pair_t){a, 0},
+                                  frame + 4 + TRP_REQUEST_SIZE, 32, &size, NULL));
+    size += TRP_REQUEST_SIZE;
+    trp_store_le32(frame, (uint32_t)size);
+    REQUIRE(send(fd, frame, 4 + size, MSG_NOSIGNAL) == (ssize_t)(4 + size));
+}
+
+/* The first answer finds the connection broken, and the second is refused. The session is not reading by then. */
+static void one_way_calls_outlive_a_client_that_reads_no_answers(void)
+{
+    const uint16_t len = 6500;
+    const struct linger reset = {1, 0};
+    int unsent = 0;
+    scene_t scene;
+    scene_begin(&scene, false);
+    scene_hold(&scene);
+    const int fd = scene_connect(&scene);
+    for (uint16_t i = 0; i < len; i++) {
+        if (i == 0 || i == 100) {
+            call_write(fd, CALC_ADD, i);
+        }
+        call_write(fd, CALC_NOTE, i);
+    }
+    CHECK_EVENTUALLY(ioctl(fd, TIOCOUTQ, &unsent) == 0 && unsent == 0, WAIT_MS);
+    (void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+    (void)close(fd);
+    (void)scene_release(&scene);
+    CHECK_EVENTUALLY(atomic_load(&served) == len, WAIT_MS);
+    scene_end(&scene);
+}
+
 static void calls_keep_their_order_when_their_session_is_trusted(void)
 {
     static const troupe_behavior_t front = {
@@ -308,13 +369,7 @@ static void calls_keep_their_order_when_their_session_is_trusted(void)
     options.address = "127.0.0.1:0";
     options.session.behavior = &front;
     REQUIRE_OK(troupe_node_listen(scene.node, &options, &scene.listener));
-    const troupe_listener_info_t info = scene_info(&scene);
-    const struct sockaddr_in address = {
-        .sin_family = AF_INET,
-        .sin_port = htons((uint16_t)strtoul(strchr(info.address, ':') + 1, NULL, 10)),
-        .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    const int fd = socket(AF_INET, SOCK_STREAM, 0);
-    REQUIRE(connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0);
+    const int fd = scene_connect(&scene);
     CHECK_EVENTUALLY(atomic_load(&served) == FLOOD_LEN, WAIT_MS);
     (void)close(fd);
     scene_end(&scene);
@@ -497,6 +552,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(cancelled_calls_that_wait_never_start),
     CHECK_CASE(a_burst_of_large_calls_closes_no_client),
     CHECK_CASE(a_client_that_never_reads_is_slowed_and_then_closed),
+    CHECK_CASE(one_way_calls_outlive_a_client_that_reads_no_answers),
     CHECK_CASE(calls_keep_their_order_when_their_session_is_trusted),
     CHECK_CASE(only_one_way_calls_exceed_the_default_queue),
     CHECK_CASE(a_closed_proxy_that_gives_up_logs_its_unsent_bytes),

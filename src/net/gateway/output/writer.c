@@ -263,7 +263,7 @@ static bool writer_send(trp_gateway_session_t *session)
     ssize_t sent = session->transport->write(session, pieces, len);
     if (sent < 0) {
         if (errno != EAGAIN && errno != EINTR && errno != ENOBUFS) {
-            trp_gateway_session_break(session);
+            trp_gateway_session_break_output(session);
         }
         return false;
     }

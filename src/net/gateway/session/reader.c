@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
+#include "net/gateway/session/bytes_readable.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
 
@@ -374,6 +375,12 @@ static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *pla
 static bool reader_is_pending(const trp_gateway_session_t *session)
 {
     return session->transport->is_pending != NULL && session->transport->is_pending(session);
+}
+
+bool trp_reader_has_input(const trp_gateway_session_t *session)
+{
+    return session->shard->current == session || session->input.size > 0 ||
+           reader_is_pending(session) || trp_bytes_readable(session->poll.fd) > 0;
 }
 
 /* One read; ret_may_read says whether there may be more to read. */

@@ -23,6 +23,8 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
 
 /* Turns the buffered frames into dead letters after the actor has ended. */
 void trp_reader_drop_input(trp_gateway_session_t *session);
+/* Whether input may have arrived that the actor has not been given yet. */
+bool trp_reader_has_input(const trp_gateway_session_t *session);
 
 /* ---- the limit on frames per second ---------------------------------------------------------- */
 

@@ -22,6 +22,7 @@ _Static_assert(sizeof(trp_gateway_session_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS +
                "a session fits its block");
 
 static void session_start_timeouts(trp_gateway_session_t *session);
+static void session_arm(trp_gateway_session_t *session);
 
 /* ---- polling ---------------------------------------------------------------------- */
 
@@ -277,6 +278,9 @@ static void session_half_close(trp_gateway_session_t *session)
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end)
 {
     bool was_ended = session->is_ended && !session->is_half_closed;
+    if (session->is_broken && end == TROUPE_SESSION_BY_CLIENT) {
+        end = TROUPE_SESSION_LOST; /* A failed write has taken the socket's error. */
+    }
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = end;
     }
@@ -312,6 +316,21 @@ void trp_gateway_session_break(trp_gateway_session_t *session)
     if (session->cell != NULL) {
         trp_gateway_session_end(session, TROUPE_SESSION_LOST);
     }
+}
+
+void trp_gateway_session_break_output(trp_gateway_session_t *session)
+{
+    if (session->cell == NULL || session->is_ended || !trp_reader_has_input(session)) {
+        trp_gateway_session_break(session);
+        return;
+    }
+    session->is_broken = true;
+    session->is_send_closed = true;
+    trp_gateway_session_discard(session, TROUPE_UNSENT_LOST);
+    (void)shutdown(session->poll.fd, SHUT_RDWR); /* Ends the input, whatever the error was. */
+    session->frames_at_check = (uint32_t)session->frames_in;
+    trp_timeouts_restart(&session->timeouts, session->shard->d->now);
+    session_arm(session);
 }
 
 void trp_gateway_session_evict(trp_gateway_session_t *session)
@@ -489,11 +508,18 @@ static trp_timeouts_limits_t session_limits(const trp_gateway_session_t *session
     return limits;
 }
 
+/* A broken connection stays only while its session reads the remaining input. No other timeout applies. */
+static uint64_t session_broken_due(const trp_gateway_session_t *session)
+{
+    return session->timeouts.heard_ns + trp_clock_from_ms(TRP_GATEWAY_BROKEN_MS);
+}
+
 /* The alarm is left alone when it fires early enough. */
 static void session_arm(trp_gateway_session_t *session)
 {
     const trp_timeouts_limits_t limits = session_limits(session);
-    uint64_t due = trp_timeouts_due(&session->timeouts, &limits);
+    uint64_t due = session->is_broken ? session_broken_due(session)
+                                      : trp_timeouts_due(&session->timeouts, &limits);
     due = session->resume_ns < due ? session->resume_ns : due;
     if (due < session->alarm_ns && session->deadline.fn != session_on_poison_due &&
         session->deadline.fn != session_on_lost) {
@@ -559,6 +585,20 @@ static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
     session_arm(session);
 }
 
+static void session_check_broken(trp_gateway_session_t *session, uint64_t now)
+{
+    if (session->frames_at_check != (uint32_t)session->frames_in) {
+        session->frames_at_check = (uint32_t)session->frames_in;
+        trp_timeouts_restart(&session->timeouts, now);
+    }
+    if (session_broken_due(session) <= now) {
+        trp_gateway_session_end(session, TROUPE_SESSION_LOST);
+        trp_gateway_session_watch(session);
+        return;
+    }
+    session_arm(session);
+}
+
 void trp_gateway_session_resume(trp_gateway_session_t *session)
 {
     session->resume_ns = TRP_CLOCK_NEVER;
@@ -609,13 +649,18 @@ static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (session->is_ended) {
         return; /* Its actor is about to end. */
     }
-    if (session->is_paused) { /* A pause in reading is not the client's silence. */
+    /* A pause in reading is not the client's silence. */
+    if (session->is_paused && !session->is_broken) {
         trp_timeouts_restart(&session->timeouts, d->now);
     }
     if (session->resume_ns <= d->now) {
         trp_gateway_session_resume(session);
     }
-    session_check_timeouts(session, d->now);
+    if (session->is_broken) {
+        session_check_broken(session, d->now);
+    } else {
+        session_check_timeouts(session, d->now);
+    }
 }
 
 void trp_gateway_session_verify_at(trp_gateway_session_t *session, uint64_t due_ns)

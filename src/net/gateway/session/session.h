@@ -96,8 +96,9 @@ struct trp_gateway_session {
             trp_input_t input;
             uint32_t metered_size; /* Leading bytes of `input` that have their tokens. */
             union {
-                uint32_t taken_at_beat; /* Bytes sent before the last heartbeat; wraps. */
-                uint32_t left_at_check; /* Closing: unsent bytes at the last check; wraps. */
+                uint32_t taken_at_beat;   /* Bytes sent before the last heartbeat; wraps. */
+                uint32_t frames_at_check; /* Broken: `frames_in` at the last check; wraps. */
+                uint32_t left_at_check;   /* Closing: unsent bytes at the last check; wraps. */
             };
             trp_node_link_t dirty_link;       /* Linked while a flush is scheduled. */
             trp_node_link_t resume_link;      /* Linked while a read is scheduled. */
@@ -157,6 +158,8 @@ void trp_gateway_session_abort(trp_gateway_session_t *session, troupe_session_en
 void trp_gateway_session_verify_at(trp_gateway_session_t *session, uint64_t due_ns);
 /* Marks the connection as broken, discards its output, and ends the actor. */
 void trp_gateway_session_break(trp_gateway_session_t *session);
+/* The same after a failed write, but the actor first gets the input that has arrived. */
+void trp_gateway_session_break_output(trp_gateway_session_t *session);
 /* Refuses further sends, and half-closes once the output is empty. */
 void trp_gateway_session_shut(trp_gateway_session_t *session);
 /* Discards the queued output. */
