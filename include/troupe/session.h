@@ -169,7 +169,7 @@ typedef enum troupe_unsent {
     TROUPE_UNSENT_REPLACED, /* By a newer one with the same key: troupe_session_send_latest. */
     TROUPE_UNSENT_SLOW,     /* The client was disconnected: TROUPE_SESSION_SLOW. */
     TROUPE_UNSENT_LOST,     /* The connection broke, or the kernel refused a datagram. */
-    TROUPE_UNSENT_LATE,     /* The actor ended, and the client took nothing for 10 s. */
+    TROUPE_UNSENT_LATE,     /* The actor ended, and the client read too slowly. */
     TROUPE_UNSENT_STOPPED, /* The node stopped, a drain was over, or the session was killed before. */
     TROUPE_UNSENT_LEN
 } troupe_unsent_t;

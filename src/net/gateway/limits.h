@@ -35,6 +35,9 @@
 /* How long a closing session waits for its client to take more output, and at last to close. */
 #define TRP_GATEWAY_FLUSH_MS 10000u
 #define TRP_GATEWAY_LINGER_MS 2000u
+/* How long it waits in total: a fixed time, plus the time for its output at this rate. */
+#define TRP_GATEWAY_CLOSE_MS 60000u
+#define TRP_GATEWAY_CLOSE_BYTES_PER_S 1024u
 /* How long a session whose write has failed may read none of its remaining input. */
 #define TRP_GATEWAY_BROKEN_MS 10000u
 /* How long a session that was poisoned from outside may handle its earlier mail. */

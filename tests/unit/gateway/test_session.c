@@ -21,6 +21,8 @@ typedef struct record {
     _Atomic uint64_t refused;
     _Atomic uint64_t waiting;
     latest_t who; /* Session that opened. */
+    trp_gateway_session_t *_Atomic session;
+    _Atomic bool is_skipped;
 } record_t;
 
 static record_t record;
@@ -34,6 +36,7 @@ static troupe_err_t speaker_init(troupe_actor_t *self, void *state, const void *
     (void)state;
     CHECK_EQ_I64(memcmp(args, "args", 4), 0);
     latest_set(&record.who, troupe_self(self));
+    atomic_store(&record.session, trp_gateway_session_of(self));
     atomic_fetch_add(&record.book.opened, 1);
     return TROUPE_OK;
 }
@@ -496,6 +499,28 @@ static void a_failed_write_discards_no_input(void)
     lobby_close(&lobby);
 }
 
+static void on_skip(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_gateway_session_t *session = atomic_load(&record.session);
+    const uint64_t ns = trp_clock_from_ms(TRP_PAYLOAD(uint64_t, payload, size));
+    if (session->close_by_ns != 0) {
+        session->close_by_ns -= trp_min(ns, session->close_by_ns - 1);
+    }
+    session->left_at_check++;
+    trp_alarm_cancel(d, &session->deadline);
+    session->deadline.fn(d, &session->deadline);
+    atomic_store(&record.is_skipped, true);
+}
+
+/* Runs the timer of the closing session as if that time had passed, and its client had taken a byte. */
+static void skip(uint64_t ms)
+{
+    const uint32_t index = trp_id_dispatcher(latest_ref(&record.who).id);
+    atomic_store(&record.is_skipped, false);
+    REQUIRE_OK(trp_runtime_post(lobby.stage.node.runtime, index, on_skip, &ms, sizeof(ms)));
+    CHECK_EVENTUALLY(atomic_load(&record.is_skipped), STAGE_PATIENCE_MS);
+}
+
 static void a_broken_connection_ends_if_its_input_is_not_read(void)
 {
     begin();
@@ -503,6 +528,25 @@ static void a_broken_connection_ends_if_its_input_is_not_read(void)
     check_all_gone();
     CHECK_EQ_U64(atomic_load(&record.frames), 1);
     CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_LOST);
+    lobby_close(&lobby);
+}
+
+static void a_trickle_does_not_keep_a_closing_connection(void)
+{
+    uint8_t order[5] = {'f', 0, 0, 0, 0};
+    const uint32_t len = 5000;
+    begin();
+    int client = enter();
+    memcpy(order + 1, &len, sizeof(len));
+    CHECK_TRUE(client_send(client, order, sizeof(order)));
+    CHECK_TRUE(client_send(client, "q", 1));
+    CHECK_EVENTUALLY(atomic_load(&record.book.closed) == 1, STAGE_PATIENCE_MS);
+    skip(0);
+    skip(3600000); /* An hour is not too long for 5 MB. */
+    REQUIRE(lobby_info(&lobby).connections == 1);
+    skip(3600000);
+    CHECK_EQ_U64(lobby_info(&lobby).connections, 0);
+    (void)close(client);
     lobby_close(&lobby);
 }
 
@@ -683,6 +727,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_reset_ends_the_session_as_lost),
     CHECK_CASE(a_failed_write_discards_no_input),
     CHECK_CASE(a_broken_connection_ends_if_its_input_is_not_read),
+    CHECK_CASE(a_trickle_does_not_keep_a_closing_connection),
     CHECK_CASE(a_frame_that_is_none_ends_only_its_session),
     CHECK_CASE(an_actor_that_fails_is_stopped_and_its_client_told),
     CHECK_CASE(a_killed_session_s_client_is_told),

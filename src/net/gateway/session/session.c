@@ -84,18 +84,22 @@ void trp_gateway_session_lag(trp_gateway_session_t *session)
 }
 
 /* A closing connection stays while its client takes output. The kernel's part counts too, because input after the
- * close would reset the connection and discard that part. */
+ * close would reset the connection and discard that part. The total deadline ends a client that takes only a trickle. */
 static void session_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
     const uint32_t left =
         (uint32_t)(trp_gateway_session_waiting(session) + trp_bytes_unsent(session->poll.fd));
-    if (left != session->left_at_check) {
+    const uint64_t now = trp_dispatcher_now_exact(d);
+    if (session->close_by_ns == 0) {
+        session->close_by_ns = now + trp_clock_from_ms(TRP_GATEWAY_CLOSE_MS) +
+                               left / TRP_GATEWAY_CLOSE_BYTES_PER_S * TRP_NS_PER_S;
+    }
+    if (left != session->left_at_check && now < session->close_by_ns) {
         session->left_at_check = left;
-        trp_alarm_set(d, alarm,
-                      trp_dispatcher_now_exact(d) + trp_clock_from_ms(left > 0
-                                                                          ? TRP_GATEWAY_FLUSH_MS
-                                                                          : TRP_GATEWAY_LINGER_MS));
+        trp_alarm_set(
+            d, alarm,
+            now + trp_clock_from_ms(left > 0 ? TRP_GATEWAY_FLUSH_MS : TRP_GATEWAY_LINGER_MS));
         return;
     }
     trp_gateway_session_discard(session, TROUPE_UNSENT_LATE);
@@ -114,6 +118,7 @@ static void session_set_deadline(trp_gateway_session_t *session,
 static void session_linger(trp_gateway_session_t *session)
 {
     session->left_at_check = 0;
+    session->close_by_ns = 0;
     session_set_deadline(session, session_on_deadline, TRP_GATEWAY_LINGER_MS);
 }
 

@@ -114,7 +114,10 @@ struct trp_gateway_session {
     uint64_t since_ns;    /* When it was opened. */
     uint64_t
         drain_limit; /* Draining: first the `bytes_in` to read up to, then the deadline for mail. */
-    trp_token_bucket_fill_t frame_rate; /* Used if frames are rate-limited. */
+    union {
+        trp_token_bucket_fill_t frame_rate; /* Used if frames are rate-limited. */
+        uint64_t close_by_ns;               /* Closing: the total deadline; 0: not set yet. */
+    };
     uint64_t frames_in;
     uint64_t frames_out;
     uint64_t frames_refused;
