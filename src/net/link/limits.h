@@ -115,6 +115,9 @@ _Static_assert(
  * lane, credit for them would come so rarely that the peer could seem stalled. */
 #define TRP_LINK_LARGE_BULK_WINDOW(chunk_size) (4u * (chunk_size))
 #define TRP_LINK_BULK_FAST_MS 50u
+/* The chunk credit at which an ack is due, and the most bodies that can be completed before that. */
+#define TRP_LINK_BULK_ACK_SIZE (TRP_LINK_BULK_WINDOW / 8u * TRP_LINK_ACK_EIGHTHS)
+#define TRP_LINK_BULK_ENDS_MAX (TRP_LINK_BULK_ACK_SIZE / TRP_LINK_ORDINARY_SIZE_MAX)
 /* A peer with a shorter round trip is near: half a window in flight keeps it busy. */
 #define TRP_LINK_NEAR_US 1000u
 /* Bytes a stalled peer's queue may hold; more is dropped as "link queue full". */

@@ -36,6 +36,14 @@ static void credit_send(trp_peer_t *peer, const void *data, size_t size)
     }
 }
 
+static void credit_send_mark(trp_peer_t *peer, trp_frame_kind_t kind, uint64_t mark)
+{
+    uint8_t frame[TRP_WIRE_FRAME_SIZE];
+    trp_frame_header_t header = {.kind = (uint8_t)kind, .lane = TRP_LANE_CONTROL, .sequence = mark};
+    trp_wire_put_frame(frame, &header);
+    credit_send(peer, frame, sizeof(frame));
+}
+
 /* The control lane has no credit, but a peer parks its senders while much is unacknowledged. It sees no stall in
  * that, so this node ends the delay if its dispatchers are stuck. */
 static bool credit_delays_control(const trp_link_t *link, trp_peer_t *peer)
@@ -52,6 +60,10 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     trp_timer_cancel(link, &peer->ack_timer);
+    for (uint32_t i = 0; i < session->ends_len; i++) {
+        credit_send_mark(peer, TRP_FRAME_BULK_END, session->ends[i]);
+    }
+    session->ends_len = 0;
     session->frame_bytes_acked = trp_max(session->frame_bytes_acked, session->frame_bytes);
     session->chunk_bytes_acked = trp_max(session->chunk_bytes_acked, session->chunk_bytes);
     if (!credit_delays_control(link, peer)) {
@@ -168,8 +180,7 @@ static void credit_release_chunks(trp_link_t *link, trp_peer_t *peer)
         session->chunk_bytes += peer->late.kept;
         peer->late.kept = 0;
     }
-    if (session->chunk_bytes >=
-        session->chunk_bytes_acked + TRP_LINK_BULK_WINDOW / 8 * TRP_LINK_ACK_EIGHTHS) {
+    if (session->chunk_bytes >= session->chunk_bytes_acked + TRP_LINK_BULK_ACK_SIZE) {
         credit_ack(link, peer);
     } else {
         trp_credit_owe(link, peer);
@@ -181,6 +192,18 @@ troupe_err_t trp_credit_on_chunk(trp_link_t *link, trp_peer_t *peer, uint32_t si
     peer->late.kept += size;
     credit_release_chunks(link, peer);
     return trp_credit_fits_chunks(link, peer) ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+/* A frame of its own wakes three threads, which is a large part of the cost of a small body. */
+void trp_credit_end_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t id, uint64_t size)
+{
+    trp_session_t *session = &peer->session;
+    if (size < TRP_LINK_BULK_ACK_SIZE && session->ends_len < TRP_LINK_BULK_ENDS_MAX) {
+        session->ends[session->ends_len++] = id;
+        trp_credit_owe(link, peer);
+    } else {
+        credit_send_mark(peer, TRP_FRAME_BULK_END, id);
+    }
 }
 
 void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size)
@@ -241,14 +264,6 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
 }
 
 /* ---- pings ----------------------------------------------------------------------------------- */
-
-static void credit_send_mark(trp_peer_t *peer, trp_frame_kind_t kind, uint64_t mark)
-{
-    uint8_t frame[TRP_WIRE_FRAME_SIZE];
-    trp_frame_header_t header = {.kind = (uint8_t)kind, .lane = TRP_LANE_CONTROL, .sequence = mark};
-    trp_wire_put_frame(frame, &header);
-    credit_send(peer, frame, sizeof(frame));
-}
 
 static trp_silence_verdict_t credit_check_silence(const trp_link_t *link, trp_peer_t *peer)
 {

@@ -89,6 +89,9 @@ static inline bool trp_credit_fits_chunks(const trp_link_t *link, const trp_peer
                TRP_LINK_LARGE_CHUNK_SIZE;
 }
 
+/* Sends the BULK_END of a body. That of a small body goes with the next ack. */
+void trp_credit_end_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t id, uint64_t size);
+
 /* Schedules an ack within TRP_LINK_ACK_MS. */
 void trp_credit_owe(trp_link_t *link, trp_peer_t *peer);
 

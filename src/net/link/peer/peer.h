@@ -101,14 +101,16 @@ typedef struct trp_session {
     uint64_t frame_bytes, chunk_bytes;             /* Released by our dispatchers. */
     uint64_t frame_bytes_acked, chunk_bytes_acked; /* The values in the last ack. */
     uint64_t frame_received;                       /* Bytes received on the ordinary lane. */
-    uint64_t control_acked;  /* The control stream's sequence in the last ack. */
-    uint64_t control_ns;     /* When dispatchers last released a control frame, or had few. */
-    uint64_t frames_kept;    /* Released, but the credit waits for a large body. */
-    uint64_t chunk_ns;       /* When a chunk was last taken, or waited for memory. */
-    uint32_t deferrals;      /* trp_budget_deferrals at the last timed ack. */
-    uint32_t frames_owed;    /* Taken since the last ack. */
-    uint32_t answered;       /* Frames answered since the peer last answered a ping. */
-    uint64_t first_ordinary; /* Earlier sessions took the sequences below it. */
+    uint64_t control_acked; /* The control stream's sequence in the last ack. */
+    uint64_t control_ns;    /* When dispatchers last released a control frame, or had few. */
+    uint64_t frames_kept;   /* Released, but the credit waits for a large body. */
+    uint64_t chunk_ns;      /* When a chunk was last taken, or waited for memory. */
+    uint32_t deferrals;     /* trp_budget_deferrals at the last timed ack. */
+    uint32_t frames_owed;   /* Taken since the last ack. */
+    uint32_t answered;      /* Frames answered since the peer last answered a ping. */
+    uint32_t ends_len;
+    uint64_t ends[TRP_LINK_BULK_ENDS_MAX]; /* Bodies whose BULK_END goes with the next ack. */
+    uint64_t first_ordinary;               /* Earlier sessions took the sequences below it. */
     trp_direct_session_t direct;
 } trp_session_t;
 

@@ -118,17 +118,6 @@ void trp_bulk_lane_clear(trp_link_t *link, trp_peer_t *peer)
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-static void bulk_lane_send_end(trp_peer_t *peer, const trp_bulk_in_t *bulk)
-{
-    uint8_t frame[TRP_WIRE_FRAME_SIZE];
-    trp_frame_header_t header = {
-        .kind = TRP_FRAME_BULK_END, .lane = TRP_LANE_CONTROL, .sequence = bulk->id};
-    trp_wire_put_frame(frame, &header);
-    if (peer->session.is_up) {
-        (void)trp_socket_send(&peer->session.conn->lanes[TRP_LANE_CONTROL], frame, sizeof(frame));
-    }
-}
-
 /* Posts a complete or failed body to its dispatchers, once its stand-in has arrived. */
 static void bulk_lane_finish(trp_link_t *link, trp_peer_t *peer, trp_bulk_in_t *bulk)
 {
@@ -186,7 +175,7 @@ static troupe_err_t bulk_lane_take(trp_link_t *link, trp_peer_t *peer, trp_chunk
     /* Confirm the body when it is whole, and again if the sender missed that and starts over. */
     bool is_first = bulk->state != TRP_BULK_DONE && chunk.offset + bytes.size == chunk.size;
     if (is_first || chunk.offset == 0) {
-        bulk_lane_send_end(peer, bulk);
+        trp_credit_end_bulk(link, peer, bulk->id, chunk.size);
         err = trp_credit_answered(peer);
     }
     if (bulk->state != TRP_BULK_DONE) {
