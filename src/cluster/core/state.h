@@ -223,6 +223,7 @@ typedef struct trp_split_lease {
     uint64_t holder; /* The last writer on this node's side. */
     uint64_t renewed_at;
     uint64_t contested_at;    /* When a write from another side was last seen. */
+    uint64_t call_ns;         /* The longest answered call since all members were reachable. */
     uint64_t confirmed_until; /* Raw. */
     uint64_t term;            /* 0: this cluster was never seen to hold the lease. */
     uint64_t founded;         /* The id of the cluster for which this seeker has taken the lease. */

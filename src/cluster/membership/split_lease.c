@@ -19,6 +19,8 @@
 #define LEASE_RENEW_NS (900 * TRP_NS_PER_MS)
 #define LEASE_STEP_IN_NS (1900 * TRP_NS_PER_MS) /* Then another member replaces the holder. */
 #define LEASE_QUIET_NS (3 * TRP_NS_PER_S)
+/* With a slow database, also so many calls: another side reads and writes, and repeats both if its write is second. */
+#define LEASE_QUIET_CALLS 4u
 #define LEASE_ABANDONED_NS (5 * TRP_NS_PER_S) /* The wait if all listed voters seem gone. */
 #define LEASE_FRESH_NS (7 * TRP_NS_PER_S)     /* Two calls that nearly time out. */
 #define LEASE_ALIEN_WRITES 3u                 /* So many show that their writers live. */
@@ -451,6 +453,8 @@ void trp_split_lease_exchange(trp_cluster_core_t *core, trp_lease_exchange_t *ex
         core->lease.is_answering = false;
         return;
     }
+    const uint64_t call_ns = core->time.raw - trp_min(core->time.raw, exchange->asked_at);
+    core->lease.call_ns = is_calm ? call_ns : trp_max(core->lease.call_ns, call_ns);
     lease_observe(core, &record, exchange->version);
     if (core->phase == TRP_PHASE_SEEKING) {
         lease_seek(core, &record, exchange);
@@ -468,6 +472,9 @@ bool trp_split_lease_is_confirmed(const trp_cluster_core_t *core)
 
 bool trp_split_lease_is_uncontested(const trp_cluster_core_t *core)
 {
+    const trp_split_lease_t *lease = &core->lease;
+    const uint64_t since = trp_max(lease->contested_at, core->split.since);
     return trp_split_lease_is_confirmed(core) &&
-           core->time.now >= core->lease.contested_at + LEASE_QUIET_NS;
+           core->time.now >= lease->contested_at + LEASE_QUIET_NS &&
+           core->time.now >= since + LEASE_QUIET_CALLS * lease->call_ns;
 }
