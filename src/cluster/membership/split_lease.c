@@ -338,13 +338,20 @@ static bool lease_lists_a_member(const trp_cluster_core_t *core, const lease_rec
     return false;
 }
 
+/* All members stop together. Otherwise each would rejoin the rest, and the cluster would never end. */
+static void lease_yield(trp_cluster_core_t *core)
+{
+    trp_gossip_send_all(core, TRP_WIRE_YIELD);
+    trp_view_stop(core, TRP_STOP_YIELDED);
+}
+
 /* The record names no member. Either others have taken the lease, or it is from before: the strategy is new, the
  * database was restored, or all voters were replaced during an outage. */
 static void lease_on_alien(trp_cluster_core_t *core, const lease_record_t *record, trp_buf_t *out)
 {
     const trp_split_lease_t *lease = &core->lease;
     if (record->cluster != 0 && lease->alien_writes >= LEASE_ALIEN_WRITES) {
-        trp_view_stop(core, TRP_STOP_YIELDED);
+        lease_yield(core);
     } else if (record->cluster == 0 || record->term < lease->term || lease_has_expired(core) ||
                (record->cluster == core->cluster &&
                 lease_has_stood_still(core, LEASE_ABANDONED_NS))) {
@@ -377,8 +384,7 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
             return;
         }
     } else if (lease->term != 0 && record->term > lease->term) {
-        trp_gossip_send_all(core, TRP_WIRE_YIELD);
-        trp_view_stop(core, TRP_STOP_YIELDED);
+        lease_yield(core);
         return;
     }
     /* A verdict also holds if its winners are gone, so it is applied before the record is replaced. */
