@@ -145,21 +145,3 @@ troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
     errno = saved;
     return is_done ? TROUPE_OK : TROUPE_ESYSTEM;
 }
-
-void trp_file_working_folder(char ret_folder[PATH_MAX])
-{
-    if (getcwd(ret_folder, PATH_MAX) == NULL || ret_folder[0] != '/' ||
-        access(ret_folder, X_OK) != 0) {
-        ret_folder[0] = '\0';
-    }
-}
-
-bool trp_file_resolve(const char *folder, const char *path, char *out, size_t capacity)
-{
-    if (folder[0] == '\0' || path[0] == '\0' || path[0] == '/' ||
-        strlen(folder) + 1 + strlen(path) >= capacity) {
-        return false;
-    }
-    trp_text_format(out, capacity, "%s/%s", strcmp(folder, "/") == 0 ? "" : folder, path);
-    return true;
-}

@@ -8,7 +8,6 @@
 #ifndef TROUPE_BASE_FILE_H
 #define TROUPE_BASE_FILE_H
 
-#include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -25,12 +24,5 @@ troupe_err_t trp_file_read_secret(const char *path, size_t size_max, char **ret_
 /* Makes the bytes the whole of the file: written beside it, brought to the disk, and put in its place at
  * once, so that a crash leaves the old file or the new one. ESYSTEM: errno says why; ENOMEM. */
 troupe_err_t trp_file_replace(const char *path, const void *data, size_t size);
-
-/* Writes the working folder, or "" if the process cannot reach it by an absolute path. */
-void trp_file_working_folder(char ret_folder[PATH_MAX]);
-
-/* Writes the path that a relative `path` has in `folder`. False, and nothing is written: `path` is absolute, one of the
- * two is empty, or the result does not fit. */
-bool trp_file_resolve(const char *folder, const char *path, char *out, size_t capacity);
 
 #endif

@@ -13,10 +13,8 @@
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/cond.h"
-#include "base/file.h"
 #include "base/memory.h"
 #include "base/random.h"
-#include "base/text.h"
 #include "base/thread.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
@@ -101,7 +99,7 @@ static troupe_err_t node_make_modules(trp_node_t *node, const trp_known_peers_t 
     return err == TROUPE_OK ? trp_lookup_init(node) : err;
 }
 
-static troupe_err_t node_create(const troupe_node_options_t *options, const char *folder,
+static troupe_err_t node_create(const troupe_node_options_t *options,
                                 const trp_known_peers_t *inherited, troupe_node_t **ret_node)
 {
     char problem[TRP_OPTION_PROBLEM_SIZE];
@@ -112,7 +110,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options, const char
     if (node == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_settings_init(&node->settings, options, folder, problem);
+    troupe_err_t err = trp_settings_init(&node->settings, options, problem);
     if (err != TROUPE_OK) {
         node_complain(options, problem);
         trp_free(node);
@@ -136,9 +134,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options, const char
 troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_node_t **ret_node)
 {
     TRP_DEFER_CANCEL();
-    char folder[PATH_MAX];
-    trp_file_working_folder(folder);
-    return node_create(options, folder, NULL, ret_node);
+    return node_create(options, NULL, ret_node);
 }
 
 troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
@@ -154,10 +150,8 @@ troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_n
     trp_known_peers_t *inherited =
         cluster != NULL ? trp_memdup(trp_node_cluster_peers(cluster), sizeof(*inherited)) : NULL;
     bool has_failed = cluster != NULL && inherited == NULL;
-    char folder[PATH_MAX];
-    trp_text_copy(folder, sizeof(folder), trp_node_of(*node)->settings.folder);
     troupe_node_destroy(node);
-    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, folder, inherited, node);
+    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, inherited, node);
     trp_free(inherited);
     return err;
 }

@@ -170,14 +170,6 @@ int trp_fake_access(const char *path, int mode)
     return trp_fiber_host() == NULL ? access(path, mode) : trp_fake_stat(path, &about);
 }
 
-/* A simulated host has no folders, so its paths stay as they are. */
-TRP_FAKE(getcwd);
-char *trp_fake_getcwd(char *out TRP_UNUSED, size_t size TRP_UNUSED)
-{
-    errno = ENOENT;
-    return NULL;
-}
-
 TRP_FAKE_FAILS(lstat, ENOENT);
 TRP_FAKE_FAILS(chmod, EPERM);
 TRP_FAKE_FAILS(fchmod, EPERM);

@@ -499,7 +499,7 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
     size_t size = config->values.node.size; /* The size that the program's headers declare. */
     troupe_err_t err = trp_settings_check_build(&config->values, problem);
     if (err == TROUPE_OK) {
-        err = trp_settings_init(&settings, troupe_config_node_options(config), "", problem);
+        err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
     }
     config->values.node.size = size;
     if (err == TROUPE_OK) {

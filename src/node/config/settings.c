@@ -6,13 +6,10 @@
 #include "node/config/settings.h"
 
 #include <string.h>
-#include <sys/un.h>
-#include <unistd.h>
 
 #include <troupe/cluster.h>
 
 #include "base/assert.h"
-#include "base/file.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
@@ -55,42 +52,6 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
         }
     }
     return trp_settings_check_build(&settings->values, ret_problem);
-}
-
-/* ---- paths ------------------------------------------------------------------------------------- */
-
-static troupe_err_t settings_resolve(trp_settings_t *settings, const char **path)
-{
-    const troupe_node_options_t *node = &settings->values.node;
-    const bool is_socket = path == &node->admin_socket;
-    const bool may_be_missing = is_socket || path == &node->peers_file || path == &node->seeds_file;
-    char whole[PATH_MAX];
-    const size_t capacity = is_socket ? sizeof((struct sockaddr_un){0}.sun_path) : sizeof(whole);
-    if (*path == NULL || !trp_file_resolve(settings->folder, *path, whole, capacity)) {
-        return TROUPE_OK;
-    }
-    /* Errors hide a secret that was given in place of its file, but would not recognize it behind a folder. */
-    if (!may_be_missing && access(whole, F_OK) != 0 && !trp_text_is_path(*path)) {
-        return TROUPE_OK;
-    }
-    *path = trp_arena_keep(&settings->arena, whole, strlen(whole));
-    return *path != NULL ? TROUPE_OK : TROUPE_ENOMEM;
-}
-
-/* The node opens its files again while it runs, and the program may have called chdir by then. */
-static troupe_err_t settings_resolve_paths(trp_settings_t *settings, const char *folder)
-{
-    settings->folder = trp_arena_keep(&settings->arena, folder, strlen(folder));
-    troupe_err_t err = settings->folder != NULL
-                           ? settings_resolve(settings, &settings->values.node.store_url_file)
-                           : TROUPE_ENOMEM;
-    for (size_t i = 0; i < trp_option_len() && err == TROUPE_OK; i++) {
-        const trp_option_t *option = trp_option_at(i);
-        if (option->kind == TRP_OPTION_PATH) {
-            err = settings_resolve(settings, (void *)((char *)&settings->values + option->offset));
-        }
-    }
-    return err;
 }
 
 /* ---- addresses --------------------------------------------------------------------------------- */
@@ -291,7 +252,7 @@ troupe_err_t trp_settings_check_build(const trp_option_values_t *values, char *r
 }
 
 static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_options_t *options,
-                                  const char *folder, char *ret_problem)
+                                  char *ret_problem)
 {
     static troupe_err_t (*const steps[])(trp_settings_t *, char *) = {
         settings_take_addresses, settings_take_keys,   settings_check_exposure,
@@ -299,7 +260,6 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
         settings_check_link,
     };
     troupe_err_t err = settings_adopt(settings, options, ret_problem);
-    err = err == TROUPE_OK ? settings_resolve_paths(settings, folder) : err;
     for (size_t i = 0; i < TRP_ARRAY_LEN(steps) && err == TROUPE_OK; i++) {
         err = steps[i](settings, ret_problem);
     }
@@ -310,7 +270,7 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
 }
 
 troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_options_t *options,
-                               const char *folder, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+                               char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_ASSERT(settings != NULL);
     TRP_ASSERT(options != NULL);
@@ -318,7 +278,7 @@ troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_optio
     memset(settings, 0, sizeof(*settings));
     trp_arena_init(&settings->arena);
     settings->modules = &trp_modules;
-    troupe_err_t err = settings_fill(settings, options, folder, ret_problem);
+    troupe_err_t err = settings_fill(settings, options, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(settings);
     }

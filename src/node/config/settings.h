@@ -37,7 +37,6 @@ typedef struct trp_settings_group {
 typedef struct trp_settings {
     trp_arena_t arena;
     trp_option_values_t values;
-    const char *folder; /* Relative paths were resolved in it; "": they were left as they are. */
     bool has_links;
     bool has_keys;
     trp_node_address_t bind;
@@ -59,9 +58,9 @@ bool trp_node_options_read(const troupe_node_options_t *given, troupe_node_optio
 bool trp_node_options_have_topics(const troupe_node_options_t *options);
 
 /* EINVAL: the struct's size is unknown; ECONFIG, EPERM: `ret_problem` says what and what to do, as
- * "key: ..."; ENOMEM. On error there is nothing to fini. `folder` is copied. */
+ * "key: ..."; ENOMEM. On error there is nothing to fini. */
 troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_options_t *options,
-                               const char *folder, char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 void trp_settings_fini(trp_settings_t *settings);
 
 /* ECONFIG, with a problem: an option of a module that this build lacks is not at its default. */

@@ -99,8 +99,7 @@ trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
     char problem[TRP_OPTION_PROBLEM_SIZE];
     char log_file[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
     trp_settings_t settings;
-    troupe_err_t err =
-        trp_settings_init(&settings, troupe_config_node_options(config), "", problem);
+    troupe_err_t err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
     if (err != TROUPE_OK) {
         trp_program_complain(name, "%s", problem[0] != '\0' ? problem : troupe_err_text(err));
         return TRP_EXIT_FAILED;

@@ -24,7 +24,6 @@
 #include <troupe/node.h>
 
 #include "base/clock.h"
-#include "base/file.h"
 #include "base/latch.h"
 #include "base/text.h"
 #include "base/thread.h"
@@ -148,13 +147,8 @@ static void node_read_config(node_program_t *program)
 static bool node_open_log(node_program_t *program)
 {
     char format[8];
-    char folder[PATH_MAX];
-    char given[NODE_PATH_SIZE];
-    trp_file_working_folder(folder);
-    trp_program_config_text(program->config, "log.file", given, sizeof(given));
-    if (!trp_file_resolve(folder, given, program->log_file, sizeof(program->log_file))) {
-        trp_text_copy(program->log_file, sizeof(program->log_file), given);
-    }
+    trp_program_config_text(program->config, "log.file", program->log_file,
+                            sizeof(program->log_file));
     trp_program_config_text(program->config, "log.format", format, sizeof(format));
     const char *path = program->log_file[0] != '\0' ? program->log_file : NULL;
     if (!trp_log_sink_open(&program_sink, path, strcmp(format, "json") == 0)) {

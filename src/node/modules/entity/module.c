@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "base/file.h"
 #include "base/number.h"
 #include "durable/durable.h"
 #include "entity/entities.h"
@@ -364,20 +363,6 @@ static troupe_err_t admin_entities(trp_admin_session_t *session, const trp_admin
 
 /* ---- options and life ------------------------------------------------------------------------ */
 
-/* The URL of a program's own engine need not be a path. A folder's name may make a path look like another kind of URL. */
-static troupe_err_t entity_resolve_url(trp_settings_t *settings)
-{
-    troupe_node_options_t *own = &settings->values.node;
-    char path[PATH_MAX];
-    if (own->store_url == NULL || own->store_create != NULL ||
-        !trp_file_resolve(settings->folder, own->store_url, path, sizeof(path)) ||
-        !trp_store_is_sqlite(own->store_url) || !trp_store_is_sqlite(path)) {
-        return TROUPE_OK;
-    }
-    own->store_url = trp_arena_keep(&settings->arena, path, strlen(path));
-    return own->store_url != NULL ? TROUPE_OK : TROUPE_ENOMEM;
-}
-
 static troupe_err_t entity_check_options(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *own = &settings->values.node;
@@ -387,7 +372,7 @@ static troupe_err_t entity_check_options(trp_settings_t *settings, char *ret_pro
         return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.split_brain",
                                   "lease needs PostgreSQL in store.url, on every node");
     }
-    return entity_resolve_url(settings);
+    return TROUPE_OK;
 }
 
 static void entity_warn(const trp_settings_t *settings, const trp_problems_t *warnings)
