@@ -17,8 +17,7 @@
 #define TRP_COLD __attribute__((cold))
 #define TRP_WEAK __attribute__((weak))
 #define TRP_HIDDEN __attribute__((visibility("hidden")))
-/* The priority puts it before a program's static constructors in a static link too. */
-#define TRP_AT_LOAD __attribute__((constructor(101)))
+#define TRP_AT_LOAD __attribute__((constructor))
 #define TRP_UNUSED __attribute__((unused))
 #define TRP_MUST_USE __attribute__((warn_unused_result))
 #define TRP_MALLOC __attribute__((malloc, warn_unused_result))

@@ -31,5 +31,5 @@ ninja -j "$(nproc)" -k 0 troupe_shared troupe troupec
 
 # The links above have shown that musl has every function. This one leaves out the libraries that hello does not call.
 musl-gcc -static -o hello -I "$source/include" "$source/examples/hello/hello.c" libtroupe.a "/usr/lib/$system/libz.a" \
-    -Wl,--unresolved-symbols=ignore-all,--defsym=OPENSSL_init_crypto=getpid # The library calls it, and ignores the result.
+    -Wl,--unresolved-symbols=ignore-all,--defsym=OPENSSL_init_crypto=getpid # Every node calls it, and ignores the result.
 timeout 60 ./hello

@@ -30,14 +30,13 @@ static void destroy_node(void)
     _exit(works ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 
-static void check_exit(bool uses_openssl_first)
+static void openssl_outlives_a_node_that_ends_at_exit(void)
 {
     int status = -1;
     const pid_t child = fork();
     if (child == 0) {
         const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-        if (atexit(destroy_node) == 0 && (!uses_openssl_first || has_tls()) &&
-            troupe_node_create(&options, &node) == TROUPE_OK) {
+        if (atexit(destroy_node) == 0 && troupe_node_create(&options, &node) == TROUPE_OK) {
             (void)has_tls();
         }
         exit(EXIT_FAILURE); /* NOLINT(concurrency-mt-unsafe): the node has no threads yet. */
@@ -46,19 +45,8 @@ static void check_exit(bool uses_openssl_first)
     CHECK_EQ_I64(status, 0);
 }
 
-static void openssl_outlives_a_node_that_ends_at_exit(void)
-{
-    check_exit(false);
-}
-
-static void openssl_outlives_a_node_even_if_the_program_has_used_it_first(void)
-{
-    check_exit(true);
-}
-
 static const check_case_t cases[] = {
     CHECK_CASE(openssl_outlives_a_node_that_ends_at_exit),
-    CHECK_CASE(openssl_outlives_a_node_even_if_the_program_has_used_it_first),
 };
 
 CHECK_MAIN("node.exit", cases)

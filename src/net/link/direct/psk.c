@@ -11,7 +11,6 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include "base/attr.h"
 #include "base/memory.h"
 #include "base/text.h"
 
@@ -90,9 +89,7 @@ static unsigned psk_on_server(SSL *ssl, const char *identity, unsigned char *ret
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-/* At exit, a node may still run or be stopped, so OpenSSL must not free its state. Only the process's first call of
- * OpenSSL decides that. This also covers the gateway's TLS, because every node links this file. */
-static TRP_AT_LOAD void psk_disable_openssl_cleanup(void)
+void trp_psk_disable_openssl_cleanup(void)
 {
     (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
 }
@@ -103,6 +100,7 @@ trp_psk_context_t *trp_psk_context_create(uint64_t uid, trp_psk_find_fn find, vo
     if (context == NULL) {
         return NULL;
     }
+    trp_psk_disable_openssl_cleanup();
     SSL_CTX *ssl = SSL_CTX_new(TLS_method());
     BIO_METHOD *method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "troupe lane");
     *context = (trp_psk_context_t){ssl, method, uid, find, user};
