@@ -155,7 +155,7 @@ def show(figure, holds, bound, worst):
             measured += f" ({number(worst['median'])}, {number(worst['min'])}, {number(worst['max'])})"
         elif figure["field"] == "ratio":
             measured += f" [{number(worst['median'])}, {number(worst['min'])}, {number(worst['max'])}]"
-        ratio = number(worst["ratio"])
+        ratio = number(worst.get("ratio"))
     limit = limit_text(figure, bound)
     verdict = "holds" if holds else "FALLS SHORT"
     if not figure["is_judged"]:

@@ -112,7 +112,7 @@ def write(listed: list[Figure], machine: str, results: Results) -> None:
     replace(PAGE, "machine", machine)
     for group in {figure["group"] for figure in listed}:
         replace(PAGE, group, table([figure for figure in listed if figure["group"] == group], results))
-    ratios = {figure["name"]: figures.judge(figure, results[figure["command"]])[2]["ratio"] for figure in listed}
+    ratios = {figure["name"]: figures.judge(figure, results[figure["command"]])[2].get("ratio") for figure in listed}
     replace(ROOT / "README.md", "figures", headlines(ratios))
     draw(results)
 
