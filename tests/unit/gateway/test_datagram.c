@@ -346,14 +346,15 @@ static uint64_t handled_or_dropped(void)
 }
 
 /* Its actor is not born yet when the last of them is read. All keep their sockets: who got the port of one before
- * would get its session, too. A dispatcher that is taken off its processor in the middle may drop some all the same: hence
- * most rounds, not all, and fewer in a build that is slow. */
+ * would get its session, too. The time slice is so long that the actor never counts as busy, however slow the build. */
 static void a_burst_that_begins_a_session_is_not_dropped(void)
 {
     static uint8_t burst[64 * 5];
     int clients[20];
     uint32_t whole = 0;
-    begin();
+    prepare();
+    lobby.runtime.slice_ns = 1000 * TRP_NS_PER_S;
+    lobby_start(&lobby);
     for (uint32_t round = 0; round < TRP_ARRAY_LEN(clients); round++) {
         uint64_t before = handled_or_dropped();
         uint64_t frames = atomic_load(&record.frames);
@@ -373,7 +374,7 @@ static void a_burst_that_begins_a_session_is_not_dropped(void)
         (void)close(clients[round]);
     }
     CHECK_LE_U64(atomic_load(&record.unordered), lobby_info(&lobby).dropped.busy); /* Gaps. */
-    CHECK_LT_U64(TRP_ARRAY_LEN(clients) / 2 / check_slowness(), whole);
+    CHECK_EQ_U64(whole, TRP_ARRAY_LEN(clients));
     end();
 }
 
