@@ -352,8 +352,9 @@ def without_descriptors_others_wait_and_the_neighbours_are_served():
     with Gate(files=64) as gate, Neighbours(gate) as neighbours:
         neighbours.look()
         crowd = [connect(gate) for _ in range(200)]
-        wait(PATIENCE, "no descriptor is left", lambda: gate.files() >= 60)
+        wait(PATIENCE, "only the reserve of descriptors is left", lambda: gate.files() >= 48)
         neighbours.look()
+        assert gate.files() <= 52, "clients have taken the reserve"
         for connection in crowd:
             connection.close()
         wait(PATIENCE, "all came and went", lambda: gate.info()["connections"] == NEIGHBOURS)

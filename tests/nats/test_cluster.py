@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import errno
 import json
+import os
 import select
 import signal
 import socket
@@ -15,8 +16,8 @@ import subprocess
 import threading
 import time
 
-from harness import (ACTORS, IS_FULL, NO_RESPONDERS, PROGRAMS, WAIT_S, Client, Node, block, connect, equal, pub, run,
-                     scratch_file, start, sync, until)
+from harness import (ACTORS, IS_FULL, NO_RESPONDERS, PROGRAMS, TOOL, WAIT_S, Client, Node, block, connect, equal, pub,
+                     run, scratch_file, start, sync, until)
 
 POOL = concurrent.futures.ThreadPoolExecutor()
 
@@ -84,6 +85,22 @@ def test_a_subscription_reaches_other_nodes_before_the_next_publish(a, b):
         client.send(f"UNSUB {i - 1}\r\nSUB result.{i} {i}\r\n" + pub("fresh", f"result.{i}"))
         worker.send(pub(worker.read().body))
         equal(client.read().sid, str(i))
+
+
+def test_clients_leave_descriptors_for_links_and_the_monitor(*_):
+    node = Node("--dispatchers.threads=2", program=("prlimit", "--nofile=256:256", TOOL, "node"), seed=True)
+    first, early = Node(program=ACTORS, seed=node), Client(node)
+    with contextlib.ExitStack() as stack:
+        crowd = [stack.enter_context(socket.create_connection(("127.0.0.1", node.port))) for _ in range(300)]
+        for each in crowd:
+            each.sendall(connect().encode())
+        until(lambda: len(os.listdir(f"/proc/{node.process.pid}/fd")) >= 200)
+        until(lambda: early.request("c.echo", "x").body == "x")
+        late = subscriber(Node(seed=first), "SUB late 1\r\n", first)
+        until(lambda: early.flush(pub("late")) == [] and late.flush())
+        assert node.metric("nats_clients") > 100
+        assert "no file descriptors" not in node.log(), node.log()
+    equal(Client(node).flush(), [])
 
 
 def test_a_frozen_member_does_not_stop_new_subscriptions(*_):

@@ -28,6 +28,7 @@ typedef struct trp_gateway {
      * it starts. May be NULL. */
     void (*read_protocol)(const struct troupe_protocol *protocol, uint64_t *ret_counts);
     trp_slow_clients_board_t slow_clients;
+    _Atomic uint32_t peers; /* The other members of the cluster, whose links need descriptors. */
     /* Set these before the runtime starts. */
     size_t output_size_max; /* The limit on queued output for all clients. */
     uint64_t gather_ns_max; /* The longest delay for batching output. */

@@ -16,6 +16,7 @@
 #include "net/gateway/listener/handshake.h"
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/listener/proxy_header.h"
+#include "net/gateway/listener/reserve.h"
 #include "net/gateway/shard.h"
 #include "net/gateway/stats/disconnect_log.h"
 
@@ -435,6 +436,10 @@ static bool acceptor_can_go_on(int error)
 /* Accepts one connection. Returns 0 to continue, or an errno (EAGAIN if the backlog is empty). */
 static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
 {
+    if (trp_gateway_reserve_is_reached(acceptor->listener, acceptor->shard->gateway,
+                                       acceptor->poll.fd)) {
+        return EMFILE;
+    }
     acceptor_handoff_t handoff = {.listener = acceptor->listener,
                                   .client.size = sizeof(handoff.client.address)};
     handoff.client.fd = accept4(acceptor->poll.fd, (struct sockaddr *)&handoff.client.address,

@@ -483,6 +483,21 @@ static troupe_err_t gateway_end_sessions(trp_node_t *node, uint64_t deadline_ns)
                              trp_min(trp_clock_now() + wish_ns, deadline_ns));
 }
 
+static void gateway_on_member(trp_node_t *node, trp_dispatcher_t *d,
+                              const troupe_member_event_t *event)
+{
+    (void)d;
+    _Atomic uint32_t *peers = &node->modules.gateway->peers;
+    if (event->member.is_self) {
+        return;
+    }
+    if (event->kind == TROUPE_MEMBER_EVENT_JOINED) {
+        atomic_fetch_add_explicit(peers, 1, memory_order_relaxed);
+    } else if (event->kind == TROUPE_MEMBER_EVENT_REMOVED) {
+        atomic_fetch_sub_explicit(peers, 1, memory_order_relaxed);
+    }
+}
+
 static void gateway_destroy(trp_node_t *node)
 {
     trp_gateway_destroy(&node->modules.gateway);
@@ -493,6 +508,7 @@ const trp_module_t trp_gateway_module = {
     .create = gateway_create,
     .phases[TRP_PHASE_END_SESSIONS] = gateway_end_sessions,
     .destroy = gateway_destroy,
+    .on_member = gateway_on_member,
     .admin_ops[TRP_ADMIN_SESSIONS] = gateway_sessions,
     .write_stats = gateway_write_stats,
     .write_metrics = metrics_gateways,
