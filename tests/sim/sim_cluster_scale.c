@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "cluster/core/core.h"
 #include "cluster/wire/wire.h"
 #include "support/check.h"
 #include "support/cluster_core.h"
@@ -134,12 +135,30 @@ static void members_killed_while_leaving_are_named_and_newcomers_get_up(void)
     world_fini(&world);
 }
 
-/* Process 3 answers probes, but its acceptance of a proposal never gets out. */
+static bool holds_acceptance(const trp_output_t *output)
+{
+    trp_unpack_zone_t *zone = NULL;
+    trp_wire_t wire = {0};
+    trp_unpack_t items;
+    trp_item_t item;
+    CHECK_OK(trp_wire_decode(&zone, trp_view_make(output->data, output->size), &wire, &items));
+    bool holds = wire.type == TRP_WIRE_ACCEPT;
+    while (!holds && trp_wire_next(&items, &item) == TROUPE_OK) {
+        holds = item.kind == TRP_ITEM_ACKED;
+    }
+    trp_unpack_zone_destroy(&zone);
+    return holds;
+}
+
+/* Process 3 answers probes, but its acceptance of a proposal never gets out. It forgets that rumor, which would otherwise
+ * ride on its probes and get them lost too. */
 static bool lose_acceptance(world_t *world, size_t index, const trp_output_t *output)
 {
-    uint32_t type = sent_type(output);
-    bool may_hold_it = type == TRP_WIRE_ACCEPT || type == TRP_WIRE_GOSSIP || output->size > 64;
-    return keep_blocker(world, index, output) && !(index == 3 && type != 0 && may_hold_it);
+    if (index != 3 || output->kind != TRP_OUTPUT_SEND) {
+        return keep_blocker(world, index, output);
+    }
+    trp_rumors_forget(&world->processes[3].core->rumors, TRP_RUMOR_ACKED, world->processes[3].uid);
+    return !holds_acceptance(output);
 }
 
 static void a_reachable_member_that_holds_up_a_change_is_named(void)
