@@ -36,6 +36,12 @@ typedef struct scene {
     const char *clusters[NODES_MAX]; /* Their names; NULL: the default. */
     troupe_kind_t *kinds[NODES_MAX];
     troupe_inbox_t *inboxes[NODES_MAX];
+    /* Of each incarnation, because a crashed one stops only after its successor has started. */
+    struct {
+        troupe_node_t *node;
+        troupe_inbox_t *inbox;
+    } opened[256];
+    size_t opened_len;
     /* What the entities and the logs have shown. */
     uint64_t alive;
     uint64_t alive_max;
@@ -192,14 +198,23 @@ static inline troupe_err_t scene_on_start(uint32_t index, troupe_node_t *node, v
 {
     (void)user;
     troupe_err_t err = troupe_inbox_open(node, NULL, &scene.inboxes[index]);
+    REQUIRE(scene.opened_len < TRP_ARRAY_LEN(scene.opened));
+    scene.opened[scene.opened_len].node = node;
+    scene.opened[scene.opened_len++].inbox = scene.inboxes[index];
     return err == TROUPE_OK ? troupe_kind_offer(node, &scene.kind, &scene.kinds[index]) : err;
 }
 
 static inline void scene_on_stop(uint32_t index, troupe_node_t *node, void *user)
 {
-    (void)node;
     (void)user;
-    troupe_inbox_close(&scene.inboxes[index]);
+    for (size_t i = 0; i < scene.opened_len; i++) {
+        if (scene.opened[i].node == node) {
+            if (scene.inboxes[index] == scene.opened[i].inbox) {
+                scene.inboxes[index] = NULL;
+            }
+            troupe_inbox_close(&scene.opened[i].inbox);
+        }
+    }
 }
 
 /* Change the scene's options, and then call scene_begin. */

@@ -97,7 +97,6 @@ static void a_timer_comes_again_unless_its_whole_handler_succeeds(void)
         (void)scene_do(0, "a", "arm?");
         troupe_sim_sleep(scene.sim, 500);
         if (way >= CRASH) {
-            troupe_inbox_close(&scene.inboxes[0]); /* The restart opens another. */
             CHECK_OK((way == CRASH ? troupe_sim_crash : troupe_sim_stop)(scene.sim, 0));
             troupe_sim_sleep(scene.sim, 14000);
             REQUIRE_OK(troupe_sim_start_all(scene.sim));

@@ -228,7 +228,6 @@ static void the_outbox_of_a_crashed_node_is_found(void)
         CHECK_OK(troupe_sim_store_delay(scene.sim, TROUPE_SIM_ALL, 40));
         (void)scene_do(0, "a", "delete!?");
         troupe_sim_sleep(scene.sim, delay_ms);
-        troupe_inbox_close(&scene.inboxes[0]); /* The restart opens another. */
         CHECK_OK(troupe_sim_crash(scene.sim, 0));
         CHECK_OK(troupe_sim_store_delay(scene.sim, TROUPE_SIM_ALL, 0));
         CHECK_OK(troupe_sim_start(scene.sim, 0));
@@ -373,7 +372,6 @@ static void crash_into_quarantine(void)
     is_poisoned = true;
     for (uint32_t before = UINT32_MAX; before != crashes && crashes < 8;) {
         before = crashes;
-        troupe_inbox_close(&scene.inboxes[0]); /* The restart opens another. */
         CHECK_OK(troupe_sim_crash(scene.sim, 0));
         CHECK_OK(troupe_sim_store_outage(scene.sim, TROUPE_SIM_ALL, false));
         CHECK_OK(troupe_sim_start(scene.sim, 0));
@@ -400,7 +398,6 @@ static void a_resume_lifts_the_quarantine(void)
 static void an_event_that_crashes_the_process_stops_only_its_entity(void)
 {
     crash_into_quarantine();
-    troupe_inbox_close(&scene.inboxes[0]); /* The restart opens another. */
     CHECK_OK(troupe_sim_crash(scene.sim, 0));
     troupe_sim_sleep(scene.sim, 900000);
     CHECK_OK(troupe_sim_start(scene.sim, 0));
