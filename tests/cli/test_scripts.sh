@@ -111,7 +111,7 @@ for preset in asan tsan; do
 done
 has OUT "2 passed, 0 failed"
 
-ci 1 'ctest *-L ^(unit|simulator)$' nightly threads analysis
+ci 1 'ctest *-L ^unit$' nightly threads analysis
 has OUT "TROUPE_TEST_SEED=42 ctest --test-dir build/tsan --output-on-failure -R '^unit.it\$'"
 has OUT "replay: TROUPE_TEST_SEED=42 .ci/nightly threads"
 has CALLS "cluster\\.actors"

@@ -194,13 +194,20 @@ static inline void scene_configure(uint32_t index, troupe_node_options_t *option
     options->seeds.len = scene.apart == 0 ? options->seeds.len : index < scene.apart;
 }
 
-static inline troupe_err_t scene_on_start(uint32_t index, troupe_node_t *node, void *user)
+/* scene_on_stop closes it. */
+static inline troupe_err_t scene_open_inbox(uint32_t index, troupe_node_t *node)
 {
-    (void)user;
     troupe_err_t err = troupe_inbox_open(node, NULL, &scene.inboxes[index]);
     REQUIRE(scene.opened_len < TRP_ARRAY_LEN(scene.opened));
     scene.opened[scene.opened_len].node = node;
     scene.opened[scene.opened_len++].inbox = scene.inboxes[index];
+    return err;
+}
+
+static inline troupe_err_t scene_on_start(uint32_t index, troupe_node_t *node, void *user)
+{
+    (void)user;
+    troupe_err_t err = scene_open_inbox(index, node);
     return err == TROUPE_OK ? troupe_kind_offer(node, &scene.kind, &scene.kinds[index]) : err;
 }
 

@@ -602,7 +602,7 @@ static troupe_err_t start_service(uint32_t index, troupe_node_t *node, void *use
     const troupe_serve_options_t options = {.size = sizeof(options), .kind = &scene.kind};
     troupe_servant_t servant = load_mirror_servant(&methods, &waiter_behavior);
     servant.service = seen.version == 2 ? next_version() : servant.service;
-    CHECK_OK(troupe_inbox_open(node, NULL, &scene.inboxes[index]));
+    CHECK_OK(scene_open_inbox(index, node));
     return index > 0 ? troupe_serve(node, &servant, &options, &(troupe_ref_t){0}) : TROUPE_OK;
 }
 
