@@ -42,7 +42,7 @@ def pauses_of_two_seconds_on_busy_processors_remove_nobody():
     with Fleet(3) as fleet:
         fleet.start()
         wait(10, "three members", lambda: are_whole(fleet.nodes))
-        before = fleet[0].members()
+        before = fleet[0].incarnations()
         worst = 0
         with busy_processors():
             for _ in range(6 if FULL else 2):
@@ -51,7 +51,7 @@ def pauses_of_two_seconds_on_busy_processors_remove_nobody():
                 fleet[2].signal(signal.SIGCONT)
                 worst = max(worst, worst_score(fleet[2], 8 if FULL else 3))
         wait(10, "three members", lambda: are_whole(fleet.nodes))
-        assert fleet[0].members() == before, "somebody was removed"
+        assert fleet[0].incarnations() == before, "somebody was removed"
         wait(5, "it knows that it didn't run", lambda: "note=starved" in fleet[2].log())
         assert worst > 0, "it trusts itself as if nothing had been"
         wait(30, "it trusts itself again", lambda: fleet[2].info().get("health_score") == 0)

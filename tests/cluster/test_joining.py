@@ -52,7 +52,7 @@ def a_seed_that_pauses_is_reachable_again_for_all_and_others_join():
         for node in fleet.nodes[:3]:
             node.start()
         wait(10, "three members", lambda: are_whole(fleet.nodes[:3]))
-        before = fleet[1].members()
+        before = fleet[1].incarnations()
         fleet[0].signal(signal.SIGSTOP)
         others = fleet.nodes[1:3]
         wait(20, "it can't be reached", lambda: all("event=member_unreachable" in node.log()
@@ -61,7 +61,7 @@ def a_seed_that_pauses_is_reachable_again_for_all_and_others_join():
         wait(15, "all hear that it can", lambda: all("event=member_reachable" in node.log()
                                                      for node in others))
         wait(10, "three members", lambda: are_whole(fleet.nodes[:3]))
-        assert fleet[1].members() == before, "somebody was removed"
+        assert fleet[1].incarnations() == before, "somebody was removed"
         fleet[3].start()
         wait(10, "four members", lambda: are_whole(fleet.nodes))
 

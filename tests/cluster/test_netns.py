@@ -48,7 +48,7 @@ def send_numbered(sender, ref):
 def check_cut_is_survived(others, seconds):
     """Node 1 is cut off from others for a while; node 0 sends to it before, meanwhile and afterwards."""
     with network_of(3, Puppets) as (network, fleet):
-        before = fleet[0].members()
+        before = fleet[0].incarnations()
         fleet[0].ask("spawn sender")
         ref = fleet[1].ask("spawn receiver")["ref"]
         send_numbered(fleet[0], ref)
@@ -57,7 +57,7 @@ def check_cut_is_survived(others, seconds):
             stay_cut(seconds)
             assert fleet[1].counts("receiver")["received"] <= MESSAGES, "nothing was cut"
         wait(20, "they see each other", lambda: are_whole(fleet.nodes))
-        assert fleet[0].members() == before, "somebody was removed"
+        assert fleet[0].incarnations() == before, "somebody was removed"
         send_numbered(fleet[0], ref)
         wait(20, "all is there", lambda: fleet[1].counts("receiver")["received"] == 3 * MESSAGES)
         counts = fleet[1].counts("receiver")
@@ -81,12 +81,12 @@ def two_that_are_cut_off_from_each_other_only_stay_and_get_all():
 def the_smaller_side_of_a_long_cut_gives_up_and_comes_back():
     # A node that is cut off alone first waits out a blackout, by default for longer than this cut.
     with network_of(3, Node, **{"cluster.blackout_ms": 1}) as (network, fleet):
-        before = fleet[0].members()
+        before = fleet[0].incarnations()
         with network.cut(1, [0, 2]):
             wait(LONG_CUT_S, "the larger side goes on", lambda: are_whole([fleet[0], fleet[2]]))
             stay_cut(LONG_CUT_S / 4)
-            assert fleet[0].members() == {address: row for address, row in before.items()
-                                          if address != fleet[1].address}, "others have changed"
+            assert fleet[0].incarnations() == {address: row for address, row in before.items()
+                                               if address != fleet[1].address}, "others have changed"
             assert fleet[1].address not in [address for address, row in fleet[1].members().items()
                                             if row[1] == "up"], "the smaller side lives on"
         wait(30, "it is back", lambda: are_whole(fleet.nodes))

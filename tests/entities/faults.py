@@ -330,13 +330,13 @@ def a_hundred_commits_without_an_answer_count_once_each():
 
 def writes_resume_within_ten_seconds_of_a_failover():
     with Cluster() as cluster:
-        members = cluster.nodes[0].members()
+        members = cluster.nodes[0].incarnations()
         for _ in range(2):  # After the second, the URL's first server is the primary again.
             begin = time.monotonic()
             with fail_over(cluster, None):
                 seconds = cluster.wait_for_writes(10 - (time.monotonic() - begin)) - begin
             print(f"        every key took a write {seconds:.1f} s after the failover began", flush=True)
-        assert cluster.nodes[0].members() == members, "a node has restarted"
+        assert cluster.nodes[0].incarnations() == members, "a node has restarted"
         cluster.check()
 
 

@@ -116,6 +116,10 @@ class Node:
         rows.sort(key=lambda row: row["state"] != "down")
         return {row["address"]: (row["uid"], row["state"], row["reachable"]) for row in rows}
 
+    def incarnations(self):
+        """{address: (uid, state)}. Unlike members(), it does not change when a late suspicion arrives by gossip."""
+        return {address: row[:2] for address, row in self.members().items()}
+
     def info(self):
         """What `troupe info --json` says; empty without an answer."""
         try:
