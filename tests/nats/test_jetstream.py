@@ -12,6 +12,7 @@ from harness import ACTORS, Client, Node, block, equal, jetstream_server, pub, r
 
 MS = 10**6
 EMPTY = block(status=" 404 No Messages")
+CROWDED = block(status=" 409 Exceeded MaxWaiting")
 FORBIDDEN = block(status=" 409 Permissions Violation")
 
 
@@ -165,10 +166,32 @@ def test_max_waiting_counts_the_pulls_of_all_connections(_, edge):
         first.pull(batch=1)
         until(lambda: first.state()["num_waiting"])
         second.pull(batch=1)
-        equal(second.next().headers, block(status=" 409 Exceeded MaxWaiting"))
+        equal(second.next().headers, CROWDED)
         Worker(server, "queue").append("a", "b")
         equal({first.read().body, second.read().body}, {"a", "b"})
         equal(second.next(expires=100 * MS).headers, timeout(1))
+
+
+def test_max_waiting_limits_a_burst(_, edge):
+    for server in jetstream_server(), edge:
+        worker = Worker(server, "flood").create(max_waiting=2)
+        worker.send(pub("$JS.API.CONSUMER.MSG.NEXT.flood.c", '{"batch":1}', worker.box) * 20)
+        equal([worker.read().headers for _ in range(18)], [CROWDED] * 18)
+        Worker(server, "flood").append("a", "b")
+        equal({worker.read().body, worker.read().body}, {"a", "b"})
+
+
+def test_max_waiting_refuses_only_new_pulls(_, edge):
+    workers = [Worker(edge, "lowered").create(max_waiting=2), Worker(edge, "lowered")]
+    for worker in workers:
+        worker.pull(batch=1)
+    until(lambda: Worker(edge, "lowered").state()["num_waiting"] == 2)
+    workers[0].pull(batch=1)
+    equal(workers[0].read().headers, CROWDED)
+    Worker(edge, "lowered").create(max_waiting=1)
+    time.sleep(2.5)  # The listener renews a waiting pull at the topic every 2 s.
+    Worker(edge, "lowered").append("a", "b")
+    equal({worker.read().body for worker in workers}, {"a", "b"})
 
 
 def test_appends_that_find_no_store_leave_room_for_other_input(*_):
@@ -230,7 +253,7 @@ def test_a_connection_pulls_from_many_consumers(_, edge):
     for worker.stream, worker.name in names:
         worker.pull(batch=1)
     assert "1024 consumers" in worker.read()
-    equal(worker.read().headers, block(status=" 409 Exceeded MaxWaiting"))
+    equal(worker.read().headers, CROWDED)
     for i in range(5):
         Worker(edge, f"many{i}").append("a")
     equal({worker.read().body for _ in names[1:]}, {"a"})
@@ -263,7 +286,7 @@ def test_a_client_harms_only_itself(owner, edge):
     greedy = Worker(edge, "none").create()
     for _ in range(4096):
         greedy.pull(batch=1)
-    equal(greedy.next().headers, block(status=" 409 Exceeded MaxWaiting"))
+    equal(greedy.next().headers, CROWDED)
     greedy.send(pub(entry.reply) * 6000 + "".join(pub(f"$JS.API.CONSUMER.INFO.none.{i}", "", greedy.box)
                                                   for i in range(1200)))
     assert all("not found" in greedy.read().body for _ in range(1200))

@@ -146,21 +146,24 @@ static troupe_err_t consumer_take_verdicts(trp_durable_topic_t *topic, trp_curso
     return err;
 }
 
-/* If the worker has got no entries and its pulls exceed `max_waiting`, tells it how many to refuse. */
-static troupe_err_t consumer_limit_pulls(trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                                         uint64_t worker)
+/* Counts the pulls of a worker that waits. If they exceed `max_waiting`, tells it how many of its new ones to refuse. */
+static troupe_err_t consumer_count_pulls(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                         const trp_durable_frame_t *frame)
 {
-    const uint64_t limit = cursor->window.options.stated_waiting;
-    if (limit == 0 || cursor->pulls_len <= limit || cursor->reading != 0) {
-        return TROUPE_OK;
-    }
-    trp_multimap_link_t *link = trp_multimap_find(&cursor->by_worker, worker).first;
+    trp_multimap_link_t *link = trp_multimap_find(&cursor->by_worker, frame->id).first;
     if (link == NULL) {
         return TROUPE_OK;
     }
     trp_cursor_waiter_t *waiter = TRP_CONTAINER_OF(link, trp_cursor_waiter_t, by_worker);
+    cursor->pulls_len -= waiter->pulls_len;
+    waiter->pulls_len = (uint32_t)frame->window;
+    cursor->pulls_len += waiter->pulls_len;
+    const uint64_t limit = cursor->window.options.stated_waiting;
+    if (limit == 0 || cursor->pulls_len <= limit || frame->seq == 0 || cursor->reading != 0) {
+        return TROUPE_OK;
+    }
     const trp_durable_frame_t answer = {.op = TRP_DURABLE_ANSWER,
-                                        .size = cursor->pulls_len - limit};
+                                        .size = trp_min(cursor->pulls_len - limit, frame->seq)};
     trp_buf_clear(&topic->out);
     const troupe_err_t err = trp_durable_put_frame(&topic->out, &answer);
     if (err == TROUPE_OK) {
@@ -175,6 +178,9 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
 {
     const troupe_ref_t asker = troupe_sender(topic->self);
     const bool is_pull = frame->op == TRP_DURABLE_PULL;
+    if (is_pull && frame->len == 0 && frame->window > 0) {
+        return consumer_count_pulls(topic, cursor, frame);
+    }
     /* The next owner must find this one's epoch. */
     cursor->window.is_changed |= !cursor->has_worker;
     cursor->has_worker = true;
@@ -208,7 +214,6 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
                                         .serial = frame->serial,
                                         .len = frame->len,
                                         .flags = frame->flags,
-                                        .pulls_len = is_pull ? (uint32_t)frame->window : 0,
                                         .is_pull = is_pull,
                                         .until_ns = troupe_now(topic->self) +
                                                     trp_clock_from_ms(frame->wait_ms)};
@@ -216,10 +221,9 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
         trp_multimap_add(&cursor->by_worker, &waiter->by_worker, waiter->worker);
         cursor->waits_until_ns = trp_min(cursor->waits_until_ns, waiter->until_ns);
         cursor->waiters_len++;
-        cursor->pulls_len += waiter->pulls_len;
     }
     err = err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
-    return err == TROUPE_OK && is_pull ? consumer_limit_pulls(topic, cursor, frame->id) : err;
+    return err == TROUPE_OK && is_pull ? consumer_count_pulls(topic, cursor, frame) : err;
 }
 
 static void consumer_note_progress(const trp_durable_topic_t *topic, trp_cursor_t *cursor,

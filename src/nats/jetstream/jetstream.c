@@ -44,6 +44,9 @@ typedef struct jetstream_pull {
     bool is_no_wait;
     bool ends_if_empty; /* It ends as soon as the topic has nothing to deliver. */
     bool has_entries;
+    bool was_polled; /* A PULL has included it from the start. */
+    bool
+        is_admitted; /* It has got an entry or has waited out a PULL, so `max_waiting` cannot refuse it. */
     trp_view_t reply;
     uint8_t bytes[];
 } jetstream_pull_t;
@@ -69,11 +72,12 @@ typedef struct jetstream_consumer {
     trp_list_t commands;
     trp_alarm_t alarm;
     uint64_t alarm_ns;
-    uint64_t retry_ns;  /* No PULL is sent before this time. */
-    uint64_t free_len;  /* An estimate of the window's free places. Each answer renews it. */
-    bool is_commanding; /* The first command is in flight. */
-    bool is_pulling;    /* A PULL is in flight. */
-    bool is_long_poll;  /* That PULL waits for new entries. */
+    uint64_t retry_ns;     /* No PULL is sent before this time. */
+    uint64_t free_len;     /* An estimate of the window's free places. Each answer renews it. */
+    uint64_t reported_len; /* The number of pulls, as the topic was last told. */
+    bool is_commanding;    /* The first command is in flight. */
+    bool is_pulling;       /* A PULL is in flight. */
+    bool is_long_poll;     /* That PULL waits for new entries. */
     bool
         may_hold; /* The topic may hold a waiting PULL or entries under the id. False after a cancellation. */
 } jetstream_consumer_t;
@@ -372,6 +376,7 @@ static bool jetstream_deliver(jetstream_consumer_t *consumer, const trp_durable_
         client->jetstream->unsettled_len++;
         pull->sent_ns = jetstream_now(consumer);
         pull->has_entries = true;
+        pull->is_admitted = true;
         pull->ends_if_empty = pull->is_no_wait;
         trp_list_remove(link);
         trp_list_push_back(&consumer->pulls, link);
@@ -381,6 +386,23 @@ static bool jetstream_deliver(jetstream_consumer_t *consumer, const trp_durable_
         return true;
     }
     return false;
+}
+
+/* After an empty answer, refuses the last `excess_len` of the new pulls. Without an excess, admits those that have waited. */
+static void jetstream_admit_pulls(jetstream_consumer_t *consumer, uint64_t excess_len)
+{
+    uint64_t new_len = 0;
+    TRP_LIST_FOREACH (link, &consumer->pulls) {
+        new_len += !PULL_OF(link)->is_admitted;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &consumer->pulls) {
+        jetstream_pull_t *pull = PULL_OF(link);
+        if (!pull->is_admitted && new_len-- <= excess_len) {
+            jetstream_end_pull(consumer, pull, JETSTREAM_CROWDED);
+        } else if (excess_len == 0 && consumer->is_long_poll && pull->was_polled) {
+            pull->is_admitted = true;
+        }
+    }
 }
 
 static void jetstream_take_entries(jetstream_consumer_t *consumer,
@@ -397,8 +419,8 @@ static void jetstream_take_entries(jetstream_consumer_t *consumer,
             (void)jetstream_settle(consumer, &back, TRP_NATS_TEXT(""));
         }
     }
-    for (uint64_t i = 0; i < answer->size && !trp_list_is_empty(&consumer->pulls); i++) {
-        jetstream_end_pull(consumer, PULL_OF(trp_list_last(&consumer->pulls)), JETSTREAM_CROWDED);
+    if (answer->items.size == 0) {
+        jetstream_admit_pulls(consumer, answer->size);
     }
     /* An answer without a lease only says that the topic moves, that the consumer has changed, or that it is crowded. */
     if (answer->items.size > 0 || answer->id == 0) {
@@ -453,6 +475,7 @@ static void jetstream_run_pulls(jetstream_consumer_t *consumer)
         const jetstream_pull_t *pull = PULL_OF(link);
         frame.len = trp_min(frame.len + pull->wanted, TRP_DURABLE_BATCH_LEN);
         frame.window++;
+        frame.seq += !pull->is_admitted;
         frame.wait_ms = pull->ends_if_empty ? 0 : frame.wait_ms;
         jetstream_wake_at(consumer, trp_min(pull->until_ns, pull->heartbeat_ns != 0
                                                                 ? pull->sent_ns + pull->heartbeat_ns
@@ -471,8 +494,16 @@ static void jetstream_run_pulls(jetstream_consumer_t *consumer)
         consumer->is_pulling = true;
         consumer->may_hold = true;
         consumer->is_long_poll = frame.wait_ms > 0;
+        TRP_LIST_FOREACH (link, &consumer->pulls) {
+            PULL_OF(link)->was_polled = true;
+        }
+        consumer->reported_len = frame.window;
     } else if (!consumer->is_pulling) {
         consumer->retry_ns = jetstream_plan_retry(consumer);
+    } else if (consumer->may_hold && frame.window != consumer->reported_len) {
+        frame.len = 0; /* The PULL keeps waiting, and only its counts change. */
+        (void)jetstream_send(consumer, frame, NULL);
+        consumer->reported_len = frame.window;
     }
 }
 
