@@ -16,6 +16,8 @@ static struct interference_seen {
     uint32_t sent;
     uint32_t stored;
     troupe_proxy_t *proxy;
+    troupe_due_t due;
+    bool holds;
     bool fails_start;
     uint32_t wait_ms; /* An entry or a start waits this long; 0: it does not wait. */
     uint64_t odd_seq; /* The first try of this entry runs `odd_command` too. */
@@ -276,22 +278,34 @@ static void check_answers(troupe_proxy_t *proxy, bool is_stream)
     }
 }
 
+static void serve_entities(uint32_t node, const archive_reader_methods_t *methods)
+{
+    const troupe_servant_t servant = archive_reader_servant(methods, &counter_behavior);
+    const troupe_kind_options_t kind = {
+        .size = sizeof(kind), .is_durable = true, .apply = counter_apply};
+    const troupe_serve_options_t serve = {.size = sizeof(serve), .kind = &kind};
+    REQUIRE_OK(
+        troupe_serve(troupe_sim_node(scene.sim, node), &servant, &serve, &(troupe_ref_t){0}));
+}
+
+/* Node 1 serves, and node 0 is far from it. */
+static void begin_with_entities(const archive_reader_methods_t *methods)
+{
+    prepare(2, true);
+    scene_begin();
+    serve_entities(1, methods);
+    CHECK_OK(troupe_sim_delay(scene.sim, 0, 1, 50));
+    troupe_sim_sleep(scene.sim, 2000);
+}
+
 /* The answers of the successful calls keep the link busy. */
 static void no_answer_confirms_a_discarded_write(void)
 {
     static const archive_reader_methods_t methods = {.fetch = answer_and_fail,
                                                      .follow = answer_and_fail};
-    const troupe_servant_t servant = archive_reader_servant(&methods, &counter_behavior);
-    const troupe_kind_options_t kind = {
-        .size = sizeof(kind), .is_durable = true, .apply = counter_apply};
-    const troupe_serve_options_t serve = {.size = sizeof(serve), .kind = &kind};
     const troupe_proxy_options_t options = {.size = sizeof(options),
                                             .service = &archive_reader_service};
-    prepare(2, true);
-    scene_begin();
-    REQUIRE_OK(troupe_serve(troupe_sim_node(scene.sim, 1), &servant, &serve, &(troupe_ref_t){0}));
-    CHECK_OK(troupe_sim_delay(scene.sim, 0, 1, 50));
-    troupe_sim_sleep(scene.sim, 2000);
+    begin_with_entities(&methods);
     for (uint32_t node = 0; node < 2; node++) {
         troupe_proxy_t *proxy = NULL;
         REQUIRE_OK(troupe_proxy_open(troupe_sim_node(scene.sim, node), &options, &proxy));
@@ -299,6 +313,148 @@ static void no_answer_confirms_a_discarded_write(void)
         check_answers(proxy, true);
         troupe_proxy_close(&proxy);
     }
+    end();
+}
+
+static troupe_err_t end_stream(troupe_actor_t *self, void *state,
+                               const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_call_t *call = troupe_call_due(self, seen.due);
+    CHECK_OK(counter_add(self, state));
+    CHECK_OK(troupe_call_reply(call, &(archive_file_t){{(const uint8_t *)"last", 4}}));
+    CHECK_OK(troupe_call_end(call));
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+static void stop_slowly(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                        troupe_err_t reason TRP_UNUSED)
+{
+    troupe_sim_sleep(scene.sim, seen.wait_ms);
+}
+
+/* A child on the other dispatcher delays the entity's end. */
+static troupe_err_t begin_stream(troupe_actor_t *self, void *state TRP_UNUSED, troupe_call_t *call,
+                                 const archive_query_t *query TRP_UNUSED)
+{
+    static const troupe_behavior_t child = {
+        .size = sizeof(child), .receive = receive, .stop = stop_slowly};
+    const troupe_spawn_options_t spawn = {
+        .size = sizeof(spawn), .place = TROUPE_PLACE(troupe_dispatcher(self) == 0 ? 1u : 0u)};
+    CHECK_OK(troupe_spawn(self, &child, &spawn, &(troupe_ref_t){0}));
+    CHECK_OK(troupe_call_defer(call, &seen.due));
+    CHECK_OK(seen.holds ? troupe_hold(self, 0) : TROUPE_OK);
+    CHECK_OK(troupe_call_reply(call, &(archive_file_t){{(const uint8_t *)"first", 5}}));
+    return troupe_sleep(self, 1000, end_stream, NULL);
+}
+
+/* The commit of the last reply takes 500 ms from 1,000 ms on. The reader pulls at `pull_ms`. */
+static void check_last_reply(troupe_proxy_t *proxy, uint32_t pull_ms, bool is_refused)
+{
+    const troupe_call_options_t options = {.size = sizeof(options), .key = {"k", 1}};
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    troupe_slot_t *slot = NULL;
+    REQUIRE_OK(archive_reader_follow_begin(proxy, &(archive_query_t){0}, &options, &slot));
+    troupe_sim_sleep(scene.sim, 500);
+    CHECK_OK(troupe_sim_store_delay(scene.sim, 1, 500));
+    CHECK_OK(troupe_sim_store_full(scene.sim, is_refused));
+    troupe_sim_sleep(scene.sim, pull_ms - 500);
+    CHECK_OK(troupe_slot_next(slot, PATIENCE_MS, &result));
+    const troupe_err_t err = troupe_slot_next(slot, PATIENCE_MS, &result);
+    if (is_refused) {
+        CHECK_ERR(err, pull_ms < 1500 ? TROUPE_EFULL : TROUPE_ENOACTOR);
+    } else {
+        REQUIRE_OK(err);
+        CHECK_EQ_U64(archive_reader_follow_result(&result)->data.size, 4);
+        CHECK_ERR(troupe_slot_next(slot, PATIENCE_MS, &result), TROUPE_EEND);
+    }
+    troupe_result_free(&result);
+    troupe_slot_cancel(&slot);
+    CHECK_OK(troupe_sim_store_delay(scene.sim, 1, 0));
+    CHECK_OK(troupe_sim_store_full(scene.sim, false));
+    troupe_sim_sleep(scene.sim, 5000);
+}
+
+static void the_rest_of_a_stream_outlives_its_entity_if_that_has_committed(void)
+{
+    static const archive_reader_methods_t methods = {.follow = begin_stream};
+    const troupe_proxy_options_t options = {.size = sizeof(options),
+                                            .service = &archive_reader_service};
+    begin_with_entities(&methods);
+    for (uint32_t node = 0; node < 2; node++) {
+        troupe_proxy_t *proxy = NULL;
+        REQUIRE_OK(troupe_proxy_open(troupe_sim_node(scene.sim, node), &options, &proxy));
+        for (uint32_t i = 0; i < 8; i++) {
+            seen.wait_ms = i < 4 ? 0 : 400;
+            check_last_reply(proxy, i % 2 == 0 ? 8000 : 1200, i % 4 >= 2);
+        }
+        seen.holds = true; /* The pull waits in the mailbox, and passes to a successor. */
+        check_last_reply(proxy, 600, false);
+        seen.holds = false;
+        troupe_proxy_close(&proxy);
+    }
+    end();
+}
+
+static troupe_err_t begin_short_stream(troupe_actor_t *self, void *state TRP_UNUSED,
+                                       troupe_call_t *call, const archive_query_t *query TRP_UNUSED)
+{
+    CHECK_OK(troupe_sim_store_delay(scene.sim, 0, 500));
+    CHECK_OK(troupe_call_defer(call, &seen.due));
+    CHECK_OK(troupe_call_reply(call, &(archive_file_t){{(const uint8_t *)"first", 5}}));
+    return troupe_sleep(self, 100, end_stream, NULL);
+}
+
+static troupe_err_t write_and_stop(troupe_actor_t *self, void *state,
+                                   const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    CHECK_OK(counter_add(self, state));
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+/* The write delays the pull until the servant has stopped. */
+static troupe_err_t read_one(troupe_actor_t *self, void *state, const troupe_result_t *result,
+                             void *context TRP_UNUSED)
+{
+    CHECK_OK(result->error);
+    seen.stored++;
+    CHECK_OK(counter_add(self, state));
+    return troupe_sleep(self, 200, write_and_stop, NULL);
+}
+
+static troupe_err_t follow(troupe_actor_t *self, void *state TRP_UNUSED,
+                           const troupe_message_t *message TRP_UNUSED)
+{
+    const troupe_call_options_t options = {.size = sizeof(options), .key = {"k", 1}};
+    return archive_reader_follow_ask(self, seen.proxy, &(archive_query_t){0}, &options, read_one,
+                                     NULL);
+}
+
+static void configure_one_dispatcher(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->dispatchers = 1;
+}
+
+static void one_commit_can_release_the_rest_of_a_stream_and_its_cancellation(void)
+{
+    static const troupe_behavior_t reader = {
+        .size = sizeof(reader), .state_size = sizeof(uint64_t), .receive = follow};
+    static const archive_reader_methods_t methods = {.follow = begin_short_stream};
+    const troupe_proxy_options_t options = {.size = sizeof(options),
+                                            .service = &archive_reader_service};
+    prepare(1, true);
+    scene.options.configure = configure_one_dispatcher;
+    scene.kind.behavior = &reader;
+    scene_begin();
+    serve_entities(0, &methods);
+    troupe_sim_sleep(scene.sim, 2000);
+    REQUIRE_OK(troupe_proxy_open(troupe_sim_node(scene.sim, 0), &options, &seen.proxy));
+    scene_tell(0, "a", "go");
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK_EQ_U64(seen.stored, 1);
+    troupe_proxy_close(&seen.proxy);
     end();
 }
 
@@ -502,6 +658,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_failed_start_keeps_a_state_that_is_only_in_memory),
     CHECK_CASE(timers_fire_although_each_start_sets_them),
     CHECK_CASE(no_answer_confirms_a_discarded_write),
+    CHECK_CASE(the_rest_of_a_stream_outlives_its_entity_if_that_has_committed),
+    CHECK_CASE(one_commit_can_release_the_rest_of_a_stream_and_its_cancellation),
     CHECK_CASE(a_slow_servant_slows_its_one_way_callers),
     CHECK_CASE(idle_instances_make_way_for_new_keys),
     CHECK_CASE(a_stuck_worker_makes_no_dead_letters_of_other_entries),

@@ -255,11 +255,25 @@ troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply)
 
 /* ---- servants that stop ---------------------------------------------------------------------- */
 
-/* The replies of a stateful entity may describe writes that are never committed, so they end with the entity. */
+/* False: the caller already waits, or there is no memory. */
+static bool stream_take_pull(trp_due_t *due, troupe_ref_t caller, const trp_request_t *pull)
+{
+    if (due->stream->is_wanted || trp_due_set_caller(due, caller) != TROUPE_OK) {
+        return false;
+    }
+    due->call.id = pull->id;
+    due->call.deadline_ns = pull->left_ns;
+    due->stream->is_wanted = true;
+    stream_watch(due);
+    return true;
+}
+
+/* The replies of a failed entity may describe discarded writes, so they end with the entity. */
 bool trp_reply_stream_detach(trp_due_t *due)
 {
     struct trp_reply_stream_out *stream = due->stream;
-    if (!stream->has_ended || trp_cell_is_stateful(due->call.self)) {
+    const troupe_actor_t *self = due->call.self;
+    if (!stream->has_ended || (trp_cell_is_stateful(self) && trp_entity_of(self)->has_failed)) {
         return false;
     }
     stream_flush(due, false);
@@ -303,6 +317,14 @@ bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message
     trp_due_t *due = trp_due_find_by_id(shard, request.contract);
     if (due != NULL && due->stream != NULL && due->call.self->id == message->target &&
         (due->call.self->flags & TRP_CELL_STOPPING) != 0) {
+        if (request.kind == TRP_REQUEST_CANCEL) {
+            trp_call_drop(&due->call, TROUPE_ECANCELED);
+            trp_due_end(due);
+            return true;
+        }
+        if (trp_cell_is_stateful(due->call.self)) { /* The entity's `stop` answers the pull. */
+            return stream_take_pull(due, view.sender, &request);
+        }
         (void)trp_reply_stream_detach(due);
     }
     return trp_stream_rest_serve(shard, message->target, view.sender, &request);
@@ -316,23 +338,19 @@ TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *stat
 {
     const troupe_due_t id = {request->contract};
     troupe_call_t *call = troupe_call_due(self, id);
-    if (call == NULL && trp_stream_rest_serve(trp_rpc_shard_of(self->dispatcher), self->id,
-                                              message->sender, request)) {
-        return TROUPE_OK; /* The servant has restarted. */
+    if (call == NULL && trp_stream_rest_serve(trp_rpc_shard_of(self->dispatcher),
+                                              TRP_STREAM_ANY_SERVANT, message->sender, request)) {
+        return TROUPE_OK; /* The servant has restarted, or succeeds an entity that has stopped. */
     }
-    if (call == NULL || call->due->stream == NULL || call->due->stream->is_wanted ||
-        trp_due_set_caller(call->due, message->sender) != TROUPE_OK) {
+    if (call == NULL || call->due->stream == NULL ||
+        !stream_take_pull(call->due, message->sender, request)) {
         trp_servant_refuse(self, message, request, TROUPE_ECANCELED, "there is no such stream");
         return TROUPE_OK;
     }
     trp_due_t *due = call->due;
     struct trp_reply_stream_out *stream = due->stream;
     bool wants_space = stream->wants_space;
-    call->id = request->id;
-    call->deadline_ns = request->left_ns;
-    stream->is_wanted = true;
     stream->wants_space = false;
-    stream_watch(due);
     stream_flush(due, false);
     troupe_due_fn on_due = trp_instance_of(self)->served->servant.on_due;
     bool must_tell = wants_space && on_due != NULL && troupe_call_due(self, id) != NULL;

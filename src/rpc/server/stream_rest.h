@@ -2,9 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The unread rest of a stream whose servant has ended it, and has then stopped or restarted. The dispatcher keeps the
- * last one or two answers, and gives one to each pull.
+ * last one or two answers, and gives one to each pull. The rest of a stateful entity waits for that entity's last
+ * commit, and is discarded if the commit fails.
  *
- *     shard: (servant, stream) -> rest: replies | the final answer, if it has an error or headers
+ *     shard: stream -> rest: replies | the final answer, if it has an error or headers
  *
  * Thread rule: the servant's dispatcher. */
 
@@ -16,6 +17,9 @@
 #define TRP_STREAM_SILENT_MS 30000u /* A stream expires after this long without a pull. */
 #define TRP_STREAM_RESTS_MAX 65536u /* Per dispatcher. */
 
+/* For a request that a servant of this dispatcher has received. It may be the successor of the stream's entity. */
+#define TRP_STREAM_ANY_SERVANT 0u
+
 /* A whole answer frame, except for its call id. */
 typedef struct trp_stream_answer {
     trp_rpc_buffer_t frame; /* Empty: there is no such answer. */
@@ -25,7 +29,8 @@ typedef struct trp_stream_answer {
 void trp_stream_rests_init(trp_rpc_shard_t *shard);
 void trp_stream_rests_fini(trp_rpc_shard_t *shard);
 
-/* Takes over the buffers of both answers on success. EFULL, ENOMEM. */
+/* Takes over the buffers of both answers on success. A stateful entity must be in a callback. EFULL, ENOMEM,
+ * EOVERLOAD. */
 troupe_err_t trp_stream_rest_keep(const trp_due_t *due, trp_stream_answer_t replies,
                                   trp_stream_answer_t end);
 /* Handles a pull or a cancel that was sent to `servant`. False: no rest of that stream is kept. */
