@@ -99,6 +99,7 @@ def test_clients_leave_descriptors_for_links_and_the_monitor(*_):
         late = subscriber(Node(seed=first), "SUB late 1\r\n", first)
         until(lambda: early.flush(pub("late")) == [] and late.flush())
         assert node.metric("nats_clients") > 100
+        until(lambda: "listener.paused" in node.log())
         assert "no file descriptors" not in node.log(), node.log()
     equal(Client(node).flush(), [])
 

@@ -34,6 +34,7 @@ typedef struct acceptor {
     uint32_t index;
     uint32_t next; /* The round-robin position, if this acceptor distributes clients. */
     trp_alarm_t pause;
+    trp_log_limit_t log_limit;
     trp_gateway_handshake_queue_t handshakes;
     bool is_polled;
     bool is_throttled; /* The rate limit has left connections in the backlog. */
@@ -458,6 +459,17 @@ static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
     return 0;
 }
 
+static void acceptor_warn(trp_dispatcher_t *d, acceptor_t *acceptor, int error)
+{
+    TRP_LOG_LIMITED(
+        d->runtime->log, &acceptor->log_limit, d->now, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
+        "listener.paused", "listener=%s errno=%d text=%s", acceptor->listener->source.address,
+        error,
+        error == EMFILE
+            ? "clients wait for file descriptors; raise the limit of open files (ulimit -n)"
+            : "clients wait, because the system cannot accept them");
+}
+
 static void acceptor_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
 {
     (void)events;
@@ -475,6 +487,9 @@ static void acceptor_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t ev
             trp_shared_rate_return(accepts);
         }
         if (error != 0 && error != EAGAIN) {
+            if (i == 0) { /* Later, the backlog may be empty. */
+                acceptor_warn(d, acceptor, error);
+            }
             acceptor_pause(d, acceptor, trp_clock_from_ms(TRP_GATEWAY_PAUSE_MS));
         }
         if (error != 0) {
