@@ -527,6 +527,7 @@ static void topics_are_listed_while_they_have_subscribers(void)
     CHECK_EQ_U64(sum[1], 3);
     town_end(&town, other);
     CHECK_EVENTUALLY(town_count_here(&town, 0, "listed.2") == 0, TOWN_PATIENCE_MS);
+    CHECK_EVENTUALLY(town_count_here(&town, 0, "listed.1") == 1, TOWN_PATIENCE_MS);
     sum[0] = sum[1] = 0;
     CHECK_OK(troupe_topics_visit(&town.nodes[0].node, count_topic, sum));
     CHECK_EQ_U64(sum[0], 1);
