@@ -23,6 +23,7 @@
 #define SPLIT_BRAIN_POLL_MS 1000       /* Time for votes to come in. */
 #define SPLIT_BRAIN_RETRY_MS 500       /* Between polls that did not suffice. */
 #define SPLIT_BRAIN_VOTE_MS 5000       /* How long a vote binds. */
+#define SPLIT_BRAIN_TURN_MS 8000       /* For one decider; outlasts the votes for the one before. */
 #define SPLIT_BRAIN_HEARD_MS 1500      /* A target heard this recently blocks the vote. */
 #define SPLIT_BRAIN_PAIR_MS 10000      /* After this, a cluster of two is not just starting. */
 
@@ -176,18 +177,24 @@ static uint64_t split_brain_due_at(const trp_cluster_core_t *core)
     return stable < unstable ? stable : unstable;
 }
 
-/* The reachable settled member with the lowest address. */
+/* The reachable settled member with the lowest address decides. It may lack a link to a voter that it needs, so the
+ * others take turns while the same members stay unreachable. */
 static bool split_brain_is_decider(const trp_cluster_core_t *core)
 {
+    const uint64_t due = core->split.since + core->timings.stable_after;
+    const uint64_t turn =
+        core->time.now > due ? (core->time.now - due) / trp_clock_from_ms(SPLIT_BRAIN_TURN_MS) : 0;
+    size_t rank = 0;
+    size_t len = 1;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_POSSIBLE) &&
-            trp_uids_has(&core->settle.settled, member->uid) &&
-            trp_identity_compare(member->identity, core->self->identity) < 0) {
-            return false;
+            trp_uids_has(&core->settle.settled, member->uid)) {
+            rank += trp_identity_compare(member->identity, core->self->identity) < 0;
+            len++;
         }
     }
-    return true;
+    return rank == turn % len;
 }
 
 /* True when this node's vote isn't bound to another. */
