@@ -19,8 +19,9 @@
 #define LEASE_RENEW_NS (900 * TRP_NS_PER_MS)
 #define LEASE_STEP_IN_NS (1900 * TRP_NS_PER_MS) /* Then another member replaces the holder. */
 #define LEASE_QUIET_NS (3 * TRP_NS_PER_S)
-/* With a slow database, also so many calls: another side reads and writes, and repeats both if its write is second. */
-#define LEASE_QUIET_CALLS 4u
+/* In a split, a side waits so many calls longer between its writes. Another side can then read and write in between. */
+#define LEASE_GAP_CALLS 3u
+#define LEASE_QUIET_CALLS 8u /* With a slow database, the quiet time also spans such a gap. */
 #define LEASE_ABANDONED_NS (5 * TRP_NS_PER_S) /* The wait if all listed voters seem gone. */
 #define LEASE_FRESH_NS (7 * TRP_NS_PER_S)     /* Two calls that nearly time out. */
 #define LEASE_ALIEN_WRITES 3u                 /* So many show that their writers live. */
@@ -363,9 +364,10 @@ static void lease_on_alien(trp_cluster_core_t *core, const lease_record_t *recor
 static bool lease_must_write(const trp_cluster_core_t *core)
 {
     const trp_split_lease_t *lease = &core->lease;
-    const uint64_t wait = lease->holder == core->self->uid ? LEASE_RENEW_NS : LEASE_STEP_IN_NS;
+    const uint64_t wait = (lease->holder == core->self->uid ? LEASE_RENEW_NS : LEASE_STEP_IN_NS);
+    const uint64_t gap = core->split.fingerprint != 0 ? LEASE_GAP_CALLS * lease->call_ns : 0;
     return core->split.has_verdict || !lease_is_on_side(core, lease->holder) ||
-           core->time.now >= lease->renewed_at + wait;
+           core->time.now >= lease->renewed_at + wait + gap;
 }
 
 static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
