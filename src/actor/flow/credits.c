@@ -11,7 +11,8 @@
 #define CREDITS_DEBT_NS (500 * TRP_NS_PER_MS)
 /* The root of a wait changes as soon as one member of a cycle runs, so that member stays exempt. */
 #define CREDITS_EXEMPT_NS TRP_NS_PER_S
-#define CREDITS_DEPTH_MAX 255u /* A longer chain counts as a cycle. */
+#define CREDITS_RECONNECT_NS (250 * TRP_NS_PER_MS) /* Limits outlast a link's reconnect. */
+#define CREDITS_DEPTH_MAX 255u                     /* A longer chain counts as a cycle. */
 #define CREDITS_REROOT_DEPTH 4u
 
 typedef struct credit {
@@ -85,8 +86,10 @@ void trp_credits_expire(trp_credits_t *credits, trp_dispatcher_t *d)
 {
     TRP_TABLE_FOREACH (entry, &credits->receivers) {
         credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
-        if (credit->until <= d->now ||
-            trp_notice_level(d, credit->receiver.node) == TRP_NOTICES_NONE) {
+        if (trp_notice_level(d, credit->receiver.node) == TRP_NOTICES_NONE) {
+            credit->until = trp_min(credit->until, d->now + CREDITS_RECONNECT_NS);
+        }
+        if (credit->until <= d->now) {
             credit_remove(credits, credit);
         }
     }

@@ -42,7 +42,7 @@ void trp_credits_fini(trp_credits_t *credits);
 void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_t *notice,
                         uint64_t now);
 
-/* Forgets the receivers whose lease has ended, or whose node is no longer connected. */
+/* Forgets the receivers whose lease has ended, or whose node has not been connected for a moment. */
 void trp_credits_expire(trp_credits_t *credits, trp_dispatcher_t *d);
 
 void trp_credits_settle(trp_credits_t *credits, uint64_t now);
