@@ -218,6 +218,7 @@ typedef struct trp_split_lease {
     uint64_t renewed_by;    /* The cluster that this seeker has seen renew the lease, or 0. */
     uint64_t database;
     uint64_t answering_since;
+    uint64_t answered_at;
     uint64_t version; /* The last one that was seen. */
     uint64_t changed_at;
     uint64_t holder; /* The last writer on this node's side. */

@@ -434,6 +434,7 @@ static void lease_observe(trp_cluster_core_t *core, const lease_record_t *record
         lease->versions_seen = 0;
     }
     lease->is_answering = true;
+    lease->answered_at = now;
     if (version == lease->version) {
         return;
     }
@@ -478,11 +479,12 @@ bool trp_split_lease_is_confirmed(const trp_cluster_core_t *core)
     return core->time.raw < core->lease.confirmed_until;
 }
 
+/* While a call hangs, this node sees no writes, so the quiet time counts only up to the last answer. */
 bool trp_split_lease_is_uncontested(const trp_cluster_core_t *core)
 {
     const trp_split_lease_t *lease = &core->lease;
     const uint64_t since = trp_max(lease->contested_at, core->split.since);
     return trp_split_lease_is_confirmed(core) &&
-           core->time.now >= lease->contested_at + LEASE_QUIET_NS &&
+           lease->answered_at >= lease->contested_at + LEASE_QUIET_NS &&
            core->time.now >= since + LEASE_QUIET_CALLS * lease->call_ns;
 }
