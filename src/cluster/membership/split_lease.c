@@ -21,7 +21,11 @@
 #define LEASE_QUIET_NS (3 * TRP_NS_PER_S)
 /* In a split, a side waits so many calls longer between its writes. Another side can then read and write in between. */
 #define LEASE_GAP_CALLS 3u
-#define LEASE_QUIET_CALLS 8u /* With a slow database, the quiet time also spans such a gap. */
+#define LEASE_GAP_MAX_NS (3500 * TRP_NS_PER_MS)
+/* With a slow database, the quiet time spans so many calls. If there is time, it also spans a gap. */
+#define LEASE_QUIET_CALLS 4u
+#define LEASE_QUIET_CALLS_WITH_GAP 8u
+#define LEASE_QUIET_WITH_GAP_MAX_NS (9 * TRP_NS_PER_S)
 #define LEASE_ABANDONED_NS (5 * TRP_NS_PER_S) /* The wait if all listed voters seem gone. */
 #define LEASE_FRESH_NS (7 * TRP_NS_PER_S)     /* Two calls that nearly time out. */
 #define LEASE_ALIEN_WRITES 3u                 /* So many show that their writers live. */
@@ -365,7 +369,9 @@ static bool lease_must_write(const trp_cluster_core_t *core)
 {
     const trp_split_lease_t *lease = &core->lease;
     const uint64_t wait = (lease->holder == core->self->uid ? LEASE_RENEW_NS : LEASE_STEP_IN_NS);
-    const uint64_t gap = core->split.fingerprint != 0 ? LEASE_GAP_CALLS * lease->call_ns : 0;
+    const uint64_t gap = core->split.fingerprint != 0
+                             ? trp_min(LEASE_GAP_CALLS * lease->call_ns, LEASE_GAP_MAX_NS)
+                             : 0;
     return core->split.has_verdict || !lease_is_on_side(core, lease->holder) ||
            core->time.now >= lease->renewed_at + wait + gap;
 }
@@ -484,7 +490,9 @@ bool trp_split_lease_is_uncontested(const trp_cluster_core_t *core)
 {
     const trp_split_lease_t *lease = &core->lease;
     const uint64_t since = trp_max(lease->contested_at, core->split.since);
+    const uint64_t with_gap =
+        trp_min(LEASE_QUIET_CALLS_WITH_GAP * lease->call_ns, LEASE_QUIET_WITH_GAP_MAX_NS);
     return trp_split_lease_is_confirmed(core) &&
            lease->answered_at >= lease->contested_at + LEASE_QUIET_NS &&
-           core->time.now >= since + LEASE_QUIET_CALLS * lease->call_ns;
+           core->time.now >= since + trp_max(LEASE_QUIET_CALLS * lease->call_ns, with_gap);
 }
