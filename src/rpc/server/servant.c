@@ -4,7 +4,6 @@
 /* Dispatches a request to the program's method. */
 
 #include "rpc/server/servant.h"
-#include "rpc/server/stream_rest.h"
 
 #include <string.h>
 
@@ -418,8 +417,7 @@ TRP_FLATTEN troupe_err_t trp_servant_take(troupe_actor_t *self, void *state,
     call.id = request.id;
     if (request.kind == TRP_REQUEST_CANCEL) {
         (void)trp_cancelled_take(&call.instance->served->rpc->cancelled, message->sender);
-        (void)trp_stream_rest_serve(trp_rpc_shard_of(self->dispatcher), TRP_STREAM_ANY_SERVANT,
-                                    message->sender, &request);
+        trp_reply_stream_cancel_rest(self, &request);
         return trp_due_cancel(self, state, message->sender, request.contract);
     }
     if ((request.flags & TRP_REQUEST_ONEWAY) != 0) {

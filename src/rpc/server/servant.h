@@ -210,6 +210,8 @@ void trp_reply_stream_flush(trp_due_t *due);
 /* If the program has ended the stream, ends the call and leaves the unread rest to the dispatcher (stream_rest.h).
  * False: the call is still open. */
 bool trp_reply_stream_detach(trp_due_t *due);
+/* Frees the rest of that stream, if an earlier incarnation or entity has left one. */
+void trp_reply_stream_cancel_rest(const troupe_actor_t *self, const trp_request_t *cancel);
 /* The hook `undelivered` of trp_caller_port_t. */
 bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message);
 /* Handles a pull request. */

@@ -330,6 +330,12 @@ bool trp_reply_stream_on_undelivered(trp_dispatcher_t *d, trp_message_t *message
     return trp_stream_rest_serve(shard, message->target, view.sender, &request);
 }
 
+void trp_reply_stream_cancel_rest(const troupe_actor_t *self, const trp_request_t *cancel)
+{
+    (void)trp_stream_rest_serve(trp_rpc_shard_of(self->dispatcher), TRP_STREAM_ANY_SERVANT,
+                                troupe_ref_none(), cancel);
+}
+
 /* ---- pulls ----------------------------------------------------------------------------------- */
 
 TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state,
