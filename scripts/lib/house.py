@@ -10,6 +10,7 @@ the exported symbols are the declared ones.
 """
 
 import collections
+import functools
 import json
 import pathlib
 import re
@@ -223,25 +224,36 @@ def count_parameters(signature):
     return count
 
 
+@functools.cache
+def code_lines(path: str) -> list[bool]:
+    """Whether each line holds code. The limits ignore comments and blank lines, so that no reason is cut to fit."""
+    def blank_comment(match: re.Match[str]) -> str:
+        return "\n" * match[0].count("\n") if match[0].startswith("/") else match[0]
+
+    tokens = r'''/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\])\''''
+    text = re.sub(tokens, blank_comment, pathlib.Path(path).read_text(), flags=re.S)
+    return [bool(line.strip()) for line in text.split("\n")]
+
+
 def check_lengths(errors):
     lengths = []
     for function in read_functions():
         if "end" not in function:
             continue
-        lines = function["end"] - function["line"] + 1
+        lines = sum(code_lines(function["path"])[function["line"] - 1:function["end"]])
         place = f"{function['path']}:{function['line']}: {function['name']}"
         if function["path"].startswith("src/"):
             lengths.append(lines)
         if lines > FUNCTION_LINES_MAX:
-            errors.append(f"{place} has {lines} lines, more than {FUNCTION_LINES_MAX}")
+            errors.append(f"{place} has {lines} lines of code, more than {FUNCTION_LINES_MAX}")
         parameters = count_parameters(function.get("signature", "()"))
         if parameters > PARAMETERS_MAX and function["name"] not in PARAMETERS_ALLOWED:
             errors.append(f"{place} has {parameters} parameters, more than {PARAMETERS_MAX}")
     for path in files("include", "src", "tools", "bench", "tests"):
-        count = len(path.read_text().splitlines())
+        count = sum(code_lines(str(path)))
         limit = HEADER_LINES_MAX if path.suffix == ".h" else FILE_LINES_MAX
         if count >= limit and path.parts[0] != "tests":
-            errors.append(f"{path}: {count} lines, the bound is {limit}")
+            errors.append(f"{path}: {count} lines of code, the bound is {limit}")
     lengths.sort()
     if lengths:
         print(f"house: {len(lengths)} functions, median {lengths[len(lengths) // 2]} lines, "

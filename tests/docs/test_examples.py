@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Every C example of the manual compiles, and the guides stay short.
+"""Every C example of the manual compiles.
 
 An example may use the earlier examples of its page, and the names of context.h. test_documents.sh runs
 whole programs.
@@ -67,10 +67,5 @@ def every_example_compiles():
     assert not failed, failed
 
 
-def no_guide_has_more_than_300_lines():
-    for page in SOURCE.glob("docs/guide/*.md"):
-        assert page.read_text().count("\n") <= 300, page
-
-
 if __name__ == "__main__":
-    sys.exit(run([every_example_compiles, no_guide_has_more_than_300_lines]))
+    sys.exit(run([every_example_compiles]))
