@@ -43,6 +43,11 @@ troupe_add_sim_program(troupe-sim ${sources})
 target_include_directories(troupe-sim SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 troupe_contract(troupe-sim "${folder}/load.troupe")
 
+# The program of scripts/lib/judge.py.
+file(GLOB sources CONFIGURE_DEPENDS "${folder}/judge/*.c")
+troupe_add_sim_program(troupe-judge ${sources})
+troupe_contract(troupe-judge "${folder}/judge/journal.troupe")
+
 # The program of `scripts/bench instructions`.
 troupe_add_sim_program(troupe-bench-paths "${PROJECT_SOURCE_DIR}/bench/instructions/paths.c")
 

@@ -1,0 +1,164 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Runs ordinary programs in ordinary trouble, and judges flow control by the results (docs/internals/judge.md)."""
+
+import argparse
+import hashlib
+import os
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Iterator, NamedTuple
+
+SOURCES = Path(__file__).resolve().parents[2] / "tests/simulator/judge"
+RUN_MS_MAX = 150000  # The duration of a program that did not finish.
+
+# A figure is clearly worse if it exceeds the release's figure times the factor, plus the margin.
+TOLERANCES = {"lost": (1.25, 0), "refused": (1.25, 0), "duration": (1.5, 1000), "wait": (2, 500), "gap": (2, 1500)}
+
+Figures = dict[str, int]
+
+
+class Trade(NamedTuple):
+    releases: str
+    figure: str
+    bound: int
+    cells: str
+
+
+def promised_bounds(cell: str, figures: Figures) -> Figures:
+    """The guarantee "Overload" of docs/reference/guarantees.md. Change both together."""
+    program = cell.split("/")[0]
+    bounds = {"lost": 0, "refused": 0, "duration": RUN_MS_MAX - 1, "wait": 1000, "gap": 12000}
+    if figures["cut_short"]:
+        del bounds["lost"]
+    if program in ("oversized-burst", "wait-or-fail"):
+        del bounds["refused"]
+    if program == "wait-or-fail":
+        del bounds["gap"]
+    if program in ("asked-publisher", "checked-publisher"):
+        bounds["backlog"] = 30000
+    return bounds
+
+
+def parse(line: str) -> Figures:
+    return {key: int(value) for key, value in re.findall(r"(\w+)=(\d+)", line)}
+
+
+def broken_promises(cell: str, figures: Figures) -> Iterator[str]:
+    for figure, bound in promised_bounds(cell, figures).items():
+        if figures[figure] > bound:
+            yield f"{figure} above {bound}"
+
+
+def worse_figures(new: Figures, old: Figures) -> Iterator[str]:
+    for figure, (factor, margin) in TOLERANCES.items():
+        # A release that left work undone was quick for that reason.
+        if figure in ("duration", "gap") and old["lost"] + old["refused"] > new["lost"] + new["refused"]:
+            continue
+        if new[figure] > old[figure] * factor + margin:
+            yield figure
+    if new["cut_short"] and not old["cut_short"] and old["lost"] == 0:
+        yield "cut_short"
+
+
+def read_trades() -> list[Trade]:
+    trades = []
+    for line in (SOURCES / "trades.txt").read_text().splitlines():
+        if line and not line.startswith("#"):
+            releases, figure, bound, cells = line.replace("<=", " ").split()
+            trades.append(Trade(releases, figure, int(bound), cells))
+    return trades
+
+
+def output_of(*command: str | Path) -> str:
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def run_cell(program: Path, cell: str, seed: int) -> str:
+    """Returns the line of figures, or else what went wrong."""
+    try:
+        done = subprocess.run([str(program), cell, str(seed)], stdout=subprocess.PIPE, text=True, timeout=300)
+    except subprocess.TimeoutExpired:
+        return "did not end"
+    return done.stdout.strip() if done.returncode == 0 else f"ended with status {done.returncode}"
+
+
+class Release:
+    """The judge, built with an installed release. Its results are kept until the judge or the library changes."""
+
+    def __init__(self, prefix: Path, cache: Path) -> None:
+        package = next(prefix.glob("lib*/**/troupe-sim.pc"))
+        self.version = output_of("pkg-config", "--modversion", package).strip()
+        inputs = [*sorted(SOURCES.glob("*.[ch]")), SOURCES / "journal.troupe", package.parents[1] / "libtroupe-sim.a"]
+        digest = hashlib.sha256(b"".join(path.read_bytes() for path in inputs)).hexdigest()
+        self.folder = cache / f"{self.version}-{digest[:12]}"
+        self.program = self.folder / "troupe-judge"
+        if not self.program.exists():
+            self.folder.mkdir(parents=True, exist_ok=True)
+            output_of(prefix / "bin/troupec", "c", "--out", self.folder, SOURCES / "journal.troupe")
+            output_of("cc", "-O2", "-o", self.program, *SOURCES.glob("*.c"), self.folder / "journal.troupe.c",
+                      "-I", self.folder, *output_of("pkg-config", "--cflags", "--libs", package).split())
+
+    def result(self, cell: str, seed: int) -> str:
+        path = self.folder / f"{cell.replace('/', '.')}.{seed}"
+        if not path.exists():
+            path.write_text(run_cell(self.program, cell, seed))
+        return path.read_text()
+
+
+def judge(cell: str, options: argparse.Namespace, releases: list[Release], trades: list[Trade]) -> tuple[bool, str]:
+    """Returns whether the cell passes, and its report."""
+    lines = {"now": run_cell(options.program, cell, options.seed)}
+    new = parse(lines["now"])
+    if not new:
+        return False, f"{cell}: {lines['now']}"
+    faults = list(broken_promises(cell, new))
+    for release in releases:
+        lines[release.version] = release.result(cell, options.seed)
+        old = parse(lines[release.version])
+        if not old:
+            faults.append(f"no result of {release.version}")
+            continue
+        for figure in worse_figures(new, old):
+            if not any(trade.figure == figure and new[figure] <= trade.bound and re.search(trade.cells, cell)
+                       and re.fullmatch(trade.releases, release.version) for trade in trades):
+                faults.append(f"{figure} worse than {release.version}")
+    rows = "".join(f"\n    {name:6} {line}" for name, line in lines.items())
+    return not faults, f"{cell}: {', '.join(faults) or 'ok'}{rows}"
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("cells", nargs="*", default=[""], help="regular expressions that select cells")
+    parser.add_argument("--program", type=Path, default=Path("build/strict/tests/troupe-judge"))
+    parser.add_argument("--release", type=Path, action="append", default=[], metavar="PREFIX",
+                        help="compare with the release that is installed there")
+    parser.add_argument("--cache", type=Path, default=Path("build/judge"), help="keeps the results of releases")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="run only every Nth cell")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    parser.add_argument("--all", action="store_true", help="also print the cells that pass")
+    options = parser.parse_args()
+    os.environ["GLIBC_TUNABLES"] = "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216"  # Fewer page faults.
+
+    cells = [cell for cell in output_of(options.program).split() if re.search("|".join(options.cells), cell)]
+    cells = cells[::options.every]
+    releases = [Release(prefix, options.cache) for prefix in options.release]
+    trades = read_trades()
+    failed = 0
+    with ThreadPoolExecutor(options.jobs) as pool:
+        for passes, report in pool.map(lambda cell: judge(cell, options, releases, trades), cells):
+            failed += not passes
+            if options.all or not passes:
+                print(report, flush=True)
+    print(f"{len(cells) - failed} cells passed, {failed} failed")
+    return 1 if failed or not cells else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
