@@ -13,6 +13,7 @@
 
 #include <troupe/inbox.h>
 
+#include "actor/api/budget.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"

@@ -96,7 +96,7 @@ static bool output_is_stuck(trp_nats_client_t *client, uint64_t now)
 /* The bound of a mailbox does not apply to replies, so a client could fill the node's memory with them. */
 static bool output_is_overrun(const trp_nats_client_t *client)
 {
-    const uint64_t share = client->nats->runtime->options.ceiling / 4;
+    const uint64_t share = client->nats->runtime->options.ceiling / TRP_MAILBOX_SIZE_SHARE;
     return (client->self->flags & TRP_CELL_CLIENT) != 0 && client->self->mail_size > share;
 }
 

@@ -22,7 +22,7 @@
 
 typedef struct trp_depot trp_depot_t;
 
-/* The depot sets this bit of the runtime's `throttled` above half of its ceiling (send.h). */
+/* The depot sets this bit of the runtime's `throttled` above half of its ceiling (budget.h). */
 #define TRP_THROTTLED_MEMORY (UINT64_C(1) << 63)
 
 /* Charges or discharges memory that is not from the pools (large bodies). False at the ceiling. */

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/budget.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/early_mail.h"
 #include "base/assert.h"

@@ -3,6 +3,7 @@
 
 #include "actor/delivery/mailbox.h"
 
+#include "actor/api/budget.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"

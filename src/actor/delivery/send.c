@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "actor/behavior/ask_reply.h"

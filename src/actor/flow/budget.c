@@ -16,8 +16,9 @@
 #define BUDGET_CELL_SIZE 64u
 #define BUDGET_READER_SENDS                                                                        \
     8 /* A thread that has read a message frees memory, and may send this many. */
-#define BUDGET_RESERVE_SHARE 32u /* The part of the ceiling that such a thread leaves free. */
-#define BUDGET_BURST_SHARE 256u  /* The part of the ceiling that one callback may always send. */
+#define BUDGET_HUGE_SHARE                                                                          \
+    8u /* A body of this part of the ceiling can pass several marks at once. */
+#define BUDGET_BURST_SHARE 256u /* The part of the ceiling that one callback may always send. */
 /* Memory that stays in use must not stop all producers. So after 1/N of `stall_ms`, their mark rises once, to 1/N of
  * the ceiling above the use. */
 #define BUDGET_RAISE_SHARE 16u
@@ -47,12 +48,12 @@ static bool budget_is_short(trp_runtime_t *runtime)
     if ((atomic_load(&runtime->throttled) & TRP_THROTTLED_MEMORY) == 0) {
         return false;
     }
-    if (trp_budget_is_above(runtime, 4)) {
+    if (trp_budget_is_above(runtime, TRP_MARK_PRODUCERS)) {
         return true;
     }
     atomic_fetch_and(&runtime->throttled, ~TRP_THROTTLED_MEMORY);
-    for (uint32_t mark = 0; mark < TRP_BUDGET_MARKS; mark++) {
-        atomic_store(&budget->waiting_since[mark], 0);
+    for (uint32_t kind = 0; kind < TRP_BUDGET_CLASSES; kind++) {
+        atomic_store(&budget->waiting_since[kind], 0);
     }
     atomic_store(&budget->raised_mark, 0);
     atomic_store(&budget->is_stalled, false);
@@ -60,45 +61,56 @@ static bool budget_is_short(trp_runtime_t *runtime)
     return false;
 }
 
-TRP_NOINLINE bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_mark_t mark)
+trp_budget_verdict_t trp_budget_clock_step(trp_budget_clock_t *clock, size_t used, uint64_t now,
+                                           uint64_t stall_ns)
+{
+    if (clock->since == 0 || used < clock->lowest) {
+        *clock = (trp_budget_clock_t){clock->since != 0 ? clock->since : now, now, used};
+    }
+    return (trp_budget_verdict_t){.may_relent = now >= clock->since + stall_ns / BUDGET_RAISE_SHARE,
+                                  .is_stalled = now >= clock->progress_at + stall_ns};
+}
+
+TRP_NOINLINE bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_class_t kind)
 {
     trp_budget_t *budget = budget_of(runtime);
     if (!budget_is_short(runtime) || atomic_load(&budget->is_stalled)) {
         return false;
     }
     const size_t used = trp_budget_used(runtime);
-    const size_t intake_mark = runtime->options.ceiling / 4 * 3;
-    const size_t sizes[TRP_BUDGET_MARKS] = {[TRP_BUDGET_PRODUCERS] =
-                                                atomic_load(&budget->raised_mark),
-                                            [TRP_BUDGET_INTAKE] = intake_mark};
-    const uint64_t since = atomic_load(&budget->waiting_since[mark]);
-    if (used <= sizes[mark]) {
+    const size_t intake_mark = trp_budget_mark(runtime, TRP_MARK_INTAKE);
+    const size_t sizes[TRP_BUDGET_CLASSES] = {[TRP_BUDGET_PRODUCERS] =
+                                                  atomic_load(&budget->raised_mark),
+                                              [TRP_BUDGET_INTAKE] = intake_mark};
+    const uint64_t since = atomic_load(&budget->waiting_since[kind]);
+    if (used <= sizes[kind]) {
         if (since != 0) {
-            atomic_store(&budget->waiting_since[mark], 0);
+            atomic_store(&budget->waiting_since[kind], 0);
         }
         return false;
     }
     const uint64_t now = trp_clock_now();
     const uint64_t stall_ns = trp_clock_from_ms(runtime->options.stall_ms);
-    if (since == 0 || used < atomic_load(&budget->lowest)) {
+    trp_budget_clock_t clock = {since, atomic_load(&budget->progress_at),
+                                atomic_load(&budget->lowest)};
+    const trp_budget_verdict_t verdict = trp_budget_clock_step(&clock, used, now, stall_ns);
+    if (clock.progress_at == now) {
         atomic_store(&budget->progress_at, now);
-        atomic_store(&budget->lowest, used);
+        atomic_store(&budget->lowest, clock.lowest);
     }
     if (since == 0) {
-        atomic_store(&budget->waiting_since[mark], now);
-    } else if (mark == TRP_BUDGET_PRODUCERS && sizes[mark] == 0 &&
-               now >= since + stall_ns / BUDGET_RAISE_SHARE) {
+        atomic_store(&budget->waiting_since[kind], now);
+    } else if (kind == TRP_BUDGET_PRODUCERS && sizes[kind] == 0 && verdict.may_relent) {
         atomic_store(&budget->raised_mark,
                      trp_min(used + runtime->options.ceiling / BUDGET_RAISE_SHARE, intake_mark));
-    } else if (now >= atomic_load(&budget->progress_at) + stall_ns &&
-               !atomic_exchange(&budget->is_stalled, true)) {
+    } else if (verdict.is_stalled && !atomic_exchange(&budget->is_stalled, true)) {
         TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "memory.stalled", "bytes=%zu",
                 used);
     }
     return true;
 }
 
-static trp_budget_mark_t budget_mark(const trp_runtime_t *runtime, size_t size)
+static trp_budget_class_t budget_class(const trp_runtime_t *runtime, size_t size)
 {
     if (size <= BUDGET_SMALL_SIZE) {
         return TRP_BUDGET_INTAKE;
@@ -110,18 +122,17 @@ static trp_budget_mark_t budget_mark(const trp_runtime_t *runtime, size_t size)
 /* A reader may send more than it frees. So it waits too, where it would otherwise run into the ceiling. */
 static bool budget_exempts_reader(const trp_runtime_t *runtime, size_t size)
 {
-    const size_t ceiling = runtime->options.ceiling;
     return trp_inbox_reader.inbox.node == runtime->uid &&
            trp_inbox_reader.unanswered > -BUDGET_READER_SENDS &&
            (size <= BUDGET_SMALL_SIZE ||
-            trp_budget_used(runtime) + size <= ceiling - ceiling / BUDGET_RESERVE_SHARE);
+            trp_budget_used(runtime) + size <= trp_budget_mark(runtime, TRP_MARK_READERS));
 }
 
 troupe_err_t trp_budget_wait(trp_runtime_t *runtime, size_t size, uint64_t deadline_ns)
 {
     trp_throttles_t *throttles = &trp_runtime_core(runtime)->throttles;
     bool has_waited = false;
-    while (trp_budget_must_wait(runtime, budget_mark(runtime, size)) &&
+    while (trp_budget_must_wait(runtime, budget_class(runtime, size)) &&
            atomic_load(&runtime->is_running)) {
         if (budget_exempts_reader(runtime, size)) {
             if (has_waited) { /* Memory was freed, although its use reaches no new low. */
@@ -255,7 +266,7 @@ static size_t budget_spend(trp_dispatcher_t *d, size_t size)
     waiters->callback = callback;
     waiters->sent = own.sent;
     if (budget_is_producer(&own, cell->mail_size + (d->message != NULL ? d->message->size : 0)) &&
-        trp_budget_must_wait(d->runtime, budget_mark(d->runtime, own.sent))) {
+        trp_budget_must_wait(d->runtime, budget_class(d->runtime, own.sent))) {
         trp_crowd_t *crowd = budget_crowd(waiters, cell);
         *(crowd != NULL ? crowd : &waiters->crowds[waiters->crowds_added++ % TRP_BUDGET_CROWDS]) =
             own;
@@ -280,10 +291,12 @@ static bool budget_is_overdrawn(trp_runtime_t *runtime, size_t sent, size_t size
     const size_t ceiling = runtime->options.ceiling;
     const size_t used = trp_budget_used(runtime);
     if (sent + size <= ceiling / BUDGET_BURST_SHARE ||
-        !trp_budget_must_wait(runtime, budget_mark(runtime, sent + size))) {
+        !trp_budget_must_wait(runtime, budget_class(runtime, sent + size))) {
         return false;
     }
-    return size > ceiling / 8 ? used > size + ceiling / 4 : used > ceiling / 8 * 5;
+    return size > ceiling / BUDGET_HUGE_SHARE
+               ? used > size + trp_budget_mark(runtime, TRP_MARK_RELAY)
+               : used > trp_budget_mark(runtime, TRP_MARK_BURSTS);
 }
 
 TRP_NOINLINE troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, bool is_publish)
@@ -293,7 +306,7 @@ TRP_NOINLINE troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, boo
         return TROUPE_OK;
     }
     if (!budget_is_overdrawn(runtime, budget_spend(d, size), size) &&
-        !(is_publish && trp_budget_is_above(runtime, 7))) {
+        !(is_publish && trp_budget_is_above(runtime, TRP_MARK_PRIORITY))) {
         return TROUPE_OK;
     }
     if (!atomic_exchange(&budget_of(runtime)->has_refused, true)) {
@@ -312,7 +325,7 @@ bool trp_budget_parks(trp_dispatcher_t *d, const troupe_actor_t *cell)
     const trp_crowd_t *crowd = budget_crowd(waiters, cell);
     if (!budget_is_producer(crowd, cell->mail_size) ||
         (cell->flags & (TRP_CELL_ATTACHED | TRP_CELL_BLOCKED)) != 0 ||
-        !trp_budget_must_wait(d->runtime, budget_mark(d->runtime, crowd->sent))) {
+        !trp_budget_must_wait(d->runtime, budget_class(d->runtime, crowd->sent))) {
         return false;
     }
     d->park_on = &waiters->producers;

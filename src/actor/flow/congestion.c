@@ -3,9 +3,11 @@
 
 #include "actor/flow/congestion.h"
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/client_pacing.h"
+#include "actor/flow/controller.h"
 #include "actor/flow/sources.h"
 #include "actor/flow/throttle.h"
 #include "actor/memory/cell_extra.h"
@@ -18,40 +20,18 @@
 #define CONGESTION_HIGH TRP_BACKLOG_HIGH
 #define CONGESTION_MIN (TRP_BACKLOG_HIGH / 16)
 #define CONGESTION_CEILING_SHARE 16u /* No limit in bytes is above this part of the ceiling. */
-/* Once the pace is known, the limit falls to this much work, but not below the length of a burst. */
-#define CONGESTION_WORK_NS TRP_NS_PER_S
-#define CONGESTION_QUICK_NS (25 * TRP_NS_PER_MS) /* Less work sets no limit. */
-#define CONGESTION_BURST_LEN 1024u
-#define CONGESTION_PACE_SAMPLES 3u
-#define CONGESTION_PACE_NS (2 * TRP_NS_PER_S) /* Older samples count half. */
 #define CONGESTION_MEASURED_LEN 4u
 #define CONGESTION_SHARE_MIN 16384u /* Dropping a smaller backlog frees too little memory. */
-#define CONGESTION_BUSY_NS (250 * TRP_NS_PER_MS) /* Busy from this much work until half of it. */
-/* The sampling interval is this fraction of the backlog's duration, within the bounds below. */
-#define CONGESTION_TICKS 8u
-#define CONGESTION_TICK_MIN_NS TRP_NS_PER_MS
-#define CONGESTION_TICK_NS (50 * TRP_NS_PER_MS)
-#define CONGESTION_NOTICE_NS UINT64_C(50000)          /* At least this much for each source. */
-#define CONGESTION_TICK_IDLE_NS (400 * TRP_NS_PER_MS) /* Without sources and without progress. */
-#define CONGESTION_LOW_NS (100 * TRP_NS_PER_MS)       /* This long below half the limit lifts it. */
-#define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS)      /* How long a reader's wait stays valid. */
+#define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS) /* How long a reader's wait stays valid. */
 #define CONGESTION_DELAY_MIN_MS 10u
 /* A receiver that needs less time for a message lets up to this many bytes pass between two that it examines. */
 #define CONGESTION_SKIP_NS 10000u
 #define CONGESTION_SKIP_SIZE 65536u
-#define CONGESTION_RENEWALS 4u /* Per lease. */
 /* A dispatcher is slow if its backlog would take this long, in this many laps in a row. One lap is not
  * enough, because the thread may only have lost its processor. */
 #define CONGESTION_DELAY_NS (5 * TRP_NS_PER_MS)
 #define CONGESTION_SLOW_LAPS 3u
 #define CONGESTION_SLOW_LAP_NS (50 * TRP_NS_PER_MS) /* One lap of this length is enough. */
-
-/* Sums over consecutive samples that found older mail still waiting. */
-typedef struct congestion_pace {
-    uint64_t ns;
-    uint64_t taken;
-    uint32_t samples; /* Those that showed progress. */
-} congestion_pace_t;
 
 /* Stays until the actor ends, so that bursts allocate nothing. */
 typedef struct trp_congestion {
@@ -60,21 +40,12 @@ typedef struct trp_congestion {
     troupe_actor_t *cell;
     trp_sources_t sources;
     size_t excluded; /* Its part of the dispatcher's `excluded`. */
-    uint64_t len_max;
-    uint64_t size_max;
-    uint64_t mean_size;
-    trp_backlog_t sample; /* The latest. */
-    uint64_t sampled_at;
-    uint64_t arrived; /* Messages from its sources since then. */
+    trp_controller_t controller;
     uint64_t tick_ns;
     uint32_t skip_size;       /* Bytes that may still pass unexamined. */
     bool are_skipped_limited; /* They count like the last examined message. */
     bool is_quick;
-    congestion_pace_t pace;
     trp_client_pacing_t client; /* With TRP_CELL_CLIENT. */
-    uint64_t quarters;          /* Quarter credits carried over to the next grant. */
-    uint64_t progress_at;
-    uint64_t high_at; /* When the backlog was last at half of its limit or more. */
     uint64_t renew_at;
     trp_wait_root_t root; /* Depth 0: it waits for nobody. */
     uint64_t root_at;
@@ -117,8 +88,9 @@ static trp_backlog_t congestion_backlog(const troupe_actor_t *cell)
 /* The weight from which a mailbox may limit its senders. Many short backlogs can make memory short. */
 static size_t congestion_min(const trp_dispatcher_t *d)
 {
-    return trp_is_throttled(d->runtime) && trp_budget_is_above(d->runtime, 4) ? CONGESTION_MIN / 16
-                                                                              : CONGESTION_MIN;
+    return trp_is_throttled(d->runtime) && trp_budget_is_above(d->runtime, TRP_MARK_PRODUCERS)
+               ? CONGESTION_MIN / 16
+               : CONGESTION_MIN;
 }
 
 static void congestion_exclude(trp_dispatcher_t *d, trp_congestion_t *congestion, size_t weight)
@@ -149,36 +121,33 @@ static void congestion_set_busy(trp_dispatcher_t *d, trp_congestion_t *congestio
 
 /* ---- the limit ------------------------------------------------------------------------------- */
 
-/* A receiver may always have `quick` messages, which it works off in a few samples. A mailbox with a
- * small bound of its own has asked for drops, and must not reach the limit. */
-static void congestion_set_limit(const trp_dispatcher_t *d, trp_congestion_t *congestion,
-                                 uint64_t quick)
+static uint64_t congestion_stall_ns(const trp_dispatcher_t *d)
 {
-    const congestion_pace_t *pace = &congestion->pace;
-    const bool is_bounded = (congestion->cell->flags & TRP_CELL_BOUNDED) != 0;
-    const uint64_t sharers = is_bounded ? 1 : trp_max(trp_core(d)->flow.congested_len, 1);
-    uint64_t size = trp_max(CONGESTION_HIGH / sharers, congestion_min(d));
-    const bool may_be_quick = pace->ns == 0 && (congestion->cell->flags & TRP_CELL_BLOCKED) == 0;
-    uint64_t len = (may_be_quick ? CONGESTION_HIGH : size) / TRP_MESSAGE_WEIGHT;
-    if (congestion_is_inbox(congestion->cell)) {
-        len = TRP_INBOX_MARK_LEN;
-        size = TRP_INBOX_MARK_SIZE;
-    }
-    if (pace->samples >= CONGESTION_PACE_SAMPLES && !is_bounded) {
-        uint64_t work = pace->taken * CONGESTION_WORK_NS / trp_max(pace->ns, 1);
-        len = trp_min(len, trp_max(work, CONGESTION_BURST_LEN));
-    }
-    congestion->len_max = trp_max(len, trp_min(quick, TRP_MAILBOX_LEN_MAX / 4));
-    size = trp_max(size, trp_min(quick * congestion->mean_size, CONGESTION_HIGH));
-    congestion->size_max =
-        is_bounded ? size : trp_budget_share(d->runtime, size, CONGESTION_CEILING_SHARE);
+    return trp_clock_from_ms(d->runtime->options.stall_ms);
 }
 
-static bool congestion_has_reached(const trp_congestion_t *congestion, trp_backlog_t backlog,
-                                   uint32_t divisor)
+/* A mailbox with a small bound of its own has asked for drops, and must not reach the limit. */
+static trp_controller_params_t congestion_params(const trp_dispatcher_t *d,
+                                                 const troupe_actor_t *cell)
 {
-    return backlog.len >= congestion->len_max / divisor ||
-           backlog.size >= congestion->size_max / divisor;
+    const bool is_bounded = (cell->flags & TRP_CELL_BOUNDED) != 0;
+    const uint64_t sharers = is_bounded ? 1 : trp_max(trp_core(d)->flow.congested_len, 1);
+    const uint64_t size = trp_max(CONGESTION_HIGH / sharers, congestion_min(d));
+    const bool may_be_quick = (cell->flags & TRP_CELL_BLOCKED) == 0;
+    trp_controller_params_t params = {
+        .len = size / TRP_MESSAGE_WEIGHT,
+        .size = size,
+        .fresh_len = (may_be_quick ? CONGESTION_HIGH : size) / TRP_MESSAGE_WEIGHT,
+        .size_cap = is_bounded ? SIZE_MAX
+                               : trp_budget_share(d->runtime, SIZE_MAX, CONGESTION_CEILING_SHARE),
+        .follows_pace = !is_bounded,
+        .stall_ns = congestion_stall_ns(d),
+    };
+    if (congestion_is_inbox(cell)) {
+        params.len = params.fresh_len = TRP_INBOX_MARK_LEN;
+        params.size = TRP_INBOX_MARK_SIZE;
+    }
+    return params;
 }
 
 /* The bound of an inbox begins above its limit. */
@@ -191,25 +160,6 @@ static bool congestion_is_half_full(const troupe_actor_t *cell)
     const trp_mailbox_bounds_t *bounds = &cell->extra->bounds;
     return backlog.len >= bounds->len_max / 2 + TRP_INBOX_MARK_LEN / 2 ||
            backlog.size >= bounds->size_max / 4 * 3;
-}
-
-/* Grants half of the space below the limit, or else three quarters of the work that was done for the
- * sources, so that a backlog above the limit shrinks. In a mailbox that is half full, only a net
- * decrease counts. */
-static uint64_t congestion_credits(trp_congestion_t *congestion, trp_backlog_t backlog,
-                                   uint64_t taken)
-{
-    uint64_t space = 0;
-    const bool is_hard = (congestion->sources.notice.flags & TRP_NOTICE_HARD) != 0;
-    const uint64_t before = congestion->sample.len + (is_hard ? 0 : congestion->arrived);
-    taken = trp_min(taken, before - trp_min(before, backlog.len));
-    if (!congestion_has_reached(congestion, backlog, 1)) {
-        space = trp_min(congestion->len_max - backlog.len,
-                        (congestion->size_max - backlog.size) / (congestion->mean_size + 1) + 1);
-    }
-    const uint64_t quarters = congestion->quarters + 3 * taken;
-    congestion->quarters = quarters % 4;
-    return trp_max(quarters / 4, (space + 1) / 2);
 }
 
 /* ---- outside clients ------------------------------------------------------------------------- */
@@ -233,8 +183,8 @@ static void congestion_sample_client(trp_dispatcher_t *d, trp_congestion_t *cong
     const bool is_limiting = !trp_sources_is_empty(&congestion->sources);
     const bool is_delayed = (cell->flags & TRP_CELL_BLOCKED) != 0 ||
                             (cell->head != NULL && (cell->head->flags & TRP_MESSAGE_FRAME) != 0);
-    trp_client_pacing_add(&congestion->client, is_delayed ? trp_min(ns, CONGESTION_TICK_NS) : 0,
-                          taken, congestion->mean_size, is_limiting);
+    trp_client_pacing_add(&congestion->client, is_delayed ? trp_min(ns, TRP_CONTROLLER_TICK_NS) : 0,
+                          taken, congestion->controller.mean_size, is_limiting);
     if (is_limiting && trp_client_pacing_is_spent(&congestion->client)) {
         trp_core(d)->flow.slow_clients_at = d->now + TRP_CLIENT_PACING_NS;
     }
@@ -249,39 +199,16 @@ static void congestion_check_overrun(trp_dispatcher_t *d, const troupe_actor_t *
 {
     const trp_runtime_t *runtime = d->runtime;
     if (((cell->flags & TRP_CELL_BOUNDED) == 0 && trp_mailbox_is_full(cell)) ||
-        (is_high && (trp_budget_is_above(runtime, 4) ||
-                     trp_depot_used(runtime->depot) > runtime->options.ceiling / 4 * 3))) {
+        (is_high && (trp_budget_is_above(runtime, TRP_MARK_PRODUCERS) ||
+                     trp_depot_used(runtime->depot) > trp_budget_mark(runtime, TRP_MARK_INTAKE)))) {
         runtime->attach.overrun(trp_cell_attachment(cell));
     }
 }
 
 /* ---- sampling -------------------------------------------------------------------------------- */
 
-static void congestion_add_pace(trp_congestion_t *congestion, uint64_t ns, uint64_t taken)
-{
-    congestion_pace_t *pace = &congestion->pace;
-    if (taken >= congestion->sample.len) {
-        *pace = (congestion_pace_t){0};
-        return;
-    }
-    if (pace->ns > CONGESTION_PACE_NS && pace->taken >= 2 * CONGESTION_PACE_SAMPLES) {
-        pace->ns /= 2;
-        pace->taken /= 2;
-    }
-    pace->ns += ns + 1;
-    pace->taken += taken;
-    pace->samples += taken > 0 && pace->samples < CONGESTION_PACE_SAMPLES ? 1 : 0;
-}
-
-/* The time that the backlog will take. */
-static uint64_t congestion_delay_ns(const trp_congestion_t *congestion, trp_backlog_t backlog)
-{
-    uint64_t each_ns = congestion->pace.ns / trp_max(congestion->pace.taken, 1);
-    return trp_min(each_ns, 3600 * TRP_NS_PER_S) * backlog.len;
-}
-
-/* An actor that waits for another has not stalled. The other has its own deadline. */
-static void congestion_check_waits(trp_dispatcher_t *d, trp_congestion_t *congestion,
+/* An actor that waits for another has not stalled. The other has its own deadline. Returns whether it waits. */
+static bool congestion_check_waits(trp_dispatcher_t *d, trp_congestion_t *congestion,
                                    bool has_progress)
 {
     troupe_actor_t *cell = congestion->cell;
@@ -296,10 +223,11 @@ static void congestion_check_waits(trp_dispatcher_t *d, trp_congestion_t *conges
         root = (trp_wait_root_t){0};
     }
     trp_congestion_set_root(d, cell, root);
-    if (has_progress || root.depth > 0 || (cell->flags & TRP_CELL_PARKED) != 0) {
-        congestion->progress_at = d->now;
+    const bool is_waiting = root.depth > 0 || (cell->flags & TRP_CELL_PARKED) != 0;
+    if (has_progress || is_waiting) {
         congestion->is_stalled = false;
     }
+    return is_waiting;
 }
 
 static void congestion_fill_notice(trp_dispatcher_t *d, trp_congestion_t *congestion,
@@ -317,42 +245,34 @@ static void congestion_fill_notice(trp_dispatcher_t *d, trp_congestion_t *conges
 }
 
 static void congestion_serve_sources(trp_dispatcher_t *d, trp_congestion_t *congestion,
-                                     trp_backlog_t backlog, uint64_t taken)
+                                     const trp_controller_decision_t *decision)
 {
-    const uint64_t stall_ns = trp_clock_from_ms(d->runtime->options.stall_ms);
     trp_sources_t *sources = &congestion->sources;
-    if (d->now >= congestion->progress_at + stall_ns) {
+    if (decision->is_stalled) {
         congestion->is_stalled = true;
         trp_sources_report_stall(d, sources, congestion->cell);
         trp_sources_lift(d, sources, false);
         return;
     }
-    if (congestion_has_reached(congestion, backlog, 2)) {
-        congestion->high_at = d->now;
-    } else {
-        trp_sources_lift(d, sources, d->now < congestion->high_at + CONGESTION_LOW_NS);
+    if (decision->is_low) {
+        trp_sources_lift(d, sources, !decision->stays_low);
     }
     const bool was_overrun = sources->is_overrun;
-    sources->is_overrun =
-        backlog.len / 2 >= congestion->len_max || backlog.size / 2 >= congestion->size_max;
-    const trp_grant_t grant = {congestion_credits(congestion, backlog, taken), taken > 0,
+    sources->is_overrun = decision->is_overrun;
+    const trp_grant_t grant = {decision->credits, decision->taken > 0,
                                d->now >= congestion->renew_at ||
                                    (sources->sets != NULL && sources->is_overrun != was_overrun)};
     if (grant.must_renew) {
-        congestion->renew_at = d->now + stall_ns / CONGESTION_RENEWALS;
+        congestion->renew_at = d->now + congestion_stall_ns(d) / TRP_CONTROLLER_RENEWALS;
     }
     trp_sources_grant(d, sources, &grant);
 }
 
 static void congestion_arm(trp_dispatcher_t *d, trp_congestion_t *congestion, uint64_t tick_ns)
 {
-    const uint64_t max_ns = trp_clock_from_ms(d->runtime->options.stall_ms) / CONGESTION_RENEWALS;
-    const uint64_t limiting_ns = trp_max(trp_min(tick_ns, CONGESTION_TICK_NS),
-                                         congestion->sources.credited_len * CONGESTION_NOTICE_NS);
-    congestion->tick_ns =
-        trp_sources_is_empty(&congestion->sources)
-            ? trp_max(trp_min(tick_ns, CONGESTION_TICK_IDLE_NS), CONGESTION_TICK_NS)
-            : trp_max(trp_min(limiting_ns, max_ns), CONGESTION_TICK_MIN_NS);
+    const trp_sources_t *sources = &congestion->sources;
+    congestion->tick_ns = trp_controller_bound_tick(tick_ns, !trp_sources_is_empty(sources),
+                                                    sources->credited_len, congestion_stall_ns(d));
     trp_alarm_set(d, &congestion->alarm, d->now + congestion->tick_ns);
 }
 
@@ -369,63 +289,70 @@ static void congestion_stop_measuring(trp_dispatcher_t *d, trp_congestion_t *con
 static void congestion_shed(trp_dispatcher_t *d, trp_congestion_t *congestion)
 {
     const trp_topic_hooks_t *topics = &d->runtime->topics;
-    const uint32_t before = congestion->sample.len;
+    const uint32_t before = congestion->controller.sample.len;
     if (topics->shed != NULL && congestion->has_had_jobs) {
         topics->shed(topics->context, d, congestion->cell);
     }
-    congestion->sample.len = congestion_backlog(congestion->cell).len;
-    if (congestion->sample.len < before) {
-        congestion->stuck_until = d->now + CONGESTION_PACE_NS;
-        congestion_arm(d, congestion, CONGESTION_TICK_NS); /* Shed more soon. */
+    congestion->controller.sample.len = congestion_backlog(congestion->cell).len;
+    if (congestion->controller.sample.len < before) {
+        congestion->stuck_until = d->now + TRP_CONTROLLER_PACE_NS;
+        congestion_arm(d, congestion, TRP_CONTROLLER_TICK_NS); /* Shed more soon. */
     }
+}
+
+static trp_controller_decision_t congestion_sample(trp_dispatcher_t *d,
+                                                   trp_congestion_t *congestion)
+{
+    const troupe_actor_t *cell = congestion->cell;
+    const trp_controller_params_t params = congestion_params(d, cell);
+    trp_controller_sample_t sample = {
+        .backlog = congestion_backlog(cell),
+        .now = trp_dispatcher_now(d),
+        .tick_ns = congestion->tick_ns,
+        .is_limiting = !trp_sources_is_empty(&congestion->sources),
+        .is_half_full = congestion_is_half_full(cell),
+        .was_busy = congestion->is_busy,
+    };
+    const bool has_progress =
+        sample.backlog.taken != congestion->controller.sample.taken || sample.backlog.len == 0;
+    sample.is_waiting = congestion_check_waits(d, congestion, has_progress);
+    return trp_controller_step(&congestion->controller, &params, &sample);
 }
 
 static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_congestion_t *congestion = TRP_CONTAINER_OF(alarm, trp_congestion_t, alarm);
-    const trp_backlog_t backlog = congestion_backlog(congestion->cell);
-    const uint64_t taken = (uint32_t)(backlog.taken - congestion->sample.taken);
-    const uint64_t ns = trp_dispatcher_now(d) - congestion->sampled_at;
-    congestion->mean_size = backlog.len > 0 ? backlog.size / backlog.len : congestion->mean_size;
-    congestion_add_pace(congestion, ns, taken);
-    congestion_set_limit(d, congestion,
-                         taken * trp_max(4 * congestion->tick_ns, CONGESTION_QUICK_NS) /
-                             trp_max(ns, congestion->tick_ns));
-    congestion_check_waits(d, congestion, taken > 0 || backlog.len == 0);
-    const uint64_t delay_ns = congestion_delay_ns(congestion, backlog);
-    congestion_fill_notice(d, congestion, delay_ns);
-    congestion->sources.is_slow =
-        congestion->pace.samples >= CONGESTION_PACE_SAMPLES && delay_ns >= 2 * CONGESTION_BUSY_NS;
+    const trp_controller_decision_t decision = congestion_sample(d, congestion);
+    const trp_backlog_t backlog = congestion->controller.sample;
+    congestion_fill_notice(d, congestion, decision.delay_ns);
+    congestion->sources.is_slow = decision.is_slow;
     if ((congestion->cell->flags & TRP_CELL_CLIENT) != 0) {
-        congestion_sample_client(d, congestion, ns, taken);
+        congestion_sample_client(d, congestion, decision.ns, decision.taken);
     }
     if (!trp_sources_is_empty(&congestion->sources)) {
-        congestion_serve_sources(d, congestion, backlog, taken);
+        congestion_serve_sources(d, congestion, &decision);
     }
     const bool is_limiting = !trp_sources_is_empty(&congestion->sources);
-    congestion->sample = backlog;
-    congestion->sampled_at = d->now;
-    congestion->arrived = 0;
-    congestion->is_quick = taken * CONGESTION_SKIP_NS > ns;
+    congestion->is_quick = decision.taken * CONGESTION_SKIP_NS > decision.ns;
     congestion->skip_size = 0;
-    congestion->stuck_until = taken > 0 ? 0 : congestion->stuck_until;
+    if (decision.taken > 0) {
+        congestion->stuck_until = 0;
+    }
     const bool is_stuck = d->now < congestion->stuck_until;
     if (backlog.len == 0 && !is_limiting && !is_stuck) {
         congestion_stop_measuring(d, congestion);
         return;
     }
     if (congestion_is_inbox(congestion->cell)) {
-        congestion_set_congested(d, congestion,
-                                 is_limiting || congestion_has_reached(congestion, backlog, 1));
+        congestion_set_congested(
+            d, congestion,
+            is_limiting || trp_controller_has_reached(&congestion->controller, backlog, 1));
     }
-    congestion_set_busy(d, congestion,
-                        is_limiting || is_stuck ||
-                            delay_ns >= CONGESTION_BUSY_NS / (congestion->is_busy ? 2 : 1));
-    congestion_arm(d, congestion,
-                   taken > 0
-                       ? trp_min(ns / taken * backlog.len / CONGESTION_TICKS, CONGESTION_TICK_NS)
-                       : 2 * congestion->tick_ns);
-    if (delay_ns >= CONGESTION_BUSY_NS) {
+    congestion_set_busy(d, congestion, is_limiting || is_stuck || decision.is_busy);
+    congestion_arm(
+        d, congestion,
+        trp_controller_next_tick(&congestion->controller, &decision, congestion->tick_ns));
+    if (decision.delay_ns >= TRP_CONTROLLER_BUSY_NS) {
         congestion_shed(d, congestion);
     }
 }
@@ -448,14 +375,11 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
     if (!congestion->is_measured) {
         congestion->is_measured = true;
         trp_client_pacing_recover(&congestion->client,
-                                  trp_dispatcher_now(d) - congestion->sampled_at);
-        congestion->sample = congestion_backlog(cell);
-        congestion->sampled_at = trp_dispatcher_now(d);
-        congestion->progress_at = d->now;
-        congestion->pace = (congestion_pace_t){0};
+                                  trp_dispatcher_now(d) - congestion->controller.sampled_at);
+        const trp_controller_params_t params = congestion_params(d, cell);
+        trp_controller_start(&congestion->controller, &params, congestion_backlog(cell), d->now);
         congestion->is_quick = false;
         trp_core(d)->flow.alarms++;
-        congestion_set_limit(d, congestion, 0);
         congestion_arm(d, congestion, 0);
     }
     return congestion;
@@ -468,7 +392,8 @@ void trp_congestion_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_congestion_t *congestion = congestion_measure(d, cell);
     if (congestion != NULL) {
         congestion_set_congested(d, congestion, true);
-        congestion_set_limit(d, congestion, 0);
+        const trp_controller_params_t params = congestion_params(d, cell);
+        trp_controller_set_limit(&congestion->controller, &params, 0);
     }
 }
 
@@ -493,8 +418,8 @@ bool trp_congestion_may_overdraw(trp_dispatcher_t *d, const troupe_actor_t *cell
     const trp_congestion_t *congestion = congestion_of(cell);
     return congestion_is_lossless(cell) && congestion != NULL && !congestion->is_stalled &&
            !congestion_is_left_behind(d, congestion) &&
-           congestion->sampled_at <
-               congestion->progress_at + trp_clock_from_ms(d->runtime->options.stall_ms);
+           congestion->controller.sampled_at <
+               congestion->controller.progress_at + congestion_stall_ns(d);
 }
 
 /* Returns whether credit limits the message's source. */
@@ -506,7 +431,7 @@ static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
     const size_t sources_len = congestion->sources.by_key.len;
     const bool is_first = sources_len == 0;
     if (is_first) {
-        congestion_fill_notice(d, congestion, CONGESTION_WORK_NS);
+        congestion_fill_notice(d, congestion, TRP_CONTROLLER_WORK_NS);
     }
     bool is_own = arrival == NULL && message->sender == cell->id &&
                   (message->flags & TRP_MESSAGE_FOREIGN) == 0;
@@ -516,10 +441,10 @@ static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
     const bool may_limit = !is_free || (arrival != NULL && arrival->by.space == TRP_FLOW_TOPIC);
     bool is_limited = trp_sources_note(d, &congestion->sources, message,
                                        arrival != NULL ? arrival : &tell, is_high && may_limit);
-    congestion->arrived += is_limited && !is_free ? 1 : 0;
+    congestion->controller.arrived += is_limited && !is_free ? 1 : 0;
     if (is_first && !trp_sources_is_empty(&congestion->sources)) {
-        congestion->progress_at = trp_dispatcher_now(d);
-        congestion->high_at = d->now;
+        congestion->controller.progress_at = trp_dispatcher_now(d);
+        congestion->controller.high_at = d->now;
         congestion_set_busy(d, congestion, true);
         congestion_arm(d, congestion, 0);
     }
@@ -545,8 +470,9 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
     }
     trp_congestion_t *congestion = congestion_of(cell);
     const trp_backlog_t backlog = congestion_backlog(cell);
-    const bool is_high = congestion_has_reached(congestion, backlog, 1);
-    congestion->is_stalled = congestion->is_stalled && backlog.taken == congestion->sample.taken;
+    const bool is_high = trp_controller_has_reached(&congestion->controller, backlog, 1);
+    congestion->is_stalled =
+        congestion->is_stalled && backlog.taken == congestion->controller.sample.taken;
     const bool may_limit = !is_lossy && !congestion_is_left_behind(d, congestion);
     if (!is_lossy && !may_limit) {
         congestion_check_overrun(d, cell, is_high);
@@ -579,7 +505,7 @@ uint32_t trp_congestion_skip(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t
     const size_t each = sizeof(trp_message_t) + size;
     len = len * each <= congestion->skip_size ? len : (uint32_t)(congestion->skip_size / each);
     congestion->skip_size -= (uint32_t)(len * each);
-    congestion->arrived += congestion->are_skipped_limited ? len : 0;
+    congestion->controller.arrived += congestion->are_skipped_limited ? len : 0;
     congestion_exclude(d, congestion,
                        congestion->excluded + len * ((size_t)TRP_MESSAGE_WEIGHT + size));
     return len;
@@ -588,10 +514,10 @@ uint32_t trp_congestion_skip(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t
 bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message)
 {
     trp_congestion_t *congestion = cell->extra->congestion;
-    if (cell->mail_len >= congestion->len_max || cell->mail_size >= congestion->size_max ||
-        congestion->is_counted || congestion->is_stalled ||
-        !trp_sources_is_empty(&congestion->sources) || congestion_is_inbox(cell) ||
-        cell->extra->bounds.stash_len > 0) {
+    if (cell->mail_len >= congestion->controller.len_max ||
+        cell->mail_size >= congestion->controller.size_max || congestion->is_counted ||
+        congestion->is_stalled || !trp_sources_is_empty(&congestion->sources) ||
+        congestion_is_inbox(cell) || cell->extra->bounds.stash_len > 0) {
         return false;
     }
     congestion_exclude(d, congestion, congestion_weight(cell) + trp_message_weight(message));
@@ -608,7 +534,8 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
     if (congestion == NULL || !congestion->is_measured) {
         return;
     }
-    if (congestion_is_inbox(cell) && congestion_has_reached(congestion, backlog, 1)) {
+    if (congestion_is_inbox(cell) &&
+        trp_controller_has_reached(&congestion->controller, backlog, 1)) {
         congestion_set_congested(d, congestion, true);
     } else if (backlog.len == 0 && trp_sources_is_empty(&congestion->sources)) {
         congestion_set_congested(d, congestion, false);
@@ -669,7 +596,7 @@ bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
     const trp_congestion_t *congestion = congestion_of(cell);
     return trp_mailbox_is_full(cell) ||
            (congestion != NULL && congestion->is_measured &&
-            congestion_has_reached(congestion, congestion_backlog(cell), divisor));
+            trp_controller_has_reached(&congestion->controller, congestion_backlog(cell), divisor));
 }
 
 /* The share is the memory that is left below 7/16 of the ceiling. So the largest backlogs shrink first, and any number
@@ -677,17 +604,18 @@ bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
 bool trp_mailbox_is_over_share(troupe_actor_t *cell)
 {
     const trp_runtime_t *runtime = cell->dispatcher->runtime;
-    if (!trp_budget_is_above(runtime, 3)) {
+    if (!trp_budget_is_above(runtime, TRP_MARK_LOSSY)) {
         return false;
     }
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     const size_t size = backlog.size + backlog.len * sizeof(trp_message_t);
     if (backlog.len < 2 || size < CONGESTION_SHARE_MIN ||
-        trp_budget_used(runtime) + size <= runtime->options.ceiling / 16 * 7) {
+        trp_budget_used(runtime) + size <= trp_budget_mark(runtime, TRP_MARK_LOSSY_FULL)) {
         return false;
     }
     const trp_congestion_t *congestion = congestion_measure(cell->dispatcher, cell);
-    return congestion != NULL && congestion_delay_ns(congestion, backlog) >= CONGESTION_BUSY_NS;
+    return congestion != NULL &&
+           trp_controller_delay_ns(&congestion->controller, backlog.len) >= TRP_CONTROLLER_BUSY_NS;
 }
 
 void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell)

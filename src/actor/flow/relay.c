@@ -5,6 +5,7 @@
 
 #include "actor/flow/state.h"
 
+#include "actor/api/budget.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/lifecycle/spawn.h"

@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/dispatcher.h"
 #include "actor/api/send.h"
 
@@ -35,7 +36,7 @@ typedef struct trp_pause {
 
 /* Any thread. The fields order nothing. A race only moves a deadline a little. */
 typedef struct trp_budget {
-    _Atomic uint64_t waiting_since[TRP_BUDGET_MARKS]; /* 0: use is below that mark. */
+    _Atomic uint64_t waiting_since[TRP_BUDGET_CLASSES]; /* 0: use is below that mark. */
     _Atomic uint64_t progress_at;
     _Atomic size_t lowest;      /* The use at that time. */
     _Atomic size_t raised_mark; /* Not 0: replaces the mark for producers. */

@@ -3,15 +3,13 @@
 
 #include <string.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/message.h"
 #include "actor/memory/pool.h"
 #include "base/assert.h"
 #include "base/copy.h"
 #include "base/memory.h"
 #include "base/tsan.h"
-
-/* The allocator keeps the pages of external bytes, so a backlog must not consist of them. */
-#define BODY_EXTERNAL_CEILING_SHARE 16u
 
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
 {
@@ -39,7 +37,8 @@ trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t o
 {
     const size_t charge = sizeof(trp_body_t) + own_size + bytes.size;
     TRP_ASSERT(charge > TRP_POOL_BLOCK_MAX);
-    if (trp_depot_used(depot) > depot->ceiling / BODY_EXTERNAL_CEILING_SHARE ||
+    /* The allocator keeps the pages of external bytes, so a backlog must not consist of them. */
+    if (trp_depot_used(depot) > trp_mark_size(depot->ceiling, TRP_MARK_CACHES) ||
         !trp_depot_charge(depot, charge, false)) {
         return NULL;
     }

@@ -3,15 +3,13 @@
 
 #include "actor/memory/pool.h"
 
+#include "actor/api/budget.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/spin_lock.h"
 
-#define SYSTEM_RESERVE_SHARE 16u /* System messages may go 1/16 above the ceiling. */
-#define SHED_END_NUM 4u          /* Shedding ends at 4/5 of the ceiling. */
-#define SHED_END_DEN 5u
 /* A shelf of the smallest class holds about as much as a core's cache, and each larger class half as many bytes.
  * Shelves are smaller under a low ceiling, or together they could keep shedding from ending. */
 #define SHELF_SIZE_MAX ((size_t)512 * 1024)
@@ -99,7 +97,8 @@ void trp_depot_fini(trp_depot_t *depot)
 
 static size_t depot_limit(const trp_depot_t *depot, bool is_system)
 {
-    return is_system ? depot->ceiling + depot->ceiling / SYSTEM_RESERVE_SHARE : depot->ceiling;
+    return is_system ? trp_mark_size(depot->ceiling, TRP_MARK_SYSTEM)
+                     : trp_mark_size(depot->ceiling, TRP_MARK_CEILING);
 }
 
 size_t trp_depot_release(trp_depot_t *depot)
@@ -130,8 +129,9 @@ bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
         return false;
     }
     size_t before = atomic_fetch_add_explicit(&depot->used, size, memory_order_relaxed);
-    if (before + size > depot->ceiling / 2 && depot->throttled != NULL &&
-        before + size > depot->ceiling / 2 + trp_depot_output(depot) &&
+    const size_t short_size = trp_mark_size(depot->ceiling, TRP_MARK_PRODUCERS);
+    if (before + size > short_size && depot->throttled != NULL &&
+        before + size > short_size + trp_depot_output(depot) &&
         (atomic_load(depot->throttled) & TRP_THROTTLED_MEMORY) == 0) {
         atomic_fetch_or(depot->throttled, TRP_THROTTLED_MEMORY);
     }
@@ -153,7 +153,7 @@ void trp_depot_discharge(trp_depot_t *depot, size_t size)
     size_t before = atomic_fetch_sub_explicit(&depot->used, size, memory_order_acq_rel);
     TRP_ASSERT(before >= size);
     if (atomic_load_explicit(&depot->is_shedding, memory_order_relaxed) &&
-        before - size <= depot->ceiling / SHED_END_DEN * SHED_END_NUM) {
+        before - size <= trp_mark_size(depot->ceiling, TRP_MARK_RECOVERY)) {
         atomic_store_explicit(&depot->is_shedding, false, memory_order_relaxed);
     }
 }

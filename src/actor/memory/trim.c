@@ -5,6 +5,7 @@
 
 #include "actor/memory/trim.h"
 
+#include "actor/api/budget.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/array.h"
 #include "base/memory.h"
@@ -15,7 +16,6 @@
 #define TRIM_KEEP_SIZE ((size_t)4 * 1024 * 1024)
 /* A release pauses after each step, because the system dispatcher also runs the membership. */
 #define TRIM_STEP_SIZE ((size_t)4 * 1024 * 1024)
-#define TRIM_BUFFERS_CEILING_SHARE 16u /* With more memory in use, no large buffer is kept. */
 
 /* ---- the depot ------------------------------------------------------------------------------- */
 
@@ -69,7 +69,8 @@ static void trim_buffers(trp_dispatcher_t *d, trp_alarm_t *alarm)
         const bool is_needed = trim->has_grown || buf->size > buf->capacity / 4;
         trp_buf_clear(buf);
         if (is_needed &&
-            trp_depot_used(depot) + buf->capacity <= depot->ceiling / TRIM_BUFFERS_CEILING_SHARE &&
+            trp_depot_used(depot) + buf->capacity <=
+                trp_mark_size(depot->ceiling, TRP_MARK_CACHES) &&
             trp_depot_charge(depot, buf->capacity, true)) {
             trim->charged += buf->capacity;
             trp_alarm_set(d, alarm, d->now + TRIM_PERIOD_NS);

@@ -3,6 +3,7 @@
 
 #include "actor/scheduler/activation.h"
 
+#include "actor/api/budget.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/behavior/hold.h"
 #include "actor/behavior/stash.h"

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "actor/api/budget.h"
 #include "actor/delivery/deliver.h"
 #include "actor/flow/congestion.h"
 #include "actor/scheduler/activation.h"

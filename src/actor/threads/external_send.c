@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/flow/notice.h"
 #include "actor/threads/post.h"

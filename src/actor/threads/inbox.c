@@ -13,6 +13,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"

@@ -3,6 +3,7 @@
 
 #include "entity/mail/send.h"
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"

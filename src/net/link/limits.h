@@ -122,8 +122,8 @@ _Static_assert(
 #define TRP_LINK_NEAR_US 1000u
 /* Bytes a stalled peer's queue may hold; more is dropped as "link queue full". */
 #define TRP_LINK_QUEUE_SIZE_MAX (16u * 1024u * 1024u)
-/* Of the node's ceiling for message memory: the queues of all peers together. */
-#define TRP_LINK_QUEUES_SHARE(ceiling) ((ceiling) / 2u)
+/* The queues of all peers together may take this part of the node's message memory. */
+#define TRP_LINK_QUEUES_SHARE 2u
 /* Bytes that may wait beyond that, of what a peer's actors wait for and nobody says twice: 10 million ends of
  * actors that they watch. No more than bulk bodies may take. */
 #define TRP_LINK_NEWS_QUEUE_MAX (512u * 1024u * 1024u)
@@ -138,8 +138,6 @@ _Static_assert(
 /* Bulk bodies being put together on a node; and, counted apart, mail held back behind them. No peer can use
  * it up (base/fair_share.h): alone it gets 512 MiB, and the largest body still has room beside that. */
 #define TRP_LINK_REASSEMBLY_SIZE_MAX ((size_t)768 * 1024 * 1024)
-/* Of the node's ceiling for message memory, when that is less: what comes in leaves a quarter. */
-#define TRP_LINK_REASSEMBLY_SHARE(ceiling) ((ceiling) / 4u * 3u)
 /* Bulk bodies of one peer that are known. A sender may have as many under way as fit its queue, and of a
  * large one's turns with smaller ones as many more are done and not yet forgotten. */
 #define TRP_LINK_BULK_OPEN_MAX (4u * (TRP_LINK_BULK_QUEUE_MAX / TRP_LINK_ORDINARY_SIZE_MAX))

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
@@ -34,6 +35,8 @@
 /* Senders park and resume at these multiples of the window. Two windows keep one in flight while the next is filled. */
 #define LINK_PARK_SHARE 2u
 #define LINK_LOW_SHARE 1u
+/* Senders wait once a peer's large bodies take this part of the message memory. */
+#define LINK_BULK_SHARE 8u
 #define LINK_START_DESCRIPTORS 8u /* The most that any step of startup needs. */
 
 /* ---- options --------------------------------------------------------------------------------- */
@@ -82,12 +85,12 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
     link->queue_max =
         options->queue_size_max != 0 ? options->queue_size_max : TRP_LINK_QUEUE_SIZE_MAX;
     link->queued_max =
-        link->runtime != NULL ? TRP_LINK_QUEUES_SHARE(link->runtime->options.ceiling) : UINT64_MAX;
+        link->runtime != NULL ? link->runtime->options.ceiling / TRP_LINK_QUEUES_SHARE : UINT64_MAX;
     link->park_mark = LINK_PARK_SHARE * link->window;
     link->park_low = LINK_LOW_SHARE * link->window;
     link->bulk_mark = trp_max(TRP_LINK_BULK_QUEUE_MARK, link->park_mark);
     if (link->runtime != NULL) {
-        link->bulk_mark = trp_budget_share(link->runtime, link->bulk_mark, 8);
+        link->bulk_mark = trp_budget_share(link->runtime, link->bulk_mark, LINK_BULK_SHARE);
     }
     uint32_t stall_ms = options->stall_ms != 0 ? options->stall_ms : TRP_LINK_STALL_MS;
     link->stall_ns = trp_clock_from_ms(stall_ms);
@@ -104,7 +107,7 @@ static trp_bulk_budget_t link_budget(trp_runtime_t *runtime)
     if (runtime == NULL) {
         return (trp_bulk_budget_t){NULL, 0, 0};
     }
-    size_t share = TRP_LINK_REASSEMBLY_SHARE(runtime->options.ceiling);
+    size_t share = trp_budget_mark(runtime, TRP_MARK_INTAKE);
     size_t size_max = share < TRP_LINK_REASSEMBLY_SIZE_MAX ? share : TRP_LINK_REASSEMBLY_SIZE_MAX;
     return (trp_bulk_budget_t){runtime->depot, size_max, 0};
 }

@@ -5,6 +5,7 @@
 
 #include "pubsub/publish/fanout.h"
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
 #include "pubsub/publish/slow_subscriber.h"
@@ -276,7 +277,7 @@ static bool fanout_must_wait(trp_dispatcher_t *d, trp_subscribers_t *list)
         const troupe_actor_t *cell = trp_cell_find(d, trp_subscribers_items(list)[i].actor);
         behind += cell != NULL && trp_mailbox_backlog(cell).len > 0 ? 1 : 0;
     }
-    return behind == FANOUT_WIDE_LEN / 2 || trp_budget_is_above(d->runtime, 7);
+    return behind == FANOUT_WIDE_LEN / 2 || trp_budget_is_above(d->runtime, TRP_MARK_PRIORITY);
 }
 
 static void fanout_release(trp_dispatcher_t *d, void *payload, size_t size)
@@ -333,7 +334,7 @@ static bool fanout_relay(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *top
     const uint64_t state = found != NULL ? *found : 0;
     if (trp_topic_is_priority(topic) || trp_map_reserve(&shard->relayed) != TROUPE_OK ||
         (state == 0 &&
-         (!trp_budget_is_above(d->runtime, 2) ||
+         (!trp_budget_is_above(d->runtime, TRP_MARK_RELAY) ||
           trp_directory_open(&shard->pubsub->directory, (trp_space_t)topic->name->space,
                              trp_atom_view(topic->name), NULL,
                              &(troupe_topic_t){0}) != TROUPE_OK))) {
@@ -370,7 +371,7 @@ static TRP_NOINLINE trp_publish_reach_t fanout_wide(trp_pubsub_shard_t *shard,
     trp_publication_t shared = *what;
     trp_body_t *body = trp_publication_share_among(shard->d, &shared, list->len);
     if ((shard->relayed.len == 0 &&
-         trp_depot_used(runtime->depot) <= runtime->options.ceiling / 4) ||
+         trp_depot_used(runtime->depot) <= trp_budget_mark(runtime, TRP_MARK_RELAY)) ||
         !may_wait || what->deadline != 0 || !fanout_relay(shard, topic, pattern, &shared)) {
         reach = fanout_list(shard, topic, list, &shared);
     }

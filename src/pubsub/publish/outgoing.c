@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/text.h"
@@ -20,12 +21,11 @@
 trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what,
                                    uint32_t words, size_t spare)
 {
-    const size_t ceiling = d->runtime->options.ceiling;
     const size_t size = trp_publication_space(what) + spare;
     /* The other half of the reserve stays free for system messages. */
     trp_message_t *message =
         trp_budget_must_wait(d->runtime, TRP_BUDGET_INTAKE) &&
-                trp_depot_used(d->runtime->depot) < ceiling + ceiling / 32
+                trp_depot_used(d->runtime->depot) < trp_budget_mark(d->runtime, TRP_MARK_ACCEPTED)
             ? trp_message_take(&d->pool, words + (what->sender_node != 0 ? 1 : 0), size, true)
             : NULL;
     if (message != NULL) {

@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "base/copy.h"
 #include "pubsub/publish/published_name.h"

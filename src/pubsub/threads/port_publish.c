@@ -5,6 +5,7 @@
 
 #include "pubsub/threads/port_publish.h"
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "base/cancel.h"
 #include "base/cond.h"

@@ -8,6 +8,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "actor/api/budget.h"
 #include "base/cancel.h"
 #include "base/cond.h"
 #include "base/memory.h"
@@ -244,7 +245,7 @@ static bool port_must_wait(trp_runtime_t *runtime, trp_port_publisher_t *publish
     const uint64_t last_pause_ns = publisher->intake_pause_ns;
     publisher->intake_pause_ns = trp_budget_intake_paused_at(runtime);
     return publisher->intake_pause_ns == last_pause_ns ||
-           trp_budget_used(runtime) > runtime->options.ceiling / 16 * 13;
+           trp_budget_used(runtime) > trp_budget_mark(runtime, TRP_MARK_PORTS);
 }
 
 /* Publishes until the buffers are empty or the actor is to be parked. */

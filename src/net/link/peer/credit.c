@@ -5,6 +5,7 @@
 
 #include "net/link/peer/credit.h"
 
+#include "actor/api/budget.h"
 #include "actor/api/memory.h"
 #include "actor/api/send.h"
 #include "base/assert.h"

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "actor/api/budget.h"
 #include "actor/api/mailbox.h"
 #include "actor/api/send.h"
 #include "base/assert.h"
@@ -49,10 +50,10 @@ typedef struct deliver_deferred {
     trp_received_t *received;
 } deliver_deferred_t;
 
-/* Priority frames pass a paused intake until 7/8 of the memory is in use. */
+/* Priority frames pass a paused intake up to a mark of their own. */
 static bool deliver_lacks_memory(trp_runtime_t *runtime)
 {
-    return trp_is_throttled(runtime) && trp_budget_is_above(runtime, 7) &&
+    return trp_is_throttled(runtime) && trp_budget_is_above(runtime, TRP_MARK_PRIORITY) &&
            trp_budget_must_wait(runtime, TRP_BUDGET_INTAKE);
 }
 

@@ -15,6 +15,7 @@
 
 #include <troupe/error.h>
 
+#include "actor/api/budget.h"
 #include "base/table.h"
 #include "net/link/topic_hooks.h"
 #include "net/link/wire/wire.h"
@@ -105,9 +106,7 @@ typedef struct trp_bulk_waiting {
     struct trp_waiting_chunk *last;
     uint64_t size;
     uint32_t len;
-    uint64_t since_ns; /* When memory became too short for the peer's bodies, or 0. */
-    uint64_t progress_ns;
-    size_t lowest; /* The node's use at that time. */
+    trp_budget_clock_t clock; /* Runs while memory is too short for the peer's bodies. */
 } trp_bulk_waiting_t;
 
 /* The reassembly memory, which all peers share fairly (base/fair_share.h). */

@@ -5,6 +5,7 @@
 
 #include "net/link/send/bulk_lane.h"
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/fair_share.h"
@@ -212,25 +213,23 @@ static bool bulk_lane_must_wait(trp_link_t *link, trp_peer_t *peer, const trp_ch
     }
     const size_t used = trp_budget_used(runtime);
     const uint64_t stall_ns = trp_clock_from_ms(runtime->options.stall_ms);
-    if (used + chunk->size <= runtime->options.ceiling / 4 * 3 &&
+    if (used + chunk->size <= trp_budget_mark(runtime, TRP_MARK_INTAKE) &&
         trp_fair_share_allows(peer->bulk_in.size, budget->used, budget->size_max,
                               chunk->size + chunk->size / 4 + TRP_LINK_LARGE_CHUNK_SIZE)) {
-        waiting->since_ns = 0;
+        waiting->clock.since = 0;
         return false;
     }
-    if (waiting->since_ns == 0 || used < waiting->lowest ||
-        (budget->used > 0 && link->now - link->chunk_ns < link->stall_ns)) {
-        waiting->since_ns = waiting->since_ns != 0 ? waiting->since_ns : link->now;
-        waiting->progress_ns = link->now;
-        waiting->lowest = used;
+    if (budget->used > 0 && link->now - link->chunk_ns < link->stall_ns) {
+        waiting->clock.lowest = SIZE_MAX; /* Another body is still arriving. */
     }
-    if (link->now - waiting->since_ns >= stall_ns / 16 && budget->used == 0 &&
-        atomic_load(&peer->late.size) == 0 &&
-        used + chunk->size <= runtime->options.ceiling / 16 * 15) {
-        waiting->lowest = SIZE_MAX;
+    const trp_budget_verdict_t verdict =
+        trp_budget_clock_step(&waiting->clock, used, link->now, stall_ns);
+    if (verdict.may_relent && budget->used == 0 && atomic_load(&peer->late.size) == 0 &&
+        used + chunk->size <= trp_budget_mark(runtime, TRP_MARK_LARGE_BODY)) {
+        waiting->clock.lowest = SIZE_MAX;
         return false;
     }
-    return link->now - waiting->progress_ns < stall_ns;
+    return !verdict.is_stalled;
 }
 
 static void bulk_lane_on_memory_timer(trp_link_t *link, void *owner)

@@ -4,6 +4,7 @@
 /* Writing envelopes: messages, system messages and publishes, with the definitions they need. */
 
 #include "actor/api/send.h"
+#include "actor/api/budget.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
@@ -108,7 +109,7 @@ static bool send_overdraws(const trp_link_t *link, trp_peer_t *peer, const trp_o
     const uint64_t bulk_max =
         (uint64_t)TRP_LINK_BULK_QUEUE_MAX * (trp_peer_state(peer) == TRP_LINK_UP ? 3 : 1);
     if (what->is_system || what->is_lossy || trp_credit_is_stalled(peer) ||
-        !trp_budget_is_on(link->runtime) || trp_budget_is_above(link->runtime, 8) ||
+        !trp_budget_is_on(link->runtime) || trp_budget_is_above(link->runtime, TRP_MARK_CEILING) ||
         atomic_load(&peer->bulk_outstanding) >= bulk_max) {
         return false;
     }
@@ -495,7 +496,8 @@ static bool send_count_lossy(trp_outbox_t *outbox, trp_out_t *out,
     }
     const uint64_t lossy = atomic_load(&peer->lossy_size[lane]);
     if (lane == TRP_PARK_BULK &&
-        lossy >= (trp_budget_is_above(link->runtime, 3) ? link->bulk_mark / 8 : link->bulk_mark)) {
+        lossy >= (trp_budget_is_above(link->runtime, TRP_MARK_LOSSY) ? link->bulk_mark / 8
+                                                                     : link->bulk_mark)) {
         return false;
     }
     size_t size = bytes.view.size;

@@ -1,0 +1,159 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/flow/controller.h"
+
+#include "base/number.h"
+
+#define CONTROLLER_QUICK_NS (25 * TRP_NS_PER_MS) /* Less work sets no limit. */
+#define CONTROLLER_QUICK_SIZE_MAX ((size_t)16 * 1024 * 1024)
+#define CONTROLLER_PACE_SAMPLES 3u
+#define CONTROLLER_LOW_NS (100 * TRP_NS_PER_MS) /* This long below half the limit lifts it. */
+/* The sampling interval is this fraction of the backlog's duration, within the bounds below. */
+#define CONTROLLER_TICKS 8u
+#define CONTROLLER_TICK_MIN_NS TRP_NS_PER_MS
+#define CONTROLLER_NOTICE_NS UINT64_C(50000)          /* At least this much for each notice. */
+#define CONTROLLER_TICK_IDLE_NS (400 * TRP_NS_PER_MS) /* Without sources and without progress. */
+
+/* ---- the pace and the limit ------------------------------------------------------------------ */
+
+static void controller_add_pace(trp_controller_t *controller, uint64_t ns, uint64_t taken)
+{
+    trp_controller_pace_t *pace = &controller->pace;
+    if (taken >= controller->sample.len) {
+        *pace = (trp_controller_pace_t){0};
+        return;
+    }
+    if (pace->ns > TRP_CONTROLLER_PACE_NS && pace->taken >= 2 * CONTROLLER_PACE_SAMPLES) {
+        pace->ns /= 2;
+        pace->taken /= 2;
+    }
+    pace->ns += ns + 1;
+    pace->taken += taken;
+    pace->samples += taken > 0 && pace->samples < CONTROLLER_PACE_SAMPLES ? 1 : 0;
+}
+
+uint64_t trp_controller_delay_ns(const trp_controller_t *controller, uint32_t len)
+{
+    const uint64_t each_ns = controller->pace.ns / trp_max(controller->pace.taken, 1);
+    return trp_min(each_ns, 3600 * TRP_NS_PER_S) * len;
+}
+
+void trp_controller_set_limit(trp_controller_t *controller, const trp_controller_params_t *params,
+                              uint64_t quick)
+{
+    const trp_controller_pace_t *pace = &controller->pace;
+    const uint64_t quick_size = trp_min(quick * controller->mean_size, CONTROLLER_QUICK_SIZE_MAX);
+    uint64_t len = pace->ns == 0 ? params->fresh_len : params->len;
+    if (pace->samples >= CONTROLLER_PACE_SAMPLES && params->follows_pace) {
+        const uint64_t work = pace->taken * TRP_CONTROLLER_WORK_NS / trp_max(pace->ns, 1);
+        len = trp_min(len, trp_max(work, TRP_CONTROLLER_BURST_LEN));
+    }
+    controller->len_max = trp_max(len, trp_min(quick, TRP_MAILBOX_LEN_MAX / 4));
+    controller->size_max = trp_min(trp_max(params->size, quick_size), params->size_cap);
+}
+
+void trp_controller_start(trp_controller_t *controller, const trp_controller_params_t *params,
+                          trp_backlog_t backlog, uint64_t now)
+{
+    controller->sample = backlog;
+    controller->sampled_at = now;
+    controller->progress_at = now;
+    controller->pace = (trp_controller_pace_t){0};
+    trp_controller_set_limit(controller, params, 0);
+}
+
+/* ---- decisions ------------------------------------------------------------------------------- */
+
+/* Grants half of the space below the limit, or else three quarters of the work that was done for the
+ * sources, so that a backlog above the limit shrinks. In a mailbox that is half full, only a net
+ * decrease counts. */
+static uint64_t controller_credits(trp_controller_t *controller,
+                                   const trp_controller_sample_t *sample, uint64_t taken)
+{
+    const trp_backlog_t backlog = sample->backlog;
+    const uint64_t before =
+        controller->sample.len + (sample->is_half_full ? 0 : controller->arrived);
+    uint64_t space = 0;
+    taken = trp_min(taken, before - trp_min(before, backlog.len));
+    if (!trp_controller_has_reached(controller, backlog, 1)) {
+        space = trp_min(controller->len_max - backlog.len,
+                        (controller->size_max - backlog.size) / (controller->mean_size + 1) + 1);
+    }
+    const uint64_t quarters = controller->quarters + 3 * taken;
+    controller->quarters = quarters % 4;
+    return trp_max(quarters / 4, (space + 1) / 2);
+}
+
+static void controller_limit_senders(trp_controller_t *controller,
+                                     const trp_controller_sample_t *sample,
+                                     trp_controller_decision_t *decision)
+{
+    const trp_backlog_t backlog = sample->backlog;
+    decision->is_low = !trp_controller_has_reached(controller, backlog, 2);
+    if (!decision->is_low) {
+        controller->high_at = sample->now;
+    }
+    decision->stays_low = sample->now >= controller->high_at + CONTROLLER_LOW_NS;
+    decision->is_overrun =
+        backlog.len / 2 >= controller->len_max || backlog.size / 2 >= controller->size_max;
+    decision->credits = controller_credits(controller, sample, decision->taken);
+}
+
+trp_controller_decision_t trp_controller_step(trp_controller_t *controller,
+                                              const trp_controller_params_t *params,
+                                              const trp_controller_sample_t *sample)
+{
+    const trp_backlog_t backlog = sample->backlog;
+    const uint64_t taken = (uint32_t)(backlog.taken - controller->sample.taken);
+    const uint64_t ns = sample->now - controller->sampled_at;
+    if (backlog.len > 0) {
+        controller->mean_size = backlog.size / backlog.len;
+    }
+    if (taken > 0 || backlog.len == 0 || sample->is_waiting) {
+        controller->progress_at = sample->now;
+    }
+    controller_add_pace(controller, ns, taken);
+    trp_controller_set_limit(controller, params,
+                             taken * trp_max(4 * sample->tick_ns, CONTROLLER_QUICK_NS) /
+                                 trp_max(ns, sample->tick_ns));
+    const uint64_t delay_ns = trp_controller_delay_ns(controller, backlog.len);
+    trp_controller_decision_t decision = {
+        .ns = ns,
+        .taken = taken,
+        .delay_ns = delay_ns,
+        .is_busy = delay_ns >= TRP_CONTROLLER_BUSY_NS / (sample->was_busy ? 2 : 1),
+        .is_slow = controller->pace.samples >= CONTROLLER_PACE_SAMPLES &&
+                   delay_ns >= 2 * TRP_CONTROLLER_BUSY_NS,
+        .is_stalled = sample->now >= controller->progress_at + params->stall_ns,
+    };
+    if (sample->is_limiting && !decision.is_stalled) {
+        controller_limit_senders(controller, sample, &decision);
+    }
+    controller->sample = backlog;
+    controller->sampled_at = sample->now;
+    controller->arrived = 0;
+    return decision;
+}
+
+/* ---- the next sample ------------------------------------------------------------------------- */
+
+uint64_t trp_controller_next_tick(const trp_controller_t *controller,
+                                  const trp_controller_decision_t *decision, uint64_t tick_ns)
+{
+    if (decision->taken == 0) {
+        return 2 * tick_ns;
+    }
+    return trp_min(decision->ns / decision->taken * controller->sample.len / CONTROLLER_TICKS,
+                   TRP_CONTROLLER_TICK_NS);
+}
+
+uint64_t trp_controller_bound_tick(uint64_t tick_ns, bool is_limiting, uint32_t notices,
+                                   uint64_t stall_ns)
+{
+    if (!is_limiting) {
+        return trp_max(trp_min(tick_ns, CONTROLLER_TICK_IDLE_NS), TRP_CONTROLLER_TICK_NS);
+    }
+    tick_ns = trp_max(trp_min(tick_ns, TRP_CONTROLLER_TICK_NS), notices * CONTROLLER_NOTICE_NS);
+    return trp_max(trp_min(tick_ns, stall_ns / TRP_CONTROLLER_RENEWALS), CONTROLLER_TICK_MIN_NS);
+}

@@ -1,0 +1,191 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Properties of the flow controller, over a grid of receivers, paces and sizes. The senders use all of their credit. */
+
+#include "actor/api/budget.h"
+#include "actor/flow/controller.h"
+#include "base/number.h"
+#include "support/check.h"
+
+#define MIB (UINT64_C(1) << 20)
+#define STALL_NS (10 * TRP_NS_PER_S)
+
+typedef struct model {
+    trp_controller_params_t params;
+    trp_controller_t controller;
+    trp_controller_sample_t sample;
+    uint64_t each_ns; /* The work for one message. */
+    uint64_t size;
+    uint64_t worked_ns; /* On the current message. */
+    uint64_t granted;
+    bool has_senders;
+} model_t;
+
+static trp_controller_decision_t step(model_t *model)
+{
+    trp_controller_sample_t *sample = &model->sample;
+    model->worked_ns += sample->tick_ns;
+    const uint32_t taken =
+        (uint32_t)trp_min(model->worked_ns / model->each_ns, sample->backlog.len);
+    model->worked_ns %= model->each_ns;
+    sample->now += sample->tick_ns;
+    sample->backlog.taken += taken;
+    sample->backlog.len -= taken;
+    sample->backlog.size = sample->backlog.len * model->size;
+    const trp_controller_decision_t decision =
+        trp_controller_step(&model->controller, &model->params, sample);
+    sample->tick_ns = trp_controller_bound_tick(
+        trp_controller_next_tick(&model->controller, &decision, sample->tick_ns), true, 1,
+        STALL_NS);
+    if (model->has_senders) {
+        model->granted += decision.credits;
+        model->controller.arrived = decision.credits;
+        sample->backlog.len += (uint32_t)decision.credits;
+    }
+    return decision;
+}
+
+static uint64_t limit_len(const model_t *model)
+{
+    return trp_min(model->controller.len_max, model->controller.size_max / model->size + 1);
+}
+
+/* Each model begins at three times its limit. Its count of taken messages soon wraps. */
+static void for_each_model(void (*check)(model_t *model))
+{
+    static const trp_controller_params_t receivers[] = {
+        {.len = 4096,
+         .size = 16 * MIB,
+         .fresh_len = 4096,
+         .size_cap = 64 * MIB,
+         .follows_pace = true},
+        {.len = 256, .size = MIB, .fresh_len = 4096, .size_cap = 2 * MIB, .follows_pace = true},
+        {.len = 65536,
+         .size = 64 * MIB,
+         .fresh_len = 65536,
+         .size_cap = 8 * MIB,
+         .follows_pace = true},
+        {.len = 4096, .size = 16 * MIB, .fresh_len = 4096, .size_cap = SIZE_MAX},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(receivers); i++) {
+        for (uint64_t each_ns = 200; each_ns < TRP_NS_PER_S; each_ns *= 10) {
+            for (uint64_t size = 8; size < MIB; size *= 8) {
+                model_t model = {
+                    .params = receivers[i], .each_ns = each_ns, .size = size, .has_senders = true};
+                const uint64_t len = 3 * trp_min(model.params.len, model.params.size / size);
+                model.params.stall_ns = STALL_NS;
+                model.sample = (trp_controller_sample_t){
+                    .backlog = {.len = (uint32_t)len, .size = len * size, .taken = UINT32_MAX - 5},
+                    .tick_ns = TRP_NS_PER_MS,
+                    .is_limiting = true};
+                trp_controller_start(&model.controller, &model.params, model.sample.backlog, 0);
+                model.controller.mean_size = size;
+                check(&model);
+            }
+        }
+    }
+}
+
+static void check_credit(model_t *model)
+{
+    uint64_t unpaid = 0;
+    for (uint32_t i = 0; i < 1000; i++) {
+        const trp_controller_decision_t decision = step(model);
+        unpaid = decision.credits > 0 ? 0 : unpaid + decision.taken;
+        REQUIRE(unpaid < 2 && !decision.is_stalled);
+    }
+}
+
+static void a_receiver_that_progresses_grants_credit(void)
+{
+    for_each_model(check_credit);
+}
+
+static void check_shrinking(model_t *model)
+{
+    const uint64_t first_len = model->sample.backlog.len;
+    uint64_t taken = step(model).taken;
+    for (uint32_t i = 0; i < 10000 && model->controller.sample.len > limit_len(model); i++) {
+        REQUIRE(model->sample.backlog.len + taken / 4 <= first_len);
+        taken += step(model).taken;
+    }
+}
+
+static void a_backlog_above_its_limit_shrinks(void)
+{
+    for_each_model(check_shrinking);
+}
+
+static void check_bound(model_t *model)
+{
+    for (uint32_t i = 0; i < 1000; i++) {
+        const uint64_t before = model->sample.backlog.len;
+        (void)step(model);
+        REQUIRE(model->sample.backlog.len <= trp_max(before, limit_len(model) + 1));
+        REQUIRE(model->controller.size_max <= model->params.size_cap);
+    }
+}
+
+static void credit_never_raises_a_backlog_above_its_limit(void)
+{
+    for_each_model(check_bound);
+}
+
+static void check_stall(model_t *model)
+{
+    model->each_ns = UINT64_MAX;
+    model->sample.is_waiting = true;
+    while (model->sample.now < 2 * STALL_NS) {
+        REQUIRE(!step(model).is_stalled);
+    }
+    const uint64_t due = model->sample.now + STALL_NS;
+    model->sample.is_waiting = false;
+    while (model->sample.now < due) {
+        const bool is_stalled = step(model).is_stalled;
+        REQUIRE(is_stalled == (model->sample.now >= due));
+    }
+    CHECK_EQ_U64(model->granted, 0);
+}
+
+static void a_receiver_stalls_on_time_unless_it_waits_for_another(void)
+{
+    for_each_model(check_stall);
+}
+
+static void check_lift(model_t *model)
+{
+    const uint64_t due = model->sample.backlog.len * model->each_ns + TRP_NS_PER_S / 4;
+    model->has_senders = false;
+    while (!step(model).stays_low) {
+        REQUIRE(model->sample.now < due);
+    }
+    CHECK(model->sample.backlog.len <= limit_len(model) / 2);
+}
+
+static void a_backlog_that_drains_lets_its_senders_go(void)
+{
+    for_each_model(check_lift);
+}
+
+static void a_wait_for_memory_stalls_only_without_a_new_low(void)
+{
+    trp_budget_clock_t clock = {0};
+    CHECK(!trp_budget_clock_step(&clock, 100, 1000, 160).may_relent);
+    CHECK(!trp_budget_clock_step(&clock, 100, 1009, 160).may_relent);
+    CHECK(trp_budget_clock_step(&clock, 99, 1010, 160).may_relent);
+    CHECK(!trp_budget_clock_step(&clock, 120, 1169, 160).is_stalled);
+    CHECK(trp_budget_clock_step(&clock, 99, 1170, 160).is_stalled);
+    CHECK(!trp_budget_clock_step(&clock, 98, 1171, 160).is_stalled);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_receiver_that_progresses_grants_credit),
+    CHECK_CASE(a_backlog_above_its_limit_shrinks),
+    CHECK_CASE(credit_never_raises_a_backlog_above_its_limit),
+    CHECK_CASE(a_receiver_stalls_on_time_unless_it_waits_for_another),
+    CHECK_CASE(a_backlog_that_drains_lets_its_senders_go),
+    CHECK_CASE(a_wait_for_memory_stalls_only_without_a_new_low),
+};
+
+CHECK_MAIN("actor.controller", cases)
