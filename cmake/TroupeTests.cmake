@@ -72,8 +72,8 @@ endfunction()
 set(slow_tests "simulator.(budget|lossy|regressions|replay|seeds|stop)" "sim.(cluster_scale|registry)"
                "cluster.(busy|exit|joining|links|pubsub|seeds)" "edges.rules" "gateway.(hostile|soak)" "nats.cluster"
                "cli.(backup|bench|bench_long|figures|scripts|sweep)" "fuzz.(config|link_session|rpc_client|troupec)"
-               "unit[.].*[.].*[.]direct")
-set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples)" "contracts.random")
+               "compat.leases" "unit[.].*[.].*[.]direct")
+set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers)" "nats.(clients|conversations|jetstream)"
                     "monitor.(dashboard|trouble)" "interop.tls" "cluster.netns")

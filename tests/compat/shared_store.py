@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Nodes of a release and today's share one PostgreSQL database, in a rolling upgrade and in its rollback.
+Since 0.4.0 they also read each other's lease of the cluster, and notices to downed nodes.
 
 `.ci/nightly compat` runs this, with the variables of mixed_cluster.py."""
 
@@ -18,7 +19,8 @@ OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUI
 SOURCE = Path(__file__).resolve().parents[2]
 os.environ.update(TROUPE_TOOL=str(NEW / "troupe"), TROUPE_PUPPET="")
 sys.path.insert(0, str(SOURCE / "tests" / "support"))
-from fleet import Fleet, Node, are_whole, run, wait  # noqa: E402
+from fleet import Fleet, Node, are_whole, free_port, run, wait  # noqa: E402
+from forwarder import Forwarder  # noqa: E402
 
 TOPICS = [f"topic{index}" for index in range(12)]  # Each node owns some.
 
@@ -68,5 +70,50 @@ def an_upgrade_and_its_rollback_keep_every_entry_and_position():
             check_topics(fleet.nodes, step)
 
 
+@contextlib.contextmanager
+def pair(builds, **options):
+    """Two nodes, of which the first is up, and a function that leaves them only the database in common."""
+    def cut():
+        for forwarder in forwarders:
+            forwarder.is_refusing = True
+            forwarder.cut()
+
+    with database() as url, Fleet(2, Versioned, **{"store.url": url, "node.rejoin": "false", **options}) as fleet, \
+            Forwarder(fleet[0].port) as one, Forwarder(fleet[1].port) as other:
+        forwarders = sorted([one, other], key=lambda forwarder: forwarder.port)  # The first node wins a tie.
+        for node, build, forwarder in zip(fleet.nodes, builds, forwarders):
+            node.build, node.bind, node.port = build, f"127.0.0.1:{forwarder.target[1]}", forwarder.port
+            node.seeds = [forwarders[0].address]
+        fleet[0].start().call("ping", "--up")
+        yield *fleet.nodes, cut
+
+
+def the_lease_leads_to_the_cluster_and_its_verdict_stops_the_loser():
+    for builds in (OLD, NEW), (NEW, OLD):
+        with pair(builds, **{"cluster.split_brain": "lease"}) as (first, second, cut):
+            second.seeds = [f"127.0.0.1:{free_port()}"]
+            second.start()
+            wait(60, "one cluster", lambda: are_whole([first, second]))
+            cut()
+            assert second.process.wait(25) == 6  # Without a verdict, a node holds out for at least 30 s.
+            wait(60, "the winner goes on", lambda: are_whole([first]))
+
+
+def a_downed_node_finds_its_notice():
+    for builds in (OLD, NEW), (NEW, OLD):
+        with pair(builds) as (first, second, cut):
+            second.start()
+            writers = ["psql", "-XAt", first.options["store.url"], "-c",
+                       "SELECT count(DISTINCT writer) FROM troupe_shards WHERE writer <> 0"]
+            wait(60, "both own shards", lambda: are_whole([first, second]) and int(subprocess.check_output(writers)) == 2)
+            cut()
+            first.call("down", second.address)
+            wait(30, "the notice", lambda: "store.downed" in second.log())
+
+
+CASES = [an_upgrade_and_its_rollback_keep_every_entry_and_position]
+if OLD.parent.name not in ("0.2.0", "0.3.0"):
+    CASES += [the_lease_leads_to_the_cluster_and_its_verdict_stops_the_loser, a_downed_node_finds_its_notice]
+
 if __name__ == "__main__":
-    sys.exit(run([an_upgrade_and_its_rollback_keep_every_entry_and_position]))
+    sys.exit(run(CASES))

@@ -60,16 +60,21 @@ def probe_source(include, symbols):
     return "\n".join(lines)
 
 
-def describe(include, soname, symbols):
-    """The ABI as abidw writes it."""
+def describe(include, soname, symbols, debug="-g2"):
+    """The ABI as abidw writes it. The library itself may be built with -g1, which describes no types."""
     need("abidw")
     need("gcc")
     with tempfile.TemporaryDirectory() as folder:
         probe = f"{folder}/probe.so"
-        output("gcc", "-std=gnu11", "-g", "-shared", "-fPIC", f"-I{include}", f"-Wl,-soname,{soname}", "-o", probe,
+        output("gcc", "-std=gnu11", debug, "-shared", "-fPIC", f"-I{include}", f"-Wl,-soname,{soname}", "-o", probe,
                "-x", "c", "-", text=probe_source(include, symbols))
-        return output("abidw", "--no-architecture", "--no-corpus-path", "--no-comp-dir-path", "--no-show-locs",
-                      "--no-elf-needed", probe)
+        abi = output("abidw", "--no-architecture", "--no-corpus-path", "--no-comp-dir-path", "--no-show-locs",
+                     "--no-elf-needed", probe)
+    defined = set(re.findall(r"struct (troupe_\w+) \{", output("gcc", "-E", f"-I{include}", f"{include}/troupe/troupe.h")))
+    unseen = defined - {struct.get("name") for struct in structs(ElementTree.fromstring(abi))}
+    if unseen or not defined:
+        raise LookupError(f"abidw does not see these structs: {sorted(unseen)}")
+    return abi
 
 
 def structs(abi):
@@ -106,6 +111,7 @@ def grow(include):
 def breaks(include, soname, symbols, record=RECORDS[-1]):
     """The report of abidiff; empty when programs that were built for the release keep working."""
     old, new = ElementTree.parse(record).getroot(), ElementTree.fromstring(describe(include, soname, symbols))
+    assert structs(old), f"{record} has no structs"
     drop_allowed_changes(old, new)
     with tempfile.TemporaryDirectory() as folder:
         for name, abi in (("old", old), ("new", new)):
@@ -168,7 +174,17 @@ def a_lost_symbol_or_another_soname_is_a_break():
     assert "troupe_version_text" in breaks(SOURCE / "include", soname, symbols)
 
 
+def a_description_without_structs_is_refused():
+    try:
+        describe(SOURCE / "include", *todays_exports(), debug="-g1")
+    except LookupError as error:
+        assert "troupe_node_options" in str(error), error
+    else:
+        raise AssertionError("the check would compare no struct")
+
+
 CASES = [
+    a_description_without_structs_is_refused,
     the_library_keeps_the_abi_of_each_release,
     additions_are_allowed,
     changed_types_and_constants_are_breaks,

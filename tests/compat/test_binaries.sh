@@ -25,7 +25,7 @@ run_typed() {
     run 0 env "LD_LIBRARY_PATH=$TROUPE_BUILD_DIR" "$WORK/typed"
 }
 
-# See TROUPE_ABI in <troupe/cpp/error.hpp>.
+# See TROUPE_ABI in <troupe/cpp/error.hpp>. Later releases share their names, which test_sharing.py checks.
 names_carry_the_release() {
     local shared classes='7context|4node|4port|5inbox|6letter|6future'
     shared=$(nm -P "$WORK"/{old,new}.o | awk '$2 == "W" { print $1 }' | sort | uniq -d |
@@ -51,7 +51,7 @@ for file in "$TROUPE_SOURCE_DIR"/tests/compat/*/commit; do
         run_typed old
         run_typed old new
         run_typed new old
-        diff -rq {"$WORK/$commit","$TROUPE_SOURCE_DIR"}/include/troupe/cpp >/dev/null || names_carry_the_release
+        [[ $file != */0.3.0/commit ]] || names_carry_the_release
     fi
 done
 

@@ -139,7 +139,8 @@ def stored_data():
             return tool(node.admin, "pub --durable log one --id a --header trace=1", "pub --durable log two",
                         "sub log --consumer audit --count 1", "durable", "durable log", "durable log read",
                         "durable log retain --age 7d --size 1MiB --yes", "entities troupe.topics --keys",
-                        "entities troupe.topics log --show", f"backup {node.folder}/{time.monotonic_ns()}.db")
+                        "resume entities", "entities troupe.topics log --show",
+                        f"backup {node.folder}/{time.monotonic_ns()}.db")
 
         yield look
 

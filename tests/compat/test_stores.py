@@ -71,9 +71,18 @@ def write_entries(mode, store, *backup):
     assert int(waiting.split()[-1]) >= 3
 
 
+def save(folder, names, target):
+    target.mkdir(exist_ok=True)
+    for name in names:
+        data = Path(folder, name).read_bytes()
+        if name.endswith(".sql"):  # An older psql does not know these commands.
+            data = b"\n".join(line for line in data.split(b"\n")
+                              if not line.startswith((b"\\restrict", b"\\unrestrict")))
+        (target / f"{name}.gz").write_bytes(gzip.compress(data, mtime=0))
+
+
 def record(release):
     for write, target in ((write_stored, Path(release)), (write_entries, Path(release, "entries"))):
-        target.mkdir(exist_ok=True)
         names = ["closed.db", "crashed.db", "crashed.db-wal", "postgres.sql"]
         with tempfile.TemporaryDirectory() as folder, postgres() as url:
             write("write", f"{folder}/closed.db")
@@ -83,12 +92,7 @@ def record(release):
             if write is write_entries:
                 write("write", f"{folder}/live.db", f"{folder}/backup.db")
                 names.append("backup.db")
-            for name in names:
-                data = Path(folder, name).read_bytes()
-                if name.endswith(".sql"):  # An older psql does not know these commands.
-                    data = b"\n".join(line for line in data.split(b"\n")
-                                      if not line.startswith((b"\\restrict", b"\\unrestrict")))
-                (target / f"{name}.gz").write_bytes(gzip.compress(data, mtime=0))
+            save(folder, names, target)
 
 
 # ---- Checking ----

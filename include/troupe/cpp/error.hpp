@@ -13,10 +13,9 @@
 
 #include <troupe/troupe.h>
 
-/* A process may hold code from the headers of several releases, and the linker keeps one function of each name. So the
- * release is part of the names in `detail`, and of the member functions that depend on them. Public classes keep their
- * names, because programs declare them. Except for `context`, they must also keep their size, and the way in which they
- * are copied and destroyed. */
+/* A process may hold code from the headers of several releases, and the linker keeps one function of each name. This tag
+ * and the namespace in `detail` keep the names apart from those of 0.3.0. All later releases share objects, so `v0_4`
+ * is never raised, and each name keeps its layout and its meaning. */
 #define TROUPE_ABI [[gnu::abi_tag("v0_4")]]
 
 namespace troupe
