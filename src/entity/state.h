@@ -168,6 +168,7 @@ typedef enum trp_entities_phase {
 typedef struct trp_proof {
     bool is_admitted; /* It may offer durable kinds. */
     uint32_t denials; /* Consecutive denials. */
+    uint32_t proofs;  /* Consecutive proofs while this node is refused. */
     uint64_t witness; /* The member that was asked last. */
     uint64_t ask_at;
     uint64_t denied_by; /* The older member that misses this node's writer; 0: none. */

@@ -249,12 +249,8 @@ static void a_restore_does_not_undo_a_takeover(void)
         REQUIRE_OK(troupe_sim_store_outage(scene.sim, cut, false));
         troupe_sim_sleep(scene.sim, 25000);
         CHECK(store_info(1 - cut).has_failed);
-        /* The younger node is refused. It is accepted again only if the older one sees its new writer before it notices
-         * the restore. */
-        CHECK(cut == 0 || strstr(scene.errors, "store.refused") != NULL);
-        const bool serves = cut == 0 || !store_info(cut).has_failed;
-        CHECK_EQ_U64(scene_info(cut).shards, serves ? TROUPE_KIND_SHARDS : 0);
-        for (size_t i = 0; i < TRP_ARRAY_LEN(keys) && serves; i++) {
+        CHECK_EQ_U64(scene_info(cut).shards, cut == 0 ? TROUPE_KIND_SHARDS : 0);
+        for (size_t i = 0; i < TRP_ARRAY_LEN(keys) && cut == 0; i++) {
             CHECK_GT_U64(scene_do(cut, keys[i], "get?").epoch, epochs[i]);
         }
         scene_end();

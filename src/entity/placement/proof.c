@@ -149,10 +149,14 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
         return;
     }
     if (atomic_load(&entities->is_store_refused)) {
-        if (answer->flags == 0 || !trp_peer_is_older(peer, &entities->self)) {
+        /* The first proof may come from a member that has not yet noticed a restore, and is about to stop. */
+        const bool is_proof = answer->flags != 0 && trp_peer_is_older(peer, &entities->self);
+        proof->proofs = is_proof ? proof->proofs + 1 : 0;
+        if (proof->proofs < 2) {
             proof->ask_at = trp_clock_now() + PROOF_AGAIN_NS;
             return;
         }
+        proof->proofs = 0;
         atomic_store(&entities->is_store_refused, false);
         TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.accepted", "member=%s",
                 peer->address);
