@@ -41,8 +41,9 @@ void trp_entities_leave(trp_entities_t *entities, uint64_t handlers_until_ns);
 void trp_entities_drain(trp_entities_t *entities);
 
 /* Tells topics of their cells in the outbox. OK: it is empty, or other nodes run the topics; EAGAIN: it has cells; or
- * the error of the read. Blocks. */
-troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeout_ms);
+ * the error of the read. Adds a digest of the cells that it has read to `digest`. Blocks. */
+troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeout_ms,
+                                       uint64_t *digest);
 
 /* Gives up all shards. */
 void trp_entities_withdraw(trp_entities_t *entities);

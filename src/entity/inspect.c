@@ -6,6 +6,7 @@
 
 #include "actor/api/threads.h"
 #include "base/cancel.h"
+#include "base/hash.h"
 #include "base/number.h"
 #include "entity/entities.h"
 #include "entity/fence/outbox.h"
@@ -166,7 +167,8 @@ static bool inspect_wants_topics(trp_entities_t *entities)
     return wants;
 }
 
-troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeout_ms)
+troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeout_ms,
+                                       uint64_t *digest)
 {
     const troupe_store_query_t query = {
         TROUPE_STORE_DUE, {.shard = TRP_STORE_OUTBOX_SHARD, .time_ms = 1}, INSPECT_PAGE_LEN, 1};
@@ -188,6 +190,7 @@ troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeou
     troupe_text_t topic = {"", 0};
     for (trp_view_t rows = trp_buf_view(&read->rows); trp_rows_take(&rows, &cell);
          topic = cell.key) {
+        *digest += trp_hash_stable(cell.name.data, cell.name.size, 0);
         if (cell.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX && !troupe_text_equal(cell.key, topic)) {
             trp_outbox_report(writer, &cell);
         }

@@ -179,6 +179,40 @@ static void an_orderly_stop_leaves_the_outbox_empty(void)
     }
 }
 
+static troupe_store_t intact;
+
+/* The topic gets a cell that it cannot read. */
+static troupe_err_t read_damaged(troupe_store_t *store, const troupe_store_query_t *queries,
+                                 size_t len, troupe_store_row_fn fn, void *context)
+{
+    for (size_t i = 0; i < len; i++) {
+        troupe_store_row_t cell = queries[i].from;
+        if (queries[i].range == TROUPE_STORE_CELLS && cell.shard != TRP_STORE_OUTBOX_SHARD &&
+            troupe_text_equal(cell.key, troupe_text_from(TOPIC))) {
+            cell.op = TROUPE_STORE_PUT;
+            cell.name = troupe_text_from("x");
+            fn(context, i, &cell);
+        }
+    }
+    return intact.read(store, queries, len, fn, context);
+}
+
+static void a_damaged_topic_does_not_fail_the_stop(void)
+{
+    const troupe_store_query_t query = {TROUPE_STORE_DUE, {.shard = TRP_STORE_OUTBOX_SHARD}, 1, 1};
+    uint64_t left = 0;
+    prepare(1, true);
+    scene_begin();
+    troupe_store_t *store = troupe_sim_store(scene.sim);
+    intact = *store;
+    store->read = read_damaged;
+    (void)scene_do(0, "a", "add!?");
+    CHECK_OK(troupe_node_stop(troupe_sim_node(scene.sim, 0), 9000));
+    CHECK_OK(store->read(store, &query, 1, count_stored, &left));
+    CHECK_EQ_U64(left, 1);
+    scene_end();
+}
+
 static void only_a_durable_entity_has_an_outbox(void)
 {
     for (int is_durable = 0; is_durable < 2; is_durable++) {
@@ -587,6 +621,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entry_appears_if_and_only_if_its_write_commits),
     CHECK_CASE(beside_release_0_2_a_producer_does_not_use_the_outbox),
     CHECK_CASE(an_orderly_stop_leaves_the_outbox_empty),
+    CHECK_CASE(a_damaged_topic_does_not_fail_the_stop),
     CHECK_CASE(only_a_durable_entity_has_an_outbox),
     CHECK_CASE(entries_keep_their_order_across_crashes_and_moves),
     CHECK_CASE(the_outbox_of_a_crashed_node_is_found),

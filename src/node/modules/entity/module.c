@@ -461,8 +461,19 @@ static void entity_flush_outbox(trp_node_t *node, uint64_t deadline_ns)
     trp_entities_t *entities = node->modules.entities;
     const uint64_t until_ns = entity_flush_deadline(deadline_ns);
     troupe_err_t err = TROUPE_OK;
+    uint64_t last_digest = 0;
+    uint64_t pause_ns = 0;
+    uint64_t next_ns = 0;
     do {
-        err = trp_entities_flush_outbox(entities, (uint32_t)trp_clock_left_ms(until_ns));
+        if (trp_clock_now() >= next_ns) {
+            uint64_t digest = 0;
+            err =
+                trp_entities_flush_outbox(entities, (uint32_t)trp_clock_left_ms(until_ns), &digest);
+            /* A damaged topic fails once for each report, and a backlog of reports would outlast the stop. */
+            pause_ns = digest == last_digest ? 2 * pause_ns + TRP_NS_PER_MS : 0;
+            next_ns = trp_clock_now() + pause_ns;
+            last_digest = digest;
+        }
     } while (err == TROUPE_EAGAIN && trp_node_rest(node, until_ns) == TROUPE_OK);
     TRP_LOG(
         err != TROUPE_OK ? entities->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
