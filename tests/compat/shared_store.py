@@ -103,9 +103,10 @@ def a_downed_node_finds_its_notice():
     for builds in (OLD, NEW), (NEW, OLD):
         with pair(builds) as (first, second, cut):
             second.start()
+            wait(60, "one cluster", lambda: are_whole([first, second]))
             writers = ["psql", "-XAt", first.options["store.url"], "-c",
                        "SELECT count(DISTINCT writer) FROM troupe_shards WHERE writer <> 0"]
-            wait(60, "both own shards", lambda: are_whole([first, second]) and int(subprocess.check_output(writers)) == 2)
+            wait(60, "both own shards", lambda: int(subprocess.check_output(writers)) == 2)
             cut()
             first.call("down", second.address)
             wait(30, "the notice", lambda: "store.downed" in second.log())

@@ -70,7 +70,8 @@ def describe(include, soname, symbols, debug="-g2"):
                "-x", "c", "-", text=probe_source(include, symbols))
         abi = output("abidw", "--no-architecture", "--no-corpus-path", "--no-comp-dir-path", "--no-show-locs",
                      "--no-elf-needed", probe)
-    defined = set(re.findall(r"struct (troupe_\w+) \{", output("gcc", "-E", f"-I{include}", f"{include}/troupe/troupe.h")))
+    headers = output("gcc", "-E", f"-I{include}", f"{include}/troupe/troupe.h")
+    defined = set(re.findall(r"struct (troupe_\w+) \{", headers))
     unseen = defined - {struct.get("name") for struct in structs(ElementTree.fromstring(abi))}
     if unseen or not defined:
         raise LookupError(f"abidw does not see these structs: {sorted(unseen)}")

@@ -60,8 +60,8 @@ def lease_member(url):
 def node_of_the_future(store):
     """A delay ends at a time of day. The writer's clock is a century ahead, so the record does not expire."""
     library, = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    return Node(f"--store.url={store}", program=("env", f"LD_PRELOAD={library}", "FAKETIME=+100y",
-                                                 "DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0", TOOL, "node"))
+    clock = f"LD_PRELOAD={library}", "FAKETIME=+100y", "DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"
+    return Node(f"--store.url={store}", program=("env", *clock, TOOL, "node"))
 
 
 def write_topics(store, end):

@@ -51,7 +51,7 @@ def compiled(tree, source=HERE / "programs" / "sharing.cpp"):
 
 
 def debug_entries(file):
-    """{offset: attributes} of the DWARF entries. Each also gets its `tag`, its qualified name `path`, and `children`."""
+    """{offset: attributes} of the DWARF entries. Each gets its `tag`, its qualified name `path`, and `children`."""
     entries, parents = {}, [{"path": "", "children": []}]
     for depth, offset, tag, name, value in re.findall(
             r"^ <(\d+)><(\w+)>.*DW_TAG_(\w+)|^ +<\w+> +DW_AT_(name|type|byte_size|data_member_location|data_bit_offset|"
@@ -69,7 +69,7 @@ def debug_entries(file):
 
 @functools.cache
 def layouts(file):
-    """{name: description} of the classes in `troupe`, and of the types that its functions and variables pass or hold."""
+    """{name: description} of the classes in `troupe`, and of the types of its functions and variables."""
     def type_of(entry):
         used = entries.get(entry.get("type"), {"tag": "void"})
         if used["tag"] in ("typedef", "const_type"):
@@ -113,13 +113,14 @@ def both_builds_work_together_whichever_copy_of_a_function_runs():
         raise Skip("this build has no shared library")
     (WORK / "main.cpp").write_text("namespace today { void run(); } namespace released { void run(); }\n"
                                    "int main() { today::run(); released::run(); }\n")
-    output(need("gcc"), "-c", f"-I{SOURCE}/include", *(SOURCE / GENERATED / f"{name}.troupe.c" for name in ("bank", "market")))
+    output(need("gcc"), "-c", f"-I{SOURCE}/include",
+           *(SOURCE / GENERATED / f"{name}.troupe.c" for name in ("bank", "market")))
     for commit in COMMITS:
         old, new = compiled(release(commit)), compiled(SOURCE)
         output("g++", "-shared", "-Wl,-Bsymbolic", old, "-o", "own_copies.so")
         for parts in (old, new), (new, old), (new, WORK / "own_copies.so"):
-            output("g++", "main.cpp", *parts, "bank.troupe.o", "market.troupe.o", f"-L{BUILD}", "-ltroupe", "-o", "main")
-            output("env", f"LD_LIBRARY_PATH={BUILD}", "./main")
+            output("g++", "main.cpp", *parts, "bank.troupe.o", "market.troupe.o", f"-L{BUILD}", "-ltroupe")
+            output("env", f"LD_LIBRARY_PATH={BUILD}", "./a.out")
 
 
 def breaks_after(*edits):

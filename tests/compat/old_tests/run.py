@@ -111,7 +111,8 @@ def prepare(release, pattern):
     targets = ["test_" + name.removesuffix(".direct").replace(".", "_")
                for name in names if c_source(tree, name).exists()]
     if len(targets) < len(names):  # Scripts drive programs.
-        programs = re.findall(r"^tests/(troupe-\S+):", output("ninja", "-C", build, "-t", "targets", "all").decode(), re.M)
+        known = output("ninja", "-C", build, "-t", "targets", "all").decode()
+        programs = re.findall(r"^tests/(troupe-\S+):", known, re.M)
         targets += [name for name in programs if not UNUSED_PROGRAMS.fullmatch(name)]
     if any(name.startswith("nats.") for name in names):
         install_npm_packages(tree, build)
@@ -125,8 +126,8 @@ def prepare(release, pattern):
 def check_origin(build):
     """No other Troupe, such as an installed one, may get into the programs: by the linker, or by the loader."""
     commands = output("ninja", "-C", build, "-t", "commands").decode()
-    libraries = {Path(name) for name in re.findall(r"\S*(?:libtroupe(?:-sim|_testing)?\.\S+|-ltroupe(?:-sim)? )", commands)}
-    assert {path.parent for path in libraries} == {TODAY}, libraries
+    libraries = set(re.findall(r"\S*(?:libtroupe(?:-sim|_testing)?\.\S+|-ltroupe(?:-sim)? )", commands))
+    assert {Path(name).parent for name in libraries} == {TODAY}, libraries
     for tool in TOOLS:
         assert (build / tool).samefile(TODAY / tool), tool
     for program in build.glob("tests/t*"):
