@@ -152,14 +152,26 @@ static void work_lower(uint64_t *earliest_ns, uint64_t ns)
     *earliest_ns = ns < *earliest_ns ? ns : *earliest_ns;
 }
 
+/* A stopping node stops the actor anyway, so a module's request to stop it is no work. */
+static uint32_t work_mail_len(const troupe_actor_t *cell)
+{
+    if (cell->mail_len != 1 || cell->head == NULL ||
+        (cell->head->flags & TRP_MESSAGE_SYSTEM) != 0) {
+        return cell->mail_len;
+    }
+    const trp_type_t *type = trp_types_at(cell->dispatcher->types, cell->head->type);
+    return type == NULL || !type->is_poison;
+}
+
 static void work_add_actor(trp_work_t *work, const troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
     bool is_held = (cell->flags & TRP_CELL_HELD) != 0;
     bool waits = is_held || (cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING)) != 0;
-    work->owed += extra->bounds.stash_len + (waits ? cell->mail_len : 0);
+    const uint32_t mail_len = waits ? work_mail_len(cell) : 0;
+    work->owed += extra->bounds.stash_len + mail_len;
     work->open += extra->offloads + (is_held ? 1 : 0);
-    if (is_held && cell->mail_len > 0) {
+    if (is_held && mail_len > 0) {
         work_lower(&work->owed_until_ns, extra->hold.timer.deadline_ns);
     }
     if (extra->offloads > 0) {

@@ -149,6 +149,9 @@ static troupe_err_t rpc_register_types(trp_rpc_t *rpc)
         err = rpc_register_type(rpc, LEAVE_TYPE, &rpc->leave_type);
     }
     if (err == TROUPE_OK) {
+        rpc->runtime->types.types[rpc->leave_type.id]->is_poison = true;
+    }
+    if (err == TROUPE_OK) {
         err = trp_types_register_local(&rpc->runtime->types, LOCAL_REQUEST_TYPE,
                                        TROUPE_BULK_SIZE_MAX, &rpc->local_request_type);
     }

@@ -30,7 +30,8 @@ typedef struct trp_type {
     const troupe_layout_t *layout; /* NULL unless the type is a contract's message. */
     uint16_t id;
     _Atomic bool is_state_change; /* See trp_send_state_change. */
-    bool is_local;                /* Cannot be looked up by name. */
+    bool is_poison; /* Only tells its receiver to stop, so a stopping node does not wait for it. */
+    bool is_local;  /* Cannot be looked up by name. */
 } trp_type_t;
 
 /* The valid body sizes, readable in one load: `len` sizes starting at size_min. */

@@ -4,6 +4,7 @@
 #include "hub/expose/proxies.h"
 
 #include "base/memory.h"
+#include "rpc/client/proxy.h"
 
 typedef struct trp_hub_proxy {
     struct trp_hub_proxy *next;
@@ -36,6 +37,7 @@ troupe_err_t trp_hub_proxies_get(trp_hub_connection_t *connection, const troupe_
         trp_free(item);
         return err;
     }
+    (*ret_proxy)->is_for_outside_user = options.principal != NULL;
     *item = (proxies_item_t){connection->proxies, service, *ret_proxy};
     connection->proxies = item;
     return TROUPE_OK;

@@ -51,9 +51,11 @@ struct troupe_proxy {
     _Atomic uint64_t home; /* Rank of the host of its per-caller instance; 0: none yet. */
     troupe_interceptor_t interceptors[TROUPE_INTERCEPTORS_MAX];
     uint32_t interceptor_len;
-    _Atomic bool is_closed; /* Stops retries. */
-    _Atomic uint32_t held;  /* References that do not count towards `calls_max`. */
-    uint32_t fork_depth;    /* trp_fork_depth when the proxy was opened. */
+    bool
+        is_for_outside_user; /* A hub or the NATS listener calls for a client that has logged in. */
+    _Atomic bool is_closed;  /* Stops retries. */
+    _Atomic uint32_t held;   /* References that do not count towards `calls_max`. */
+    uint32_t fork_depth;     /* trp_fork_depth when the proxy was opened. */
 };
 
 /* False in a forked child for a proxy of the parent. */

@@ -437,6 +437,7 @@ troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_req
                            (is_idempotent ? TRP_REQUEST_IDEMPOTENT : 0) |
                            (key.data == (const char *)&outgoing->proxy->number ? TRP_REQUEST_OWN_KEY
                                                                                : 0) |
+                           (outgoing->proxy->is_for_outside_user ? TRP_REQUEST_OUTSIDE : 0) |
                            (outgoing->is_local ? TRP_REQUEST_LOCAL : 0)),
         .method = outgoing->method->number,
         .headers_size = (uint32_t)headers.size,

@@ -55,6 +55,7 @@ typedef struct trp_guest {
     size_t kept_size;        /* The requests that wait, or are kept for a retry. */
     bool is_behind;          /* The client has not read its answers, so all calls wait. */
     bool owes_confirmation;  /* The client wants a notice once no one-way call waits. */
+    bool is_trusted;         /* The limits for outside clients do not apply. */
     bool is_unpaced;         /* No call waits for a window. */
     troupe_text_t principal; /* Authenticated, never taken from a frame; may be empty. */
     uint64_t unserved;       /* The last version reported to the client as not served. */

@@ -69,7 +69,8 @@ static void session_pace(troupe_actor_t *self, void *state)
             troupe_timer_every(self, 1, BEHIND_CHECK_MS, TROUPE_TYPE_BYTES, NULL, 0) == TROUPE_OK;
         session->taken_ns = self->dispatcher->now;
     }
-    guest->is_unpaced = session->rules.is_trusted || connection->is_leaving;
+    guest->is_trusted = session->rules.is_trusted;
+    guest->is_unpaced = guest->is_trusted || connection->is_leaving;
     connection->is_owing = guest->is_behind;
     if (TRP_UNLIKELY(trp_guest_is_full(guest) != connection->is_held)) {
         trp_gateway_session_hold(connection, !connection->is_held);

@@ -119,7 +119,9 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     }
     parts->head.flags &=
         TRP_REQUEST_ONEWAY | TRP_REQUEST_IDEMPOTENT; /* A client may set no others. */
-    parts->head.flags |= TRP_REQUEST_OUTSIDE;
+    if (!guest->is_trusted) {
+        parts->head.flags |= TRP_REQUEST_OUTSIDE;
+    }
     parts->key_hash = seek.key_hash;
     parts->is_per_caller = choice.instances == TROUPE_INSTANCE_CALLER;
     return parts->is_per_caller && !is_describe && parts->key.size == 0

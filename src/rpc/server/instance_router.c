@@ -252,8 +252,8 @@ static trp_view_t instance_router_name(const trp_served_t *router, const troupe_
     return trp_view_make(buffer, sizeof(uint16_t) + principal.size + key.size);
 }
 
-/* Spawns a per-caller instance. A user who names keys may hold at most twice the instances that remain free, so some are
- * always left for others. All anonymous outside clients count as one user. */
+/* Spawns a per-caller instance. An outside user who names keys may hold at most twice the instances that remain free,
+ * so some are always left for others. All anonymous clients of endpoints count as one user. */
 static troupe_err_t instance_router_spawn_session(troupe_actor_t *self,
                                                   const troupe_message_t *message, uint8_t flags,
                                                   trp_view_t name,
@@ -262,7 +262,7 @@ static troupe_err_t instance_router_spawn_session(troupe_actor_t *self,
     instance_router_t *instance_router = (void *)self->state;
     const size_t key_offset = sizeof(uint16_t) + trp_load_le16(name.data);
     const bool has_own_key = (flags & TRP_REQUEST_OWN_KEY) != 0;
-    const bool is_user = key_offset > sizeof(uint16_t) || (flags & TRP_REQUEST_OUTSIDE) != 0;
+    const bool is_outside = (flags & TRP_REQUEST_OUTSIDE) != 0;
     instance_router_owner_t *owner =
         has_own_key
             ? owner_open(&instance_router->callers,
@@ -273,7 +273,8 @@ static troupe_err_t instance_router_spawn_session(troupe_actor_t *self,
         return TROUPE_ENOMEM;
     }
     const uint64_t free_len = trp_served_of(self)->instances_max - troupe_children_len(self);
-    const bool is_over_share = is_user && !has_own_key && owner->children_len >= OWNER_FREE_LEN &&
+    const bool is_over_share = is_outside && !has_own_key &&
+                               owner->children_len >= OWNER_FREE_LEN &&
                                owner->children_len >= 2 * free_len;
     troupe_err_t err = is_over_share
                            ? TROUPE_EFULL

@@ -14,6 +14,7 @@
 #include "support/check.h"
 
 #define WAIT_MS 20000
+#define LONG_POLL 4711 /* After this amount, the session holds. */
 
 static _Atomic int32_t sessions_alive;
 
@@ -21,7 +22,9 @@ static troupe_err_t till_add(troupe_actor_t *self, void *state, troupe_call_t *c
                              const calc_pair_t *request)
 {
     calc_sum_t *balance = state;
-    (void)self;
+    if (request->a == LONG_POLL) {
+        CHECK_OK(troupe_hold(self, 10 * WAIT_MS));
+    }
     balance->value += request->a;
     return troupe_call_reply(call, balance);
 }
@@ -250,7 +253,39 @@ static void an_idle_proxy_keeps_its_session(void)
     node_end(&till);
 }
 
+static void the_programs_own_callers_and_trusted_clients_may_take_all_sessions(void)
+{
+    for (int is_client = 0; is_client < 2; is_client++) {
+        troupe_node_t *till = till_up((troupe_serve_options_t){.instances_max = 90});
+        troupe_endpoint_options_t endpoint = TROUPE_ENDPOINT_OPTIONS_INIT;
+        troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+        troupe_proxy_t *proxy = NULL;
+        char url[NODES_URL_SIZE];
+        endpoint.unbounded_pacing = true;
+        (void)node_endpoint(till, endpoint, url);
+        options.service = &calc_desk_service;
+        options.address = is_client ? url : NULL;
+        options.principal = is_client ? NULL : "front";
+        REQUIRE_OK(troupe_proxy_open(till, &options, &proxy));
+        REQUIRE_OK(troupe_proxy_wait(proxy, WAIT_MS));
+        CHECK_EQ_I64(name_many_keys(proxy, ""), 90);
+        node_end(&till);
+    }
+}
+
+static void a_held_session_whose_client_has_left_does_not_fail_a_stop(void)
+{
+    troupe_node_t *till = till_up((troupe_serve_options_t){0});
+    troupe_proxy_t *proxy = client_open(till, 0);
+    CHECK_EQ_I64(pay(proxy, "", "", LONG_POLL), LONG_POLL);
+    troupe_proxy_close(&proxy);
+    CHECK_OK(troupe_node_stop(till, WAIT_MS));
+    troupe_node_destroy(&till);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(the_programs_own_callers_and_trusted_clients_may_take_all_sessions),
+    CHECK_CASE(a_held_session_whose_client_has_left_does_not_fail_a_stop),
     CHECK_CASE(clients_of_two_nodes_share_no_session),
     CHECK_CASE(two_users_with_one_key_share_no_session),
     CHECK_CASE(a_principal_from_an_interceptor_owns_its_session),
