@@ -167,3 +167,8 @@ void trp_durable_report(troupe_node_t *node, trp_durable_report_t *ret_report)
     }
     pthread_mutex_unlock(&durable->mutex);
 }
+
+bool trp_durable_was_offered(const troupe_node_t *node)
+{
+    return atomic_load(&trp_entities_of(node)->were_topics_offered);
+}

@@ -66,4 +66,7 @@ typedef struct trp_durable_report {
 
 void trp_durable_report(troupe_node_t *node, trp_durable_report_t *ret_report);
 
+/* Whether this node has ever known a member that runs durable topics. Any thread. */
+bool trp_durable_was_offered(const troupe_node_t *node);
+
 #endif

@@ -207,6 +207,7 @@ struct trp_entities {
     _Atomic uint64_t
         handlers_until_ns;       /* The node leaves, and waits for handlers until then; or 0. */
     _Atomic bool has_old_topics; /* A member runs topics that do not read the outbox. */
+    _Atomic bool were_topics_offered; /* By any member. It is never cleared. */
     _Atomic bool is_poked;
     _Atomic bool has_suspect;       /* A suspect is starting (state/guard.h). */
     _Atomic bool is_store_refused;  /* An older member has another store. */

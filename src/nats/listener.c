@@ -24,6 +24,13 @@
 #define LISTENER_HALF_CLOSED_MS 15000u
 #define LISTENER_PROBLEM_SIZE 512u
 
+static void listener_warn_of_rule(void *context, uint32_t line, const char *text)
+{
+    const trp_nats_t *nats = context;
+    TRP_LOG(nats->runtime->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "nats.users_warning",
+            "line=%u problem=%s", line, text);
+}
+
 static troupe_err_t listener_read_users(trp_nats_t *nats)
 {
     const troupe_node_options_t *settings = nats->options.settings;
@@ -37,6 +44,7 @@ static troupe_err_t listener_read_users(trp_nats_t *nats)
                 "problem=%s", problem);
         return err;
     }
+    trp_nats_users_warn(users, listener_warn_of_rule, nats);
     pthread_mutex_lock(&nats->mutex);
     trp_nats_users_t *old = nats->users;
     nats->users = users;

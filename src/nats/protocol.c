@@ -396,10 +396,8 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
     }
     at = at != room ? trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n")) : at;
     message->headers = at != room ? trp_view_make(room, (size_t)(at - room)) : raw;
-    /* A node of release 0.3 admits a reply subject under `$JS.`, with which an answer would acknowledge an entry. */
     return message->reply.size == 0 ||
-           (trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID &&
-            !trp_nats_subject_is_jetstream(message->reply));
+           trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;
 }
 
 /* ---- subjects -------------------------------------------------------------------------------- */

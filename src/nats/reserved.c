@@ -561,6 +561,8 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
         if (err != TROUPE_OK) {
             return err;
         }
+        proxy->is_for_outside_user =
+            where.principal != NULL && !client->nats->options.settings->nats_unbounded_pacing;
         target->service = dynamic.service;
         trp_proxy_replace(&target->proxy, proxy);
     }
@@ -604,30 +606,52 @@ static troupe_err_t reserved_on_stored(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-/* These headers ask JetStream for a condition or an effect. They are refused, because storing them would have
- * neither. */
-static bool reserved_check_headers(reserved_request_t *request)
+static bool reserved_names_stream(const char *topic, trp_view_t name)
+{
+    char stream[TRP_JS_NAME_SIZE];
+    if (strlen(topic) >= sizeof(stream)) {
+        return false;
+    }
+    trp_js_stream_of(topic, stream);
+    return trp_view_equal_string(name, stream) || trp_view_equal_string(name, topic);
+}
+
+/* Some headers ask JetStream for a condition or an effect. EREFUSED: the client expects another stream. EINVAL: storing
+ * the header would not do what it asks for. */
+static troupe_err_t reserved_check_headers(reserved_request_t *request)
 {
     static const char prefixes[][16] = {"Nats-Expected-", "Nats-Rollup",   "Nats-TTL",
                                         "Nats-Batch-",    "Nats-Schedule", "Nats-Incr"};
     for (size_t i = 0; i < request->headers_len; i++) {
         const troupe_text_t name = request->headers[i].name;
+        const trp_view_t value = trp_durable_view(request->headers[i].value);
+        if (trp_view_equal_string(trp_durable_view(name), "Nats-Expected-Stream")) {
+            if (value.size > 0 && !reserved_names_stream(request->name, value)) {
+                return TROUPE_EREFUSED;
+            }
+            continue;
+        }
         for (size_t k = 0; k < TRP_ARRAY_LEN(prefixes); k++) {
             if (trp_nats_has_prefix(trp_durable_view(name), trp_view_from_string(prefixes[k]))) {
                 trp_text_format(request->end.text, sizeof(request->end.text),
                                 "Troupe does not support the header %.*s", (int)name.size,
                                 name.data);
-                return false;
+                return TROUPE_EINVAL;
             }
         }
     }
-    return true;
+    return TROUPE_OK;
 }
 
 static troupe_err_t reserved_append(trp_nats_client_t *client, reserved_request_t *request)
 {
-    if (!reserved_check_headers(request)) {
-        return TROUPE_EINVAL;
+    const troupe_err_t refusal = reserved_check_headers(request);
+    if (refusal == TROUPE_EREFUSED) {
+        trp_js_reply_wrong_stream(client, request->message->reply);
+        return TROUPE_OK;
+    }
+    if (refusal != TROUPE_OK) {
+        return refusal;
     }
     const troupe_entry_options_t options = {sizeof(options), request->key, request->headers,
                                             request->headers_len};

@@ -8,6 +8,7 @@
 #include "nats/reserved.h"
 #include "nats/state.h"
 #include "net/gateway/session_origin.h"
+#include "pubsub/directory/snapshot.h"
 
 /* Input that one callback handles, and that may wait before reading pauses. */
 #define SESSION_TURN_SIZE (32u << 10)
@@ -70,10 +71,23 @@ static void session_ping(trp_nats_client_t *client)
 
 /* ---- input ----------------------------------------------------------------------------------- */
 
+/* If no subscriber serves JetStream, the listener takes the call, because a member with a store may still join. */
+static TRP_NOINLINE bool session_publish_reserved(trp_nats_client_t *client,
+                                                  const trp_nats_message_t *message)
+{
+    if (trp_nats_may(client, TRP_NATS_PUBLISH, message->subject)) {
+        const trp_snapshot_t *targets = trp_nats_subscribers(client, message->subject);
+        if (targets != NULL && targets->node_len + targets->cache_len + targets->member_len > 0) {
+            return trp_nats_publish(client, message);
+        }
+    }
+    return trp_nats_publish_reserved(client, message);
+}
+
 static bool session_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
 {
     const bool is_done = trp_nats_subject_is_reserved(message->subject)
-                             ? trp_nats_publish_reserved(client, message)
+                             ? session_publish_reserved(client, message)
                              : trp_nats_publish(client, message);
     client->has_published = true;
     trp_nats_count(client, TRP_NATS_RECEIVED, is_done);

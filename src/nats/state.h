@@ -16,6 +16,7 @@
 #include "actor/api/send.h"
 #include "base/counter.h"
 #include "base/log.h"
+#include "durable/durable.h"
 #include "nats/inbox.h"
 #include "nats/options.h"
 #include "nats/requests.h"
@@ -184,10 +185,19 @@ static inline void trp_nats_count(trp_nats_client_t *client, size_t counter, int
     trp_counter_add(&client->shard->counters[counter], (uint64_t)amount);
 }
 
+/* A cluster without a store cannot serve JetStream, so its clients may, for example as a relay to a NATS server. */
+static inline bool trp_nats_is_left_to_clients(const trp_nats_client_t *client, trp_view_t subject)
+{
+    return trp_nats_subject_is_jetstream(subject) &&
+           client->nats->options.settings->store_url == NULL &&
+           !trp_durable_was_offered(client->nats->options.node);
+}
+
 static inline bool trp_nats_may(const trp_nats_client_t *client, trp_nats_action_t action,
                                 trp_view_t subject)
 {
-    return !trp_nats_subject_is_reserved(subject) &&
+    return (!trp_nats_subject_is_reserved(subject) ||
+            trp_nats_is_left_to_clients(client, subject)) &&
            (client->user == NULL || trp_nats_user_may(client->user, action, subject));
 }
 

@@ -437,7 +437,10 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
     trp_nats_message_t out = {.subject = subject};
     uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
     uint8_t invented[TRP_NATS_INBOX_SIZE];
-    if (!trp_nats_headers_write(encoded_headers, headers, &out)) {
+    /* A node that knows no store admits a reply subject with which an answer would acknowledge an entry here. */
+    if (!trp_nats_headers_write(encoded_headers, headers, &out) ||
+        (trp_nats_subject_is_jetstream(out.reply) &&
+         !trp_nats_is_left_to_clients(client, out.reply))) {
         return TROUPE_DROP_BAD_BODY;
     }
     out.headers.size = client->modes.has_headers ? out.headers.size : 0;

@@ -343,16 +343,18 @@ static bool users_is_slip(const char *word, bool is_last)
     static const char *const denials[] = {"deny-pub", "deny-sub",   "deny-queue",   "deny_pub",
                                           "deny_sub", "deny_queue", "deny-consume", "deny_consume"};
     bool is_slip = !is_last && (users_is_separator(word) || word[strlen(word) - 1] == '#');
-    for (size_t i = 0; i < TRP_ARRAY_LEN(denials); i++) {
+    const bool has_dot = word[strcspn(word, ".:=")] == '.';
+    for (size_t i = 0; i < TRP_ARRAY_LEN(denials) && !has_dot; i++) {
         is_slip = is_slip || trp_ascii_ncasecmp(word, denials[i], strlen(denials[i])) == 0;
     }
     return is_slip && word[-1] != '"' && word[-1] != '\'';
 }
 
 static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t action,
-                                   bool is_denial, char *rest)
+                                   bool is_denial, char *rest, uint32_t line)
 {
-    const char *word = users_next_word(&rest);
+    const char *const first = users_next_word(&rest);
+    const char *word = first;
     do {
         if (word == NULL || !users_is_word(word) ||
             trp_nats_subject_kind(trp_view_from_string(word)) == TRP_NATS_SUBJECT_INVALID ||
@@ -367,7 +369,9 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
             return "expected TOPIC.CONSUMER, such as orders.billing or shop.orders.*";
         }
         const char *next = users_next_word(&rest);
-        if (users_is_slip(word, next == NULL)) {
+        const bool is_slip = users_is_slip(word, next == NULL);
+        /* A rule needs a subject, so its first word cannot begin another rule. It can end in a comment's sign. */
+        if (is_slip && (word != first || strchr(word, '#') != NULL)) {
             return "each rule needs its own line, and a comment begins with a blank and #; put a "
                    "subject that looks like either in quotes";
         }
@@ -375,8 +379,8 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
         if (rule == NULL) {
             return users_no_memory;
         }
-        *rule =
-            (trp_nats_rule_t){users->first->rules[action], trp_view_from_string(word), is_denial};
+        *rule = (trp_nats_rule_t){users->first->rules[action], trp_view_from_string(word), line,
+                                  is_denial, is_slip};
         users->first->rules[action] = rule;
         word = next;
     } while (word != NULL);
@@ -407,7 +411,7 @@ static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t
     for (size_t i = 0; i < TRP_ARRAY_LEN(rules); i++) {
         if (trp_ascii_casecmp(key, rules[i]) == 0) {
             return users_add_rules(users, (trp_nats_action_t)(i % TRP_NATS_ACTION_LEN),
-                                   i >= TRP_NATS_ACTION_LEN, rest);
+                                   i >= TRP_NATS_ACTION_LEN, rest, line);
         }
     }
     return "expected user, password, token, certificate, publish, subscribe, allow-queue, "
@@ -471,6 +475,38 @@ troupe_err_t trp_nats_users_read(const char *path, bool has_authority, char *ret
     }
     trp_text_file_fini(&file);
     return err == TROUPE_ENOENT ? TROUPE_ECONFIG : err;
+}
+
+/* Returns a warning about the rule, or NULL. */
+static const char *users_doubt(const trp_nats_user_t *user, size_t action,
+                               const trp_nats_rule_t *rule)
+{
+    if (rule->looks_like_keyword) {
+        return "the first subject looks like a keyword; if it is a subject, put it in quotes";
+    }
+    if (action == TRP_NATS_PUBLISH && rule->is_denial && user->rules[TRP_NATS_SUBSCRIBE] != NULL &&
+        (trp_nats_has_prefix(rule->pattern, TRP_NATS_TEXT("_INBOX")) ||
+         trp_nats_subjects_overlap(rule->pattern, TRP_NATS_TEXT("_INBOX.>")))) {
+        return "this deny-publish also forbids replies to requests, which release 0.3.0 allowed; a "
+               "user that only answers needs no such line";
+    }
+    return NULL;
+}
+
+void trp_nats_users_warn(const trp_nats_users_t *users,
+                         void (*warn)(void *context, uint32_t line, const char *text),
+                         void *context)
+{
+    for (const trp_nats_user_t *user = users->first; user != NULL; user = user->next) {
+        for (size_t i = 0; i < TRP_NATS_ACTION_LEN; i++) {
+            for (const trp_nats_rule_t *rule = user->rules[i]; rule != NULL; rule = rule->next) {
+                const char *text = users_doubt(user, i, rule);
+                if (text != NULL) {
+                    warn(context, rule->line, text);
+                }
+            }
+        }
+    }
 }
 
 trp_nats_users_t *trp_nats_users_ref(trp_nats_users_t *users)

@@ -28,7 +28,9 @@ typedef enum trp_nats_action {
 typedef struct trp_nats_rule {
     struct trp_nats_rule *next;
     trp_view_t pattern;
+    uint32_t line;
     bool is_denial;
+    bool looks_like_keyword;
 } trp_nats_rule_t;
 
 typedef struct trp_nats_user {
@@ -50,6 +52,11 @@ troupe_err_t trp_nats_users_read(const char *path, bool has_authority, char *ret
                                  size_t capacity, trp_nats_users_t **ret_users);
 trp_nats_users_t *trp_nats_users_ref(trp_nats_users_t *users);
 void trp_nats_users_unref(trp_nats_users_t **users_p);
+
+/* Calls `warn` for each rule that is valid, but may not mean what its author wanted. */
+void trp_nats_users_warn(const trp_nats_users_t *users,
+                         void (*warn)(void *context, uint32_t line, const char *text),
+                         void *context);
 
 /* Each of these four returns NULL if there is no such user. */
 

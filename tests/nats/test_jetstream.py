@@ -104,6 +104,26 @@ def test_everything_else_is_refused_by_name(_, edge):
     equal(worker.api("CONSUMER.INFO.refused.d")["error"]["code"], 404)
 
 
+def test_an_append_may_name_its_stream(_, edge):
+    def append(topic, stream):
+        reply = Client(edge).request(f"troupe.append.{topic}", "", block(f"Nats-Expected-Stream: {stream}"))
+        return json.loads(reply.body)
+    for topic in "named.jobs", "x" * 300:
+        equal(append(topic, "other")["error"]["err_code"], 10060)
+    equal([append("named.jobs", stream)["seq"] for stream in ("named~jobs", "named.jobs")], [1, 2])
+
+
+def test_clients_may_serve_the_calls_that_the_cluster_cannot(_, edge):
+    for node, prefix in (Node(), "$JS"), (edge, "$JS.other"):
+        relay, user = Client(node), Client(node)
+        assert "limits" in user.request("$JS.API.INFO").body
+        equal(relay.flush(f"SUB {prefix}.> 1\r\n"), [])
+        user.send("SUB box 1\r\n" + pub(f"{prefix}.API.CONSUMER.MSG.NEXT.s.c", "1", "box"))
+        relay.send(pub(relay.read().reply, "job", f"{prefix}.ACK.s.c.1"))
+        user.send(pub(user.read().reply, "+ACK"))
+        equal(relay.read().body, "+ACK")
+
+
 def test_a_message_of_a_contract_arrives_as_json(owner, edge):
     worker = Worker(owner, "typed").create()
     until(lambda: worker.request("c.echo", "x").body)

@@ -4,6 +4,7 @@
 """Users, their permissions, and what a node refuses to start with."""
 
 import os
+import re
 import signal
 import socket
 import ssl
@@ -290,6 +291,21 @@ def test_a_mistake_in_the_file_is_named_by_its_line_and_not_quoted():
                          ("user a\ncertificate CN=a", "needs nats.ca_file")]:
         said = complaint("--nats.address=127.0.0.1:0", f"--nats.users_file={scratch_file(text)}")
         assert wanted in said and "s3cret" not in said, (text, said)
+
+
+def test_subjects_that_resemble_keywords_are_granted():
+    subjects = "subscribe", "unsubscribe", "deny-subscription.made"
+    node = Node(users_file=scratch_file("user a\ntoken a\npublish " + " ".join(subjects)))
+    equal(Client(node, auth_token="a").flush("".join(map(pub, subjects))), [])
+    assert "looks like a keyword" in node.log()
+
+
+def test_the_check_and_the_start_name_each_denial_that_forbids_replies():
+    path = scratch_file("user a\ntoken a\nsubscribe jobs\ndeny-publish >\ndeny-publish x.>\ndeny-publish _INBOX_b.*\n")
+    said = subprocess.check_output([TOOL, "node", "--check", "--nats.address=127.0.0.1:0", f"--nats.users_file={path}"],
+                                   stderr=subprocess.STDOUT, text=True)
+    for text in said, Node(users_file=path).log():
+        equal(sorted(re.findall(r"line.(\d).*forbids replies", text)), ["4", "6"])
 
 
 if IS_FULL:

@@ -45,23 +45,44 @@ static void reply_fill(trp_json_t *json, const char *value, const char *const *k
     }
 }
 
-void trp_js_reply_error(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
-                        const char *text)
+/* JetStream's values of `err_code`. */
+enum {
+    REPLY_BAD_REQUEST = 10003,
+    REPLY_UNAVAILABLE = 10008,
+    REPLY_NO_CONSUMER = 10014,
+    REPLY_WRONG_STREAM = 10060,
+};
+
+static void reply_fail(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
+                       uint32_t code, const char *text)
 {
-    enum { BAD_REQUEST = 10003, UNAVAILABLE = 10008, NO_CONSUMER = 10014 };
-    const bool is_bad = error == TROUPE_EINVAL || error == TROUPE_ETOOBIG || error == TROUPE_EPERM;
     reply_writer_t writer;
     trp_json_t *json = reply_begin(&writer);
     trp_json_object_begin(json, "error");
     trp_json_raw(json, "code", trp_view_from_string(trp_nats_status_of(error)));
-    trp_json_u64(json, "err_code",
-                 error == TROUPE_ENOENT ? NO_CONSUMER
-                 : is_bad               ? BAD_REQUEST
-                                        : UNAVAILABLE);
+    trp_json_u64(json, "err_code", code);
     trp_json_text(json, "description",
                   text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
     trp_json_object_end(json);
     trp_nats_answer(client, reply, error, text, reply_end(&writer));
+}
+
+void trp_js_reply_error(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
+                        const char *text)
+{
+    uint32_t code = REPLY_UNAVAILABLE;
+    if (error == TROUPE_ENOENT) {
+        code = REPLY_NO_CONSUMER;
+    } else if (error == TROUPE_EINVAL || error == TROUPE_ETOOBIG || error == TROUPE_EPERM) {
+        code = REPLY_BAD_REQUEST;
+    }
+    reply_fail(client, reply, error, code, text);
+}
+
+void trp_js_reply_wrong_stream(trp_nats_client_t *client, trp_view_t reply)
+{
+    reply_fail(client, reply, TROUPE_EINVAL, REPLY_WRONG_STREAM,
+               "Nats-Expected-Stream names another stream");
 }
 
 static trp_view_t reply_subject_of(const char *topic, char room[TRP_JS_SUBJECT_SIZE])

@@ -14,6 +14,8 @@
 /* Replies with JetStream's error object, and with the headers of trp_nats_answer. `text` may be NULL or empty. */
 void trp_js_reply_error(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
                         const char *text);
+/* Refuses an append that expects another stream. */
+void trp_js_reply_wrong_stream(trp_nats_client_t *client, trp_view_t reply);
 /* Answers INFO, STREAM_NAMES or STREAM_CREATE. These calls read and change nothing. */
 void trp_js_reply_at_once(trp_nats_client_t *client, trp_view_t reply,
                           const trp_js_request_t *request);

@@ -117,6 +117,26 @@ static const troupe_tls_options_t *nats_tls(const troupe_node_options_t *own,
     return nats_is_wanted(own) ? trp_listener_tls_finish(tls) : NULL;
 }
 
+static void nats_warn_of_rule(void *context, uint32_t line, const char *text)
+{
+    const trp_problems_t *problems = context;
+    char key[TRP_OPTION_KEY_SIZE_MAX];
+    (void)trp_text_format(key, sizeof(key), "warning: nats.users_file: line %u", line);
+    problems->add(problems, key, text);
+}
+
+static void nats_warn_of_users(const troupe_node_options_t *own, trp_problems_t problems)
+{
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    trp_nats_users_t *users = NULL;
+    if (nats_is_wanted(own) && own->nats_users_file != NULL &&
+        trp_nats_users_read(own->nats_users_file, own->nats_ca_file != NULL, problem,
+                            sizeof(problem), &users) == TROUPE_OK) {
+        trp_nats_users_warn(users, nats_warn_of_rule, &problems);
+        trp_nats_users_unref(&users);
+    }
+}
+
 static bool nats_check_files(const trp_settings_t *settings, const trp_problems_t *problems)
 {
     const troupe_node_options_t *own = &settings->values.node;
@@ -126,6 +146,7 @@ static bool nats_check_files(const trp_settings_t *settings, const trp_problems_
     if (!is_good) {
         problems->add(problems, "nats.websocket_origins", problem);
     }
+    nats_warn_of_users(own, *problems);
     return trp_listener_tls_check(problems, "nats", nats_tls(own, &tls)) && is_good;
 }
 
