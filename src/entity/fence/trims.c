@@ -69,11 +69,13 @@ static troupe_err_t trims_probe(trp_writer_t *writer, trims_probe_t *probes, siz
     for (size_t i = 0; i < 2 * len; i++) {
         const troupe_store_row_t *trim = probes[i / 2].trim;
         const uint64_t back = i % 2 == 0 ? trp_min(trim->seq, TRIMS_LONG_LEN) : 0;
-        queries[i] = (troupe_store_query_t){
-            TROUPE_STORE_LOG,
-            {.shard = trim->shard, .key = trim->key, .seq = trim->seq - back},
-            1,
-            1};
+        queries[i] = (troupe_store_query_t){TROUPE_STORE_LOG,
+                                            {.op = TROUPE_STORE_TRIM,
+                                             .shard = trim->shard,
+                                             .key = trim->key,
+                                             .seq = trim->seq - back},
+                                            1,
+                                            1};
     }
     /* A bad page must not stop the commits. */
     if (writer->store->read(writer->store, queries, 2 * len, trims_on_probe, probes) ==
@@ -208,7 +210,7 @@ troupe_err_t trp_trims_add_step(trp_writer_t *writer)
                          writer->batch.rows.size / sizeof(row);
     const troupe_store_query_t query = {
         TROUPE_STORE_LOG,
-        {.shard = row.shard, .key = row.key, .seq = writer->trim_from},
+        {.op = TROUPE_STORE_TRIM, .shard = row.shard, .key = row.key, .seq = writer->trim_from},
         (uint32_t)len,
         TRIMS_STEP_SIZE};
     const troupe_err_t err =

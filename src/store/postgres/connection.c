@@ -295,7 +295,7 @@ static const char *pg_pick(char out[PATH_MAX], const char *list, size_t index)
 }
 
 /* libpq gets one host at a time, because PQconnectPoll cannot be told to leave a silent one. */
-static trp_pg_start_t *pg_start(const trp_pg_t *pg)
+static trp_pg_start_t *pg_start(const trp_pg_t *pg, const char *target)
 {
     char elements[TRP_ARRAY_LEN(pg_host_keywords)][PATH_MAX];
     const char *keywords[PG_OPTIONS_LEN_MAX + 3] = {0};
@@ -310,12 +310,11 @@ static trp_pg_start_t *pg_start(const trp_pg_t *pg)
             }
         }
     }
-    /* The last value of a keyword counts. libpq would judge a server by the parameters of the handshake, which a pooler
-     * repeats from before a promotion. So pg_take_session judges it. */
+    /* The last value of a keyword counts. */
     keywords[len] = "application_name";
     values[len] = "troupe";
     keywords[len + 1] = "target_session_attrs";
-    values[len + 1] = "any";
+    values[len + 1] = target;
     return trp_pg_start_create(keywords, values);
 }
 
@@ -339,10 +338,10 @@ static void pg_fail_to_connect(trp_pg_t *pg)
 }
 
 /* A lookup that takes longer than one call goes on, and serves a later call. */
-static bool pg_look_up(trp_pg_t *pg)
+static bool pg_look_up(trp_pg_t *pg, const char *target)
 {
     trp_pg_start_t **start = &pg->starts[pg->host];
-    *start = *start != NULL ? *start : pg_start(pg);
+    *start = *start != NULL ? *start : pg_start(pg, target);
     if (*start == NULL) {
         trp_pg_abort(pg, TROUPE_ENOMEM, "no thread can be started to connect");
     } else if (pg_poll(pg, trp_pg_start_fd(*start), POLLIN, trp_clock_now() + PG_SILENCE_NS)) {
@@ -381,10 +380,10 @@ static void pg_take_session(void *context, const PGresult *result)
     }
 }
 
-/* Tries the current host. Returns false if it was silent. */
-static bool pg_try_host(trp_pg_t *pg)
+/* `target` is libpq's target_session_attrs. Returns false if the host was silent. */
+static bool pg_log_in(trp_pg_t *pg, const char *target)
 {
-    if (!pg_look_up(pg)) {
+    if (!pg_look_up(pg, target)) {
         return false;
     }
     pg->login_ns = pg_login_ns(pg->conn);
@@ -410,6 +409,22 @@ static bool pg_try_host(trp_pg_t *pg)
                  NULL);
     pg->err = trp_pg_sync(pg, pg_take_session, pg);
     return trp_clock_now() < silent_at;
+}
+
+/* Tries the current host. Returns false if it was silent.
+ *
+ * libpq judges a server by the parameters of the handshake, which a pooler repeats from before a promotion. So the first
+ * login takes any server, and pg_take_session judges it. If that server is a standby, libpq may know others: from the
+ * environment, from a service file, or as further addresses of a name. */
+static bool pg_try_host(trp_pg_t *pg)
+{
+    const bool has_answered = pg_log_in(pg, "any");
+    if (!has_answered || pg->err == TROUPE_OK || strstr(pg->store->problem, "read-only") == NULL) {
+        return has_answered;
+    }
+    (void)pg_take_error(pg);
+    trp_pg_disconnect(pg);
+    return pg_log_in(pg, "read-write");
 }
 
 troupe_err_t trp_pg_connect(trp_pg_t *pg)

@@ -577,7 +577,12 @@ static troupe_err_t postgres_read_some(troupe_store_t *store, const troupe_store
     for (size_t i = 0; i < *len && err == TROUPE_OK; i++) {
         const postgres_statement_t *statement = &postgres_reads[queries[i].range];
         trp_pg_params_t params = {0};
-        postgres_add_columns(self, &params, &queries[i].from, statement->columns);
+        troupe_store_row_t from = queries[i].from;
+        /* A floor is valid only while this writer holds the log, which a reader that prepares a trim does. */
+        if (queries[i].range == TROUPE_STORE_LOG && from.op == TROUPE_STORE_TRIM) {
+            from.seq = trp_max(from.seq, postgres_number(self, &from, 'f'));
+        }
+        postgres_add_columns(self, &params, &from, statement->columns);
         trp_pg_add_number(&params, queries[i].len_max);
         trp_pg_add_number(&params, queries[i].size_max);
         if (queries[i].range <= TROUPE_STORE_LOG) {

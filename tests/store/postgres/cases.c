@@ -276,6 +276,7 @@ static uint64_t cost_after(writer_t *writer, uint64_t len)
     uint64_t before = 0;
     for (uint64_t i = 1; i <= len + 50; i++) {
         const uint64_t seq = writer->turn;
+        (void)show_page(writer->store, QUERY(LOG, .op = TROUPE_STORE_TRIM));
         /* The trigger of the last row has its session report what it has counted. */
         const troupe_text_t type = i == len || i == len + 50 ? TEXT("report") : TEXT("");
         REQUIRE_OK(writer_commit(writer, ROWS(ROW(APPEND, .seq = seq, .type = type),
@@ -530,6 +531,20 @@ static void opens_that_wait_for_the_standby_hold_one_session(void)
     store->destroy(store);
 }
 
+/* NOLINTBEGIN(concurrency-mt-unsafe): no other engine exists meanwhile. */
+static void check_hosts_of_the_environment(uint16_t standby_port)
+{
+    char text[URL_SIZE];
+    trp_text_format(text, sizeof(text), "%u,%u", standby_port, port);
+    REQUIRE(setenv("PGHOST", "127.0.0.1,127.0.0.1", 1) == 0 && setenv("PGPORT", text, 1) == 0);
+    trp_text_format(text, sizeof(text), "user=troupe dbname=postgres password=%s", password);
+    troupe_store_t *store = create(text);
+    CHECK_OK(try_open(store));
+    store->destroy(store);
+    CHECK(unsetenv("PGHOST") == 0 && unsetenv("PGPORT") == 0);
+}
+/* NOLINTEND(concurrency-mt-unsafe) */
+
 /* This case ends the first server, so it comes last. */
 static void writes_go_on_after_a_crash_and_a_failover(void)
 {
@@ -537,6 +552,7 @@ static void writes_go_on_after_a_crash_and_a_failover(void)
     control("standby");
     const uint16_t standby_port = (uint16_t)strtoul(strrchr(server_url, ':') + 1, NULL, 10);
     check_refusal(create_at(standby_port, 0), TROUPE_EUNREACHABLE, "read-only");
+    check_hosts_of_the_environment(standby_port);
     writer_t writer = writer_open(create_at(standby_port, port), 1);
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
     control("crash");
