@@ -262,3 +262,8 @@ void trp_free_p(void *block_p)
     trp_free(block);
     memset(block_p, 0, sizeof(block));
 }
+
+void *trp_alloc_foreign(size_t size)
+{
+    return malloc(size);
+}

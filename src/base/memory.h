@@ -63,6 +63,9 @@ void trp_memory_keep(size_t size);
 /* For TRP_CLEANUP on a `char *` or any pointer that trp_free frees: frees *block_p and nulls it. */
 void trp_free_p(void *block_p);
 
+/* Memory that another library owns, and frees with free(3). */
+void *trp_alloc_foreign(size_t size);
+
 #ifdef TRP_TESTING
 /* The next `len` allocations of this thread succeed, all after them fail, until _fail_off. */
 void trp_memory_fail_after(uint64_t len);

@@ -45,7 +45,31 @@ static void openssl_outlives_a_node_that_ends_at_exit(void)
     CHECK_EQ_I64(status, 0);
 }
 
+static void *own_alloc(size_t size, const char *file, int line)
+{
+    (void)file;
+    (void)line;
+    return malloc(size);
+}
+
+static void a_program_may_set_up_and_use_openssl_before_its_node(void)
+{
+    int status = -1;
+    const pid_t child = fork();
+    if (child == 0) {
+        const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+        if (atexit(destroy_node) == 0 && CRYPTO_set_mem_functions(own_alloc, NULL, NULL) == 1 &&
+            has_tls()) {
+            (void)!troupe_node_create(&options, &node);
+        }
+        exit(EXIT_FAILURE); /* NOLINT(concurrency-mt-unsafe): the node has no threads yet. */
+    }
+    REQUIRE(waitpid(child, &status, 0) == child);
+    CHECK_EQ_I64(status, 0);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_program_may_set_up_and_use_openssl_before_its_node),
     CHECK_CASE(openssl_outlives_a_node_that_ends_at_exit),
 };
 

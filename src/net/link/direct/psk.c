@@ -89,9 +89,27 @@ static unsigned psk_on_server(SSL *ssl, const char *identity, unsigned char *ret
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-void trp_psk_disable_openssl_cleanup(void)
+static void *psk_alloc(size_t size, const char *file, int line)
 {
+    (void)file;
+    (void)line;
+    return trp_alloc_foreign(size);
+}
+
+/* Asks OpenSSL not to free its state at exit, when a node may still use TLS. Only OpenSSL's first caller can ask that.
+ *
+ * Once OpenSSL's default allocator has run, CRYPTO_set_mem_functions fails. A stand-in allocates meanwhile, so that
+ * `main` can still call that function. */
+static TRP_AT_LOAD void psk_disable_openssl_cleanup(void)
+{
+    CRYPTO_malloc_fn before = NULL;
+    CRYPTO_get_mem_functions(&before, NULL, NULL);
+    const bool has_stand_in =
+        before == CRYPTO_malloc && CRYPTO_set_mem_functions(psk_alloc, NULL, NULL) == 1;
     (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+    if (has_stand_in) {
+        (void)CRYPTO_set_mem_functions(before, NULL, NULL);
+    }
 }
 
 trp_psk_context_t *trp_psk_context_create(uint64_t uid, trp_psk_find_fn find, void *user)
@@ -100,7 +118,6 @@ trp_psk_context_t *trp_psk_context_create(uint64_t uid, trp_psk_find_fn find, vo
     if (context == NULL) {
         return NULL;
     }
-    trp_psk_disable_openssl_cleanup();
     SSL_CTX *ssl = SSL_CTX_new(TLS_method());
     BIO_METHOD *method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "troupe lane");
     *context = (trp_psk_context_t){ssl, method, uid, find, user};
@@ -177,20 +194,34 @@ bool trp_psk_handshake(trp_psk_t *psk)
            psk_check(psk, SSL_session_reused(psk->ssl), "another TLS server answers at the port");
 }
 
+/* A program's thread may read or write a lane, and OpenSSL empties the thread's error queue when it changes keys.
+ * OpenSSL 3.0 cannot copy a queue, so this puts back the code of its first error, which is the one that programs test. */
+static void psk_restore_error(unsigned long error)
+{
+    if (error != 0 && ERR_peek_error() == 0) {
+        ERR_raise(ERR_GET_LIB(error), ERR_GET_REASON(error));
+    }
+}
+
 size_t trp_psk_read(trp_psk_t *psk, void *out, size_t size)
 {
     size_t count = 0;
-    const int result = SSL_read_ex(psk->ssl, out, size, &count);
-    return psk_check(psk, result, "a TLS record is invalid") ? count : 0;
+    const unsigned long error = ERR_peek_error();
+    const bool is_read =
+        psk_check(psk, SSL_read_ex(psk->ssl, out, size, &count), "a TLS record is invalid");
+    psk_restore_error(error);
+    return is_read ? count : 0;
 }
 
 void trp_psk_write(trp_psk_t *psk, const void *data, size_t size)
 {
     size_t count = 0;
+    const unsigned long error = ERR_peek_error();
     const bool has_key = ++psk->writes % PSK_WRITES_PER_KEY != 0 ||
                          SSL_key_update(psk->ssl, SSL_KEY_UPDATE_NOT_REQUESTED) == 1;
     if (!has_key || SSL_write_ex(psk->ssl, data, size, &count) != 1) {
         ERR_clear_error();
         trp_tcp_fail(psk->tcp, "TLS can't encrypt");
     }
+    psk_restore_error(error);
 }

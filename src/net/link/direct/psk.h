@@ -22,10 +22,6 @@ typedef struct trp_psk trp_psk_t;
 typedef bool (*trp_psk_find_fn)(void *user, uint64_t uid,
                                 uint8_t ret_key[TRP_LINK_DIRECT_KEY_SIZE]);
 
-/* Asks OpenSSL not to free its state at exit, when a node may still run or be stopped. Has no effect if the process has
- * used OpenSSL before. Any thread. */
-void trp_psk_disable_openssl_cleanup(void);
-
 /* NULL if the library was built without OpenSSL, or if OpenSSL fails. */
 trp_psk_context_t *trp_psk_context_create(uint64_t uid, trp_psk_find_fn find, void *user);
 void trp_psk_context_destroy(trp_psk_context_t **context_p);

@@ -18,7 +18,6 @@
 #include "net/gateway/stats/top_sessions.h"
 #include "net/gateway/stats/traffic.h"
 #include "net/gateway/tls/tls_context.h"
-#include "net/link/direct/psk.h"
 #include "node/admin/admin_frame.h"
 #include "node/admin/admin_session.h"
 #include "node/monitor/prometheus.h"
@@ -430,8 +429,6 @@ bool trp_listener_tls_check(const trp_problems_t *problems, const char *key,
 
 static troupe_err_t gateway_check_options(trp_settings_t *settings, char *ret_problem)
 {
-    /* This precedes every use of TLS by a node, including the checks of its certificates. */
-    trp_psk_disable_openssl_cleanup();
     const troupe_string_list_t *list = &settings->values.node.gateway_trusted_proxies;
     trp_trusted_proxies_t proxies = {.len = 0};
     for (size_t i = 0; i < list->len; i++) {
