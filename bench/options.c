@@ -364,7 +364,9 @@ bool bench_options_parse(int argc, char **argv, bench_options_t *ret_options)
         return true;
     }
     if (bench_command_find(argv[1]) == NULL) {
-        bench_complain("no benchmark '%s'; see 'troupe-bench --help'", argv[1]);
+        bench_complain("no benchmark '%s'; %s", argv[1],
+                       strcmp(argv[1], "stress") == 0 ? "did you mean 'pubsub'?"
+                                                      : "see 'troupe-bench --help'");
         return false;
     }
     options.command = argv[1];

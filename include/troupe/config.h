@@ -84,8 +84,23 @@ TROUPE_API troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node
 TROUPE_API const char *troupe_config_errors(const troupe_config_t *config);
 TROUPE_API const char *troupe_config_warnings(const troupe_config_t *config);
 
-/* The options for troupe_node_create, valid as long as the configuration; sink and callbacks are the
- * caller's to set in a copy. */
+/* These two give the nodes of the configuration the callbacks `log` and `on_state` of troupe_node_options_t. Without a
+ * log function, such as troupe_log_to_stderr, a node logs nothing. Since 0.5. */
+TROUPE_API void troupe_config_set_log(troupe_config_t *config, troupe_log_fn log, void *user);
+TROUPE_API void troupe_config_set_on_state(troupe_config_t *config, troupe_node_state_fn on_state,
+                                           void *user);
+
+/* Checks the configuration, and creates a node with all of its options, also those that are newer than the program.
+ * The node keeps no pointer into the configuration. ECONFIG: troupe_config_errors says why. Also the errors of
+ * troupe_node_create. Since 0.5. */
+TROUPE_API troupe_err_t troupe_node_create_from_config(troupe_config_t *config,
+                                                       troupe_node_t **ret_node);
+/* As troupe_node_recreate, with the options of the configuration. Since 0.5. */
+TROUPE_API troupe_err_t troupe_node_recreate_from_config(const troupe_config_t *config,
+                                                         troupe_node_t **node);
+
+/* The options for troupe_node_create, valid as long as the configuration. A copy lacks the options that are newer than
+ * the program's headers, so prefer troupe_node_create_from_config. */
 TROUPE_API const troupe_node_options_t *troupe_config_node_options(const troupe_config_t *config);
 /* The same with the program's `size`, so that a copy is valid with any later library. Since 0.3. */
 TROUPE_API const troupe_node_options_t *

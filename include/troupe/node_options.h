@@ -198,8 +198,8 @@ typedef struct troupe_node_options {
     bool link_direct;          /* Direct lanes, for lower latency between nodes. Since 0.4. */
     uint8_t link_reserved[3];
 
-    /* The file that `store_url` was read from, or NULL. The node reads it again before it connects to PostgreSQL, so
-     * clear this field if you replace `store_url`. Since 0.4. */
+    /* The file that `store_url` was read from, or NULL. The node reads it again before it connects to PostgreSQL.
+     * If you replace only the `store_url` of a configuration's options, the file is not used. Since 0.4. */
     const char *store_url_file;
     bool store_resume_after_loss; /* As troupe_store_resume after each loss. Since 0.4. */
     uint8_t store_reserved[7];
@@ -207,6 +207,9 @@ typedef struct troupe_node_options {
     const char *program_version; /* For tools, which show its first 63 bytes. Since 0.4. */
     uint32_t service_slow_ms;    /* A call that takes so long is logged; 0: 1,000. Since 0.4. */
     uint32_t service_reserved;
+
+    uint32_t bind_port; /* Without `bind`: the port, whose interface the node chooses. Since 0.5. */
+    uint32_t bind_reserved;
 } troupe_node_options_t;
 
 #ifdef __cplusplus

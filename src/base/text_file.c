@@ -11,6 +11,7 @@
 #include "base/ascii.h"
 #include "base/attr.h"
 #include "base/file.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 
@@ -158,8 +159,8 @@ const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
 {
     char line[16] = "";
     char shown[PATH_MAX];
-    path =
-        file->hides_path ? TRP_TEXT_HIDDEN_PATH : trp_text_hide_secret(shown, sizeof(shown), path);
+    path = file->hides_path ? TRP_TEXT_HIDDEN_PATH
+                            : trp_text_hide_secret(shown, sizeof(shown), trp_file_path_given(path));
     size_t size = strlen(path);
     size_t cut = size > TEXT_FILE_PATH_SHOWN ? size - TEXT_FILE_PATH_SHOWN : 0;
     if (file->line > 0) {

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 
 #define THREAD_STATUS_SIZE_MAX 4096u
 #define THREAD_PRIORITY_AGE_NS (16 * TRP_NS_PER_MS)
@@ -63,6 +64,21 @@ void trp_signals_forward(const sigset_t *signals)
             (void)sigaction(number, &action, NULL);
         }
     }
+}
+
+int trp_signals_wait(const sigset_t *signals, uint64_t deadline_ns)
+{
+    /* A library that sets SIGPIPE to be ignored discards a pending wake-up, so a wait ends within a second. */
+    const uint64_t now = trp_clock_now();
+    const uint64_t left_ns = deadline_ns > now ? deadline_ns - now : 0;
+    const struct timespec timeout = {0, (long)trp_min(left_ns, TRP_NS_PER_S - 1)};
+    const int number = sigtimedwait(signals, NULL, &timeout);
+    return number > 0 ? number : 0;
+}
+
+void trp_signals_wake(void)
+{
+    (void)syscall(SYS_tgkill, getpid(), (pid_t)signals_reader, SIGPIPE);
 }
 
 void trp_signals_restore(int number, const struct sigaction *before, uint64_t until_ns)

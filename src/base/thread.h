@@ -26,6 +26,13 @@ void trp_signals_block(sigset_t *ret_before);
 /* Makes the calling thread, which blocks `signals`, get them even if another thread takes them. For troupe_main. */
 void trp_signals_forward(const sigset_t *signals);
 
+/* On the thread that gets the forwarded signals, which must include SIGPIPE: takes one of `signals`, and returns its
+ * number. Returns 0 at the deadline, or before it. While the main thread waits here, Linux gives it
+ * the process's signals, which therefore interrupt no other thread. A signalfd would not have that effect. */
+int trp_signals_wait(const sigset_t *signals, uint64_t deadline_ns);
+/* Ends the current or next wait of that thread, with SIGPIPE. Any thread. */
+void trp_signals_wake(void);
+
 /* Ends the forwarding of a signal, discards it if it is pending, and gives it the action `before`. If that is the
  * default action, the signal is ignored until `until_ns`, which is 0 or the same for all signals. */
 void trp_signals_restore(int number, const struct sigaction *before, uint64_t until_ns);

@@ -3,6 +3,7 @@
 
 /* The life cycle of a node: creates its modules, and starts and stops them in order. */
 
+#include <limits.h>
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,9 +16,11 @@
 #include "base/cond.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "base/text.h"
 #include "base/thread.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
+#include "node/config/config_private.h"
 #include "node/drain.h"
 #include "node/lookup.h"
 #include "node/module.h"
@@ -100,7 +103,8 @@ static troupe_err_t node_make_modules(trp_node_t *node, const trp_known_peers_t 
 }
 
 static troupe_err_t node_create(const troupe_node_options_t *options,
-                                const trp_known_peers_t *inherited, troupe_node_t **ret_node)
+                                const trp_known_peers_t *inherited, const char *folder,
+                                troupe_node_t **ret_node)
 {
     char problem[TRP_OPTION_PROBLEM_SIZE];
     if (options == NULL || ret_node == NULL) {
@@ -110,13 +114,14 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
     if (node == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_settings_init(&node->settings, options, problem);
+    troupe_err_t err = trp_settings_init_in(&node->settings, options, folder, problem);
     if (err != TROUPE_OK) {
         node_complain(options, problem);
         trp_free(node);
         return err;
     }
     node_open_log(node);
+    trp_node_options_log_ignored(options, &node->log);
     node_init_state(node);
     troupe_node_t *made = &node->base;
     sigset_t signals;
@@ -134,7 +139,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
 troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_node_t **ret_node)
 {
     TRP_DEFER_CANCEL();
-    return node_create(options, NULL, ret_node);
+    return node_create(options, NULL, NULL, ret_node);
 }
 
 troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
@@ -150,10 +155,36 @@ troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_n
     trp_known_peers_t *inherited =
         cluster != NULL ? trp_memdup(trp_node_cluster_peers(cluster), sizeof(*inherited)) : NULL;
     bool has_failed = cluster != NULL && inherited == NULL;
+    char copy[PATH_MAX];
+    const char *folder = trp_node_of(*node)->settings.folder;
+    if (folder != NULL) {
+        (void)trp_text_copy(copy, sizeof(copy), folder);
+        folder = copy;
+    }
     troupe_node_destroy(node);
-    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, inherited, node);
+    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, inherited, folder, node);
     trp_free(inherited);
     return err;
+}
+
+troupe_err_t troupe_node_create_from_config(troupe_config_t *config, troupe_node_t **ret_node)
+{
+    TRP_DEFER_CANCEL();
+    const troupe_err_t err = troupe_config_check(config);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const troupe_node_options_t options = trp_config_node_options(config);
+    return troupe_node_create(&options, ret_node);
+}
+
+troupe_err_t troupe_node_recreate_from_config(const troupe_config_t *config, troupe_node_t **node)
+{
+    if (config == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const troupe_node_options_t options = trp_config_node_options(config);
+    return troupe_node_recreate(&options, node);
 }
 
 /* ---- start -------------------------------------------------------------------------------------- */

@@ -7,10 +7,12 @@
 
 #include <stdatomic.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "cluster/driver.h"
 #include "node/config/shared_settings.h"
@@ -42,6 +44,8 @@ struct trp_node_cluster {
     trp_known_peers_t peers;
     troupe_ref_t saver; /* Writes the peers file. Set before the cluster starts. */
     bool was_member;
+    bool lacks_descriptors;
+    uint32_t members_len;
     trp_alarm_t sync;
     uint64_t sync_until;
 };
@@ -159,6 +163,27 @@ static void cluster_tell_self(trp_node_cluster_t *own, trp_dispatcher_t *d,
     }
 }
 
+/* Warns once, before links begin to fail. */
+static void cluster_check_descriptors(trp_node_cluster_t *own, const troupe_member_event_t *event)
+{
+    enum { DESCRIPTORS_OF_NODE = 64, DESCRIPTORS_PER_MEMBER = 15 };
+    struct rlimit limit;
+    if (event->kind == TROUPE_MEMBER_EVENT_REMOVED && own->members_len > 0) {
+        own->members_len--;
+    }
+    if (event->kind != TROUPE_MEMBER_EVENT_JOINED) {
+        return;
+    }
+    const uint32_t needed = ++own->members_len * DESCRIPTORS_PER_MEMBER;
+    if (!own->lacks_descriptors && getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
+        needed + DESCRIPTORS_OF_NODE > limit.rlim_cur) {
+        own->lacks_descriptors = true;
+        TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.few_descriptors",
+                "members=%u limit=%u problem=%s", own->members_len, (uint32_t)limit.rlim_cur,
+                "each member may need 15 descriptors; raise the limit of open files");
+    }
+}
+
 static void cluster_on_event(void *context, trp_dispatcher_t *d, const troupe_member_event_t *event)
 {
     trp_node_cluster_t *own = context;
@@ -168,6 +193,7 @@ static void cluster_on_event(void *context, trp_dispatcher_t *d, const troupe_me
         module->on_member(own->node, d, event);
     }
     cluster_tell_peers(own, event);
+    cluster_check_descriptors(own, event);
     if (event->member.is_self) {
         cluster_tell_self(own, d, event);
     } else if (event->kind == TROUPE_MEMBER_EVENT_DOWN) {
@@ -286,7 +312,7 @@ static troupe_err_t cluster_take_peers(trp_node_cluster_t *own, const trp_known_
     }
     if (err == TROUPE_ECONFIG) {
         TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file",
-                "path=%s problem=%s", path, problem);
+                "path=%s problem=%s", trp_file_path_given(path), problem);
         err = TROUPE_OK;
     }
     for (size_t i = 0; i < own->peers.len && err == TROUPE_OK; i++) {
@@ -454,7 +480,7 @@ void trp_node_cluster_save(trp_node_cluster_t *own)
     if (path != NULL && own->was_member &&
         trp_known_peers_write(&own->peers, path, problem) != TROUPE_OK) {
         TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file",
-                "path=%s problem=%s", path, problem);
+                "path=%s problem=%s", trp_file_path_given(path), problem);
     }
 }
 

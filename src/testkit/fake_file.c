@@ -170,6 +170,14 @@ int trp_fake_access(const char *path, int mode)
     return trp_fiber_host() == NULL ? access(path, mode) : trp_fake_stat(path, &about);
 }
 
+/* A simulated host has no working directory, so relative paths stay as they are. */
+char *trp_fake_getcwd(void);
+char *trp_fake_getcwd(void)
+{
+    errno = ENOENT;
+    return NULL;
+}
+
 TRP_FAKE_FAILS(lstat, ENOENT);
 TRP_FAKE_FAILS(chmod, EPERM);
 TRP_FAKE_FAILS(fchmod, EPERM);

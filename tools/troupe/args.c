@@ -79,6 +79,9 @@ static void args_complain_flag(const tool_command_t *command, const char *name)
     len = command->is_local ? len : args_names(tool_remote_flags, names, len);
     trp_option_show_key(word, sizeof(word), name);
     const char *near = trp_text_suggest(word, names, len);
+    if (near == NULL && command->has_options) {
+        near = trp_option_suggest(word);
+    }
     if (near != NULL) {
         tool_complain("%s: unknown flag --%s; did you mean --%s?", command->name, word, near);
     } else {

@@ -21,6 +21,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/thread.h"
@@ -233,7 +234,8 @@ static troupe_err_t admin_open_socket(trp_admin_t *admin)
     if (size >= sizeof(admin->address.sun_path)) {
         return TROUPE_ECONFIG;
     }
-    memcpy(admin->address.sun_path, path, size + 1);
+    trp_file_path_absolute(admin->address.sun_path, sizeof(admin->address.sun_path),
+                           admin->node->settings.inherited_folder, path);
     troupe_err_t err = admin_lock(admin);
     if (err == TROUPE_OK) {
         err = admin_clear(admin);

@@ -61,6 +61,10 @@ static void cgroup_apply(cgroup_reader_t *reader, const char *folder, bool is_v2
     cgroup_lower(
         &reader->limits.memory_size,
         cgroup_number(reader, folder, is_v2 ? "memory.max" : "memory.limit_in_bytes", false));
+    if (is_v2) { /* Above this limit, the kernel all but stops the process. */
+        cgroup_lower(&reader->limits.memory_size,
+                     cgroup_number(reader, folder, "memory.high", false));
+    }
 }
 
 /* True if the list, whose elements are separated by commas, has the word. */

@@ -215,6 +215,7 @@ static troupe_err_t config_read_url_file(troupe_config_t *config)
         mark->source = place.source;
         config->url_of_file = values->node.store_url;
         values->node.store_url_file = values->store_url_file;
+        trp_node_options_tie_url(&values->node);
         config_warn_of_secret(config, &place, "store.url_file", values->node.store_url);
     }
     return err == TROUPE_ECONFIG
@@ -222,9 +223,9 @@ static troupe_err_t config_read_url_file(troupe_config_t *config)
                : err;
 }
 
-static troupe_err_t config_assign_trimmed(troupe_config_t *config, const trp_config_place_t *place,
-                                          const trp_option_t *option, const char *const *items,
-                                          size_t len)
+troupe_err_t trp_config_assign_verbatim(troupe_config_t *config, const trp_config_place_t *place,
+                                        const trp_option_t *option, const char *const *items,
+                                        size_t len)
 {
     TRP_ASSERT(config != NULL);
     TRP_ASSERT(option != NULL);
@@ -264,7 +265,7 @@ troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t
         }
         trimmed[i] = trp_text_trim(copy);
     }
-    troupe_err_t err = config_assign_trimmed(config, place, option, trimmed, len);
+    troupe_err_t err = trp_config_assign_verbatim(config, place, option, trimmed, len);
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
         config_warn_of_text(config, place, option, trimmed[i]);
     }
@@ -505,6 +506,13 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
     if (err == TROUPE_OK) {
         TRP_MODULES_FOREACH (module, settings.modules, warn_of_options) {
             module->warn_of_options(&settings, &(trp_problems_t){config_add_warning, config});
+        }
+        if (config->values.node.bind == NULL && settings.has_links &&
+            trp_node_address_is_loopback(&settings.bind) &&
+            !trp_node_address_is_loopback(&settings.advertise)) {
+            trp_config_warn(config, &config_whole,
+                            "node.bind_port: without keys the node listens only on loopback; set "
+                            "security.secret_key_file");
         }
         trp_settings_fini(&settings);
         return trp_config_verdict(config);

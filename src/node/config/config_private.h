@@ -37,6 +37,7 @@ typedef struct trp_config_setting {
 
 struct troupe_config {
     trp_option_values_t values;
+    uintptr_t self; /* Tells `values.node` from a copy: see node_options.c. */
     trp_arena_t arena;
     trp_config_mark_t *marks;       /* One for each option of the table. In the arena. */
     uint32_t reading;               /* File loads so far. */
@@ -46,6 +47,14 @@ struct troupe_config {
     trp_buf_t errors; /* Zero-terminated lines, or empty. */
     trp_buf_t warnings;
 };
+
+/* All node options, whatever size the program has asked for. */
+static inline troupe_node_options_t trp_config_node_options(const troupe_config_t *config)
+{
+    troupe_node_options_t options = config->values.node;
+    options.size = sizeof(options);
+    return options;
+}
 
 /* A position in a source, for error messages. */
 typedef struct trp_config_place {
@@ -79,6 +88,11 @@ troupe_err_t trp_config_complain_key(troupe_config_t *config, const trp_config_p
 /* Sets an option from its trimmed elements, unless a stronger source has set it. Complains. */
 troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t *place,
                                const trp_option_t *option, const char *const *items, size_t len);
+
+/* The same with the elements as they are. */
+troupe_err_t trp_config_assign_verbatim(troupe_config_t *config, const trp_config_place_t *place,
+                                        const trp_option_t *option, const char *const *items,
+                                        size_t len);
 
 /* Splits at commas and assigns. */
 troupe_err_t trp_config_assign_text(troupe_config_t *config, const trp_config_place_t *place,

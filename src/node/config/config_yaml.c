@@ -117,6 +117,13 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
     }
     if (value->kind == TRP_YAML_SCALAR) {
         troupe_err_t err = config_check_scalar(reader, key, value);
+        /* Only the program knows whether the blanks around its own text have a meaning. */
+        if (err == TROUPE_OK && value->is_quoted && option->variable != NULL &&
+            option->kind <= TRP_OPTION_SECRET &&
+            (strchr(" \t\r\n", value->text[0]) != NULL ||
+             strchr(" \t\r\n", value->text[value->size - 1]) != NULL)) {
+            return trp_config_assign_verbatim(reader->config, &place, option, &value->text, 1);
+        }
         return err == TROUPE_OK
                    ? trp_config_assign_text(reader->config, &place, option, value->text)
                    : err;

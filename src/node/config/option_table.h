@@ -60,6 +60,9 @@
     X("node.bind", ADDRESS, node.bind, "", 0, 0, "",                                               \
       "Address to listen on for other nodes, host:port; port 0 takes a free one. Without it the "  \
       "node has no links.")                                                                        \
+    X("node.bind_port", U32, node.bind_port, "0", 0, 65535, "",                                    \
+      "In place of node.bind, for containers: listen at this port, on all addresses if the node "  \
+      "has node.advertise and keys or security.insecure, otherwise on loopback. 0: not used.")     \
     X("node.advertise", ADDRESS, node.advertise, "", 0, 0, "",                                     \
       "Address that other nodes dial, when it isn't the one bound (NAT, containers). Needed when " \
       "bound to all addresses.")                                                                   \

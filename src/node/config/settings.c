@@ -13,6 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
+#include "node/config/paths.h"
 #include "node/module.h"
 
 /* A peer's queue must hold this many windows: two until senders are parked, and two for what they have sent by then. */
@@ -56,9 +57,26 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
 
 /* ---- addresses --------------------------------------------------------------------------------- */
 
+/* Chooses the interface for node.bind_port. False without memory. */
+static bool settings_choose_bind(trp_settings_t *settings)
+{
+    troupe_node_options_t *node = &settings->values.node;
+    char bind[sizeof("127.0.0.1:65535")];
+    const bool may_expose =
+        node->secret_key != NULL || node->secret_key_file != NULL || node->insecure;
+    const size_t size = trp_text_format(
+        bind, sizeof(bind), "%s:%u",
+        node->advertise != NULL && may_expose ? "0.0.0.0" : "127.0.0.1", node->bind_port);
+    node->bind = trp_arena_keep(&settings->arena, bind, size);
+    return node->bind != NULL;
+}
+
 static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
+    if (node->bind == NULL && node->bind_port != 0 && !settings_choose_bind(settings)) {
+        return TROUPE_ENOMEM;
+    }
     settings->has_links = node->bind != NULL;
     if (!settings->has_links) {
         bool is_odd = node->advertise != NULL || node->seeds.len > 0 || node->seeds_file != NULL ||
@@ -252,7 +270,7 @@ troupe_err_t trp_settings_check_build(const trp_option_values_t *values, char *r
 }
 
 static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_options_t *options,
-                                  char *ret_problem)
+                                  const char *folder, char *ret_problem)
 {
     static troupe_err_t (*const steps[])(trp_settings_t *, char *) = {
         settings_take_addresses, settings_take_keys,   settings_check_exposure,
@@ -260,6 +278,9 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
         settings_check_link,
     };
     troupe_err_t err = settings_adopt(settings, options, ret_problem);
+    if (err == TROUPE_OK) {
+        err = trp_paths_resolve(settings, folder);
+    }
     for (size_t i = 0; i < TRP_ARRAY_LEN(steps) && err == TROUPE_OK; i++) {
         err = steps[i](settings, ret_problem);
     }
@@ -272,13 +293,19 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
 troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_options_t *options,
                                char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
+    return trp_settings_init_in(settings, options, NULL, ret_problem);
+}
+
+troupe_err_t trp_settings_init_in(trp_settings_t *settings, const troupe_node_options_t *options,
+                                  const char *folder, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
     TRP_ASSERT(settings != NULL);
     TRP_ASSERT(options != NULL);
     ret_problem[0] = '\0';
     memset(settings, 0, sizeof(*settings));
     trp_arena_init(&settings->arena);
     settings->modules = &trp_modules;
-    troupe_err_t err = settings_fill(settings, options, ret_problem);
+    troupe_err_t err = settings_fill(settings, options, folder, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(settings);
     }

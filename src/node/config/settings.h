@@ -37,6 +37,9 @@ typedef struct trp_settings_group {
 typedef struct trp_settings {
     trp_arena_t arena;
     trp_option_values_t values;
+    const char *folder; /* The base of relative paths; NULL: it is unknown. */
+    const char
+        *inherited_folder; /* The same if an earlier incarnation has chosen it, otherwise NULL. */
     bool has_links;
     bool has_keys;
     trp_node_address_t bind;
@@ -54,6 +57,10 @@ typedef struct trp_settings {
 
 /* Copies a program's options into `options`, which is all zero. False: their size is invalid. */
 bool trp_node_options_read(const troupe_node_options_t *given, troupe_node_options_t *options);
+/* Logs each option that this thread's last configuration has set, but for which `given` has no field. */
+void trp_node_options_log_ignored(const troupe_node_options_t *given, trp_log_t *log);
+/* Notes in the options that their `store_url` is the content of their `store_url_file`. */
+void trp_node_options_tie_url(troupe_node_options_t *options);
 /* Whether the node has the role that topics are limited to, if there is one. */
 bool trp_node_options_have_topics(const troupe_node_options_t *options);
 
@@ -61,6 +68,9 @@ bool trp_node_options_have_topics(const troupe_node_options_t *options);
  * "key: ..."; ENOMEM. On error there is nothing to fini. */
 troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_options_t *options,
                                char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+/* The same for a node's next incarnation, whose relative paths begin in the `folder` of the last one. */
+troupe_err_t trp_settings_init_in(trp_settings_t *settings, const troupe_node_options_t *options,
+                                  const char *folder, char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 void trp_settings_fini(trp_settings_t *settings);
 
 /* ECONFIG, with a problem: an option of a module that this build lacks is not at its default. */

@@ -256,8 +256,10 @@ static const char *yaml_begin_node(yaml_reader_t *reader, trp_yaml_node_t *node)
         anchor = event->scalar.anchor;
         tag = event->scalar.tag;
         node->text = yaml_keep(reader, event->scalar.value, &node->size);
-        bool is_plain = tag == NULL && (event->scalar.value == NULL ||
-                                        fy_token_scalar_style(event->scalar.value) == FYSS_PLAIN);
+        const enum fy_scalar_style style =
+            event->scalar.value != NULL ? fy_token_scalar_style(event->scalar.value) : FYSS_PLAIN;
+        const bool is_plain = tag == NULL && style == FYSS_PLAIN;
+        node->is_quoted = style == FYSS_SINGLE_QUOTED || style == FYSS_DOUBLE_QUOTED;
         node->kind = is_plain && (node->size == 0 || trp_yaml_is_null(node->text))
                          ? TRP_YAML_NULL
                          : TRP_YAML_SCALAR;

@@ -35,6 +35,7 @@ typedef struct trp_yaml_item {
 typedef struct trp_yaml_node {
     trp_yaml_kind_t kind;
     uint32_t line;
+    bool is_quoted;
     const char *text; /* As written, for a scalar or null; otherwise "". */
     size_t size;
     const char

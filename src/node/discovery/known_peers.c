@@ -15,6 +15,7 @@
 #include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/file.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
@@ -249,7 +250,7 @@ static troupe_err_t known_peers_work_done(troupe_actor_t *self, void *state, tro
         saver->peers->is_changed = saver->peers->is_changed || result != TROUPE_OK;
         TRP_LOG(result == TROUPE_OK || saver->has_failed ? NULL : &saver->node->log,
                 TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file", "path=%s problem=%s",
-                work->path, work->problem);
+                trp_file_path_given(work->path), work->problem);
         saver->has_failed = result != TROUPE_OK;
         uint64_t uid = work->peers.last_view.promise.uid;
         if (uid != saver->peers->last_view.promise.uid) {

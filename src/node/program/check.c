@@ -9,38 +9,19 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/file_path.h"
 #include "base/text.h"
 #include "node/config/settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
 #include "node/module.h"
+#include "node/program/ports.h"
 #include "node/program/program.h"
 #include "node/program/program_config.h"
 
-/* 0 if a file can be created at the path, otherwise errno. */
-static int check_folder_of(const char *path)
-{
-    char folder[TROUPE_CONFIG_TEXT_SIZE_MAX + sizeof(".")];
-    const char *slash = strrchr(path, '/');
-    (void)trp_text_format(folder, sizeof(folder), "%.*s.",
-                          slash != NULL ? (int)(slash - path) + 1 : 0, path);
-    return access(folder, W_OK | X_OK) == 0 ? 0 : errno;
-}
-
 static bool check_log_file(const char *name, const char *path)
 {
-    struct stat about;
-    int error = 0;
-    if (path[0] == '\0') {
-        return true;
-    }
-    if (stat(path, &about) != 0) {
-        error = errno == ENOENT ? check_folder_of(path) : errno;
-    } else if (S_ISDIR(about.st_mode)) {
-        error = EISDIR;
-    } else if (access(path, W_OK) != 0) {
-        error = errno;
-    }
+    const int error = path[0] != '\0' ? trp_file_path_check_writable(path) : 0;
     if (error != 0) {
         trp_program_complain(name, "log.file: %s can't be opened: %s", path,
                              trp_text_of_errno(error));
@@ -48,14 +29,18 @@ static bool check_log_file(const char *name, const char *path)
     return error == 0;
 }
 
-static bool check_admin_socket(const char *name, const char *path)
+static bool check_admin_socket(const char *name, const char *path, const char *log_file)
 {
     struct stat about;
     if (path == NULL || strcmp(path, "none") == 0) {
         return true;
     }
+    if (strcmp(path, log_file) == 0) {
+        trp_program_complain(name, "admin.socket and log.file are both %s", path);
+        return false;
+    }
     int error = strlen(path) < sizeof(((struct sockaddr_un *)NULL)->sun_path)
-                    ? check_folder_of(path)
+                    ? trp_file_path_check_folder(path)
                     : ENAMETOOLONG;
     if (error == 0 && lstat(path, &about) == 0 && !S_ISSOCK(about.st_mode)) {
         error = EEXIST;
@@ -87,10 +72,10 @@ static void check_warn(const char *name, trp_settings_t *settings)
         trp_known_peers_read(peers, peers_file, problem) == TROUPE_ECONFIG) {
         trp_program_complain(name, "warning: cluster.peers_file: %s", problem);
     }
-    int error = peers_file != NULL ? check_folder_of(peers_file) : 0;
+    int error = peers_file != NULL ? trp_file_path_check_folder(peers_file) : 0;
     if (error != 0) {
         trp_program_complain(name, "warning: cluster.peers_file: %s can't be written: %s",
-                             peers_file, trp_text_of_errno(error));
+                             trp_file_path_given(peers_file), trp_text_of_errno(error));
     }
 }
 
@@ -106,7 +91,9 @@ trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
     }
     trp_program_config_text(config, "log.file", log_file, sizeof(log_file));
     bool is_good = check_log_file(name, log_file);
-    is_good = check_admin_socket(name, settings.values.node.admin_socket) && is_good;
+    is_good = check_admin_socket(name, settings.values.node.admin_socket, log_file) && is_good;
+    is_good = trp_ports_check(name, &settings.values.node) && is_good;
+    trp_ports_warn(name, &settings.values.node);
     TRP_MODULES_FOREACH (module, settings.modules, check_files) {
         is_good =
             module->check_files(&settings, &(trp_problems_t){check_complain, &name}) && is_good;

@@ -3,33 +3,33 @@
 
 /* Runs a node until it is told to stop.
  *
- * The main thread waits in poll for three things: signals (a signalfd), the node's changes of state
- * (an eventfd that its callback writes) and the end of a stop, which runs on a thread of its own so
- * that a second signal is heard. For the same reason, a thread takes the signals during `setup`. */
+ * The main thread waits for signals. It is also woken when the node changes its state, and at the end of a stop, which
+ * runs on a thread of its own so that a second signal is heard. For the same reason, a thread takes the signals during
+ * `setup`. */
 
 #include "node/program/program.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
 #include <sys/resource.h>
-#include <sys/signalfd.h>
 #include <unistd.h>
 
 #include <troupe/node.h>
 
 #include "base/clock.h"
+#include "base/file_path.h"
 #include "base/latch.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/thread.h"
 #include "node/node_private.h"
 #include "node/program/log_sink.h"
 #include "node/program/notify.h"
+#include "node/program/ports.h"
 #include "node/program/program_config.h"
 
 #define NODE_PATH_SIZE 4096
@@ -60,8 +60,7 @@ typedef struct node_program {
     char admin_socket[NODE_PATH_SIZE];
     sigset_t mask_before;
     struct sigaction actions_before[TRP_ARRAY_LEN(node_signals)];
-    int signal_fd;
-    int event_fd; /* Written when `state` has changed, or a stop has ended. */
+    sigset_t signals;
     troupe_node_t *node;
     uint32_t stop_timeout_ms;
     uint32_t join_timeout_ms;
@@ -93,13 +92,6 @@ static void node_log(node_program_t *program, troupe_log_level_t level, const ch
     }
 }
 
-static void node_wake(node_program_t *program)
-{
-    uint64_t one = 1;
-    ssize_t written = write(program->event_fd, &one, sizeof(one));
-    (void)written; /* Fails only when it is full, and then it is readable already. */
-}
-
 static void node_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
                           void *user)
 {
@@ -110,7 +102,7 @@ static void node_on_state(troupe_node_t *node, troupe_node_state_t state, troupe
     if (state == TROUPE_NODE_REFUSED) {
         atomic_store(&program->was_refused, true);
     }
-    node_wake(program);
+    trp_signals_wake();
 }
 
 /* ---- setting up ---------------------------------------------------------------------------------- */
@@ -147,12 +139,13 @@ static void node_read_config(node_program_t *program)
 static bool node_open_log(node_program_t *program)
 {
     char format[8];
-    trp_program_config_text(program->config, "log.file", program->log_file,
-                            sizeof(program->log_file));
+    char given[NODE_PATH_SIZE];
+    trp_program_config_text(program->config, "log.file", given, sizeof(given));
+    trp_file_path_absolute(program->log_file, sizeof(program->log_file), NULL, given);
     trp_program_config_text(program->config, "log.format", format, sizeof(format));
     const char *path = program->log_file[0] != '\0' ? program->log_file : NULL;
     if (!trp_log_sink_open(&program_sink, path, strcmp(format, "json") == 0)) {
-        trp_program_complain(program->name, "log.file: %s can't be opened: %s", path,
+        trp_program_complain(program->name, "log.file: %s can't be opened: %s", given,
                              trp_text_of_errno(errno));
         return false;
     }
@@ -169,21 +162,16 @@ static void node_raise_descriptor_limit(void)
     }
 }
 
-/* Signals are taken by the signalfd alone: threads made from here on have them blocked, except in a job. */
-static bool node_open_fds(node_program_t *program)
+/* Threads that are made from here on have the signals blocked, except in a job. */
+static void node_block_signals(node_program_t *program)
 {
-    sigset_t signals;
-    sigemptyset(&signals);
+    sigemptyset(&program->signals);
     for (size_t i = 0; i < TRP_ARRAY_LEN(node_signals); i++) {
-        sigaddset(&signals, node_signals[i]);
+        sigaddset(&program->signals, node_signals[i]);
         sigaction(node_signals[i], NULL, &program->actions_before[i]);
     }
-    trp_signals_forward(&signals);
-    pthread_sigmask(SIG_BLOCK, &signals, &program->mask_before);
-    sigdelset(&signals, SIGPIPE);
-    program->signal_fd = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
-    program->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    return program->signal_fd >= 0 && program->event_fd >= 0;
+    trp_signals_forward(&program->signals);
+    pthread_sigmask(SIG_BLOCK, &program->signals, &program->mask_before);
 }
 
 /* A signal that closely follows the first still does not count, even if the node has stopped by then. */
@@ -232,28 +220,21 @@ static void node_warn_of_credentials(node_program_t *program)
     }
 }
 
-/* Takes the signals that wait. */
-static void node_take_signals(node_program_t *program)
+/* Waits for a signal, a wake-up or the deadline, and takes the signals that have come. */
+static void node_take_signals(node_program_t *program, uint64_t deadline_ns)
 {
-    struct signalfd_siginfo info;
-    while (read(program->signal_fd, &info, sizeof(info)) == (ssize_t)sizeof(info)) {
-        if (info.ssi_signo == SIGHUP) {
+    for (int number = 0; (number = trp_signals_wait(&program->signals, deadline_ns)) != 0;
+         deadline_ns = 0) {
+        if (number == SIGHUP) {
             bool is_open = trp_log_sink_reopen(&program_sink);
             node_log(program, is_open ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "log.reopened", "ok",
                      is_open ? "yes" : "no");
             node_warn_of_credentials(program);
             (void)!troupe_node_reload_keys(program->node); /* The node logs the result. */
-        } else {
+        } else if (number != SIGPIPE) {
             node_end_asked(program);
         }
     }
-}
-
-static void node_drain_events(node_program_t *program)
-{
-    uint64_t count = 0;
-    ssize_t got = read(program->event_fd, &count, sizeof(count));
-    (void)got;
 }
 
 static node_end_t node_judge_state(const node_program_t *program)
@@ -286,14 +267,7 @@ static node_end_t node_wait(node_program_t *program)
             return NODE_IS_LATE;
         }
         uint64_t notify_ns = trp_notify_update(&program->notify, program->node);
-        struct pollfd fds[2] = {{program->signal_fd, POLLIN, 0}, {program->event_fd, POLLIN, 0}};
-        int len =
-            poll(fds, 2, trp_clock_poll_ms(notify_ns < join_deadline ? notify_ns : join_deadline));
-        if (len < 0 && errno != EINTR) {
-            return NODE_SIGNALLED;
-        }
-        node_drain_events(program);
-        node_take_signals(program);
+        node_take_signals(program, trp_min(notify_ns, join_deadline));
     }
     return NODE_SIGNALLED;
 }
@@ -312,7 +286,7 @@ static void *node_stop_main(void *user)
     }
     /* Release: pairs with the acquire of node_stop, which reads stop_error. */
     atomic_store_explicit(&program->is_step_done, true, memory_order_release);
-    node_wake(program);
+    trp_signals_wake();
     return NULL;
 }
 
@@ -321,10 +295,7 @@ static void *node_stop_main(void *user)
 static void node_wait_for_step(node_program_t *program)
 {
     while (!atomic_load_explicit(&program->is_step_done, memory_order_acquire)) {
-        struct pollfd fds[2] = {{program->signal_fd, POLLIN, 0}, {program->event_fd, POLLIN, 0}};
-        poll(fds, 2, -1);
-        node_drain_events(program);
-        node_take_signals(program);
+        node_take_signals(program, TRP_CLOCK_NEVER);
         if (program->ends_asked > 1) {
             node_log(program, TROUPE_LOG_WARN, "node.ended_at_once", NULL, NULL);
             _exit(NODE_EXIT_AT_ONCE);
@@ -363,7 +334,7 @@ static void *node_watch_setup(void *user)
         trp_latch_wake(&program->is_watching);
     }
     node_wait_for_step(program);
-    node_take_signals(program);
+    node_take_signals(program, 0);
     return NULL;
 }
 
@@ -380,9 +351,14 @@ static troupe_err_t node_set_up(node_program_t *program)
     }
     troupe_err_t err = program->hooks.setup(program->node, program->config, program->hooks.user);
     if (has_thread) {
+        /* The setup may have changed the mask. */
+        sigset_t wake_up;
+        sigemptyset(&wake_up);
+        sigaddset(&wake_up, SIGPIPE);
+        pthread_sigmask(SIG_BLOCK, &wake_up, NULL);
         node_become_signal_reader();
         atomic_store(&program->is_step_done, true);
-        node_wake(program);
+        (void)pthread_kill(thread, SIGPIPE);
         pthread_join(thread, NULL);
     }
     return err;
@@ -398,6 +374,13 @@ static trp_exit_t node_complain_start(const node_program_t *program, troupe_err_
                              node->start_problem[0] != '\0' ? node->start_problem
                                                             : troupe_err_text(err));
         return err == TROUPE_EINVAL ? TRP_EXIT_USAGE : TRP_EXIT_FAILED;
+    }
+    if (err == TROUPE_EADDRINUSE && node != NULL &&
+        !trp_ports_check(program->name, &node->settings.values.node)) {
+        return TRP_EXIT_FAILED;
+    }
+    if (err == TROUPE_EINVAL && node != NULL) {
+        trp_ports_warn(program->name, &node->settings.values.node);
     }
     if (err == TROUPE_EADDRINUSE) {
         trp_program_complain(program->name,
@@ -491,16 +474,10 @@ trp_exit_t trp_program_run(const char *name, troupe_config_t *config,
     if (problem != NULL) {
         node_log(&program, TROUPE_LOG_WARN, "node.notify", "problem", problem);
     }
-    trp_exit_t code = TRP_EXIT_FAILED;
-    if (node_open_fds(&program)) {
-        code = node_live(&program);
-        trp_notify_stopping(&program.notify);
-        troupe_node_destroy(&program.node);
-    } else {
-        trp_program_complain(name, "no descriptors: %s", trp_text_of_errno(errno));
-    }
-    (void)close(program.signal_fd);
-    (void)close(program.event_fd);
+    node_block_signals(&program);
+    const trp_exit_t code = node_live(&program);
+    trp_notify_stopping(&program.notify);
+    troupe_node_destroy(&program.node);
     trp_notify_close(&program.notify);
     trp_log_sink_close(&program_sink);
     node_restore_signals(&program);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "store/engine.h"
@@ -749,13 +750,15 @@ troupe_err_t troupe_sqlite_create(const char *url, troupe_store_t **ret_store)
     if (url == NULL || url[0] == '\0' || ret_store == NULL) {
         return TROUPE_EINVAL;
     }
-    const size_t path_size = sizeof("./") + strlen(url);
+    char path[2 * PATH_MAX];
+    trp_file_path_absolute(path, sizeof(path), NULL, url);
+    const size_t path_size = sizeof("./") + strlen(path);
     sqlite_store_t *self = trp_calloc(1, sizeof(*self) + path_size);
     if (self == NULL) {
         return TROUPE_ENOMEM;
     }
     /* The prefix keeps SQLite from giving ":memory:" and "file:" their special meanings. */
-    trp_text_format(self->path, path_size, "%s%s", url[0] == '/' ? "" : "./", url);
+    trp_text_format(self->path, path_size, "%s%s", path[0] == '/' ? "" : "./", path);
     self->base = (troupe_store_t){.size = sizeof(troupe_store_t),
                                   .open = sqlite_open,
                                   .commit = sqlite_commit,

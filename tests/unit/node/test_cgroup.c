@@ -107,7 +107,18 @@ static void missing_or_damaged_files_set_no_limit(void)
                  UINT64_MAX, UINT64_MAX);
 }
 
+static void the_limit_at_which_the_kernel_throttles_counts(void)
+{
+    check_limits((const entry_t[]){{"proc/self/cgroup", "0::/\n"},
+                                   {"proc/self/mountinfo", V2_MOUNT},
+                                   {"sys/fs/cgroup/memory.max", "max\n"},
+                                   {"sys/fs/cgroup/memory.high", "5000000\n"},
+                                   {NULL, NULL}},
+                 UINT64_MAX, 5000000);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(the_limit_at_which_the_kernel_throttles_counts),
     CHECK_CASE(a_container_of_version_2_has_its_limits_at_the_top),
     CHECK_CASE(the_lowest_limit_of_all_ancestors_counts),
     CHECK_CASE(a_container_of_version_1_sees_its_own_group_mounted),

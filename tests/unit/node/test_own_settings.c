@@ -115,7 +115,19 @@ static void a_wrong_declaration_is_refused(void)
     troupe_config_destroy(&config);
 }
 
+static void a_quoted_text_keeps_its_blanks(void)
+{
+    troupe_config_t *config = declare();
+    CHECK_OK(load(config, "shop: {web: ' 127.0.0.1:81 ', bank: {token: \"\\t, \"}}"));
+    CHECK_EQ_STR(shop.token, "\t, ");
+    CHECK_EQ_STR(shop.web, "127.0.0.1:81");
+    CHECK_OK(load(config, "shop.bank.token: |\n  abc\n"));
+    CHECK_EQ_STR(shop.token, "abc");
+    troupe_config_destroy(&config);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_quoted_text_keeps_its_blanks),
     CHECK_CASE(the_strongest_source_sets_the_variable),
     CHECK_CASE(a_wrong_value_is_named_with_its_line),
     CHECK_CASE(a_wrong_declaration_is_refused),

@@ -5,11 +5,13 @@
 
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -17,6 +19,8 @@
 #include <troupe/troupe.h>
 
 #include "base/clock.h"
+#include "base/file.h"
+#include "base/memory.h"
 #include "node/node_private.h"
 #include "support/check.h"
 
@@ -508,7 +512,49 @@ static void a_node_comes_back_while_a_forked_worker_lives(void)
           close(reserved[1]) == 0 && close(reserved[2]) == 0);
 }
 
+/* While a thread waits for a signal, Linux shows that signal as not blocked. */
+static bool main_thread_waits_for_sighup(void)
+{
+    char *status = NULL;
+    size_t size = 0;
+    CHECK_OK(trp_file_read("/proc/self/status", 1 << 16, &status, &size));
+    const bool waits = (strtoull(strstr(status, "SigBlk:") + strlen("SigBlk:"), NULL, 16) & 1) == 0;
+    trp_free(status);
+    return waits;
+}
+
+static troupe_err_t sleep_through_a_reload(void *context TRP_UNUSED)
+{
+    CHECK_EVENTUALLY(main_thread_waits_for_sighup(), WAIT_MS);
+    /* NOLINTNEXTLINE(cert-env33-c): the signal must come from another process. */
+    FILE *sender = popen("kill -HUP $PPID", "r");
+    CHECK_EQ_I64(poll(&(struct pollfd){.fd = fileno(sender), .events = POLLIN}, 1, WAIT_MS), 1);
+    CHECK_EQ_I64(pclose(sender), 0);
+    CHECK_EQ_I64(kill(getpid(), SIGTERM), 0);
+    return TROUPE_OK;
+}
+
+static troupe_err_t begin_a_sleeping_job(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
+                                         void *user TRP_UNUSED)
+{
+    static const troupe_behavior_t sleeper = {sizeof(sleeper), "sleeper", .init = job_begin,
+                                              .receive = ignore};
+    job = sleep_through_a_reload;
+    return troupe_node_spawn(own, &sleeper, NULL, NULL);
+}
+
+static void run_main_with_a_sleeping_job(void)
+{
+    run_main_with(begin_a_sleeping_job);
+}
+
+static void under_troupe_main_a_signal_does_not_interrupt_a_job(void)
+{
+    run_in_child(run_main_with_a_sleeping_job);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(under_troupe_main_a_signal_does_not_interrupt_a_job),
     CHECK_CASE(a_program_that_a_job_starts_ends_at_sigterm),
     CHECK_CASE(a_job_takes_no_signal_that_the_program_blocks),
     CHECK_CASE(under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_order),

@@ -3,6 +3,7 @@
 
 #include "net/gateway/listener/listener_actor.h"
 
+#include "base/file_path.h"
 #include "base/text.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/listener/acceptor.h"
@@ -51,7 +52,8 @@ static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
         return err;
     }
     if (trp_sockaddr_is_unix(&endpoint)) {
-        (void)trp_text_copy(listener->path, sizeof(listener->path), listener->config.address + 5);
+        trp_file_path_absolute(listener->path, sizeof(listener->path), NULL,
+                               listener->config.address + 5);
     }
     trp_sockaddr_format((const void *)&endpoint.address, endpoint.size, listener->source.address,
                         sizeof(listener->source.address));

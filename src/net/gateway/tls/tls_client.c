@@ -8,6 +8,7 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -19,6 +20,12 @@
 static bool config_text(char *out, size_t capacity, const char *text)
 {
     return text == NULL || trp_text_copy(out, capacity, text) == strlen(text);
+}
+
+/* The same for a file, which is read again when it changes. */
+static bool config_path(char *out, size_t capacity, const char *path)
+{
+    return path == NULL || trp_file_path_existing(out, capacity, NULL, path);
 }
 
 static const char *config_copy(const troupe_tls_client_options_t *options,
@@ -35,10 +42,10 @@ static const char *config_copy(const troupe_tls_client_options_t *options,
         return "tls: a certificate_file needs its key_file, and the other way round";
     }
     if (!config_text(config->server_name, sizeof(config->server_name), options->server_name) ||
-        !config_text(config->ca_file, sizeof(config->ca_file), options->ca_file) ||
-        !config_text(config->certificate_file, sizeof(config->certificate_file),
+        !config_path(config->ca_file, sizeof(config->ca_file), options->ca_file) ||
+        !config_path(config->certificate_file, sizeof(config->certificate_file),
                      options->certificate_file) ||
-        !config_text(config->key_file, sizeof(config->key_file), options->key_file)) {
+        !config_path(config->key_file, sizeof(config->key_file), options->key_file)) {
         return "tls: server_name or the path of a file is too long";
     }
     config->is_unverified = options->is_unverified;

@@ -12,6 +12,7 @@
 #include <openssl/err.h>
 
 #include "base/ascii.h"
+#include "base/file_path.h"
 #include "base/hash.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -21,6 +22,12 @@
 static bool config_text(char *out, size_t capacity, const char *text)
 {
     return text != NULL && trp_text_copy(out, capacity, text) == strlen(text);
+}
+
+/* The same for a file, which is read again when it changes. */
+static bool config_path(char *out, size_t capacity, const char *path)
+{
+    return path != NULL && trp_file_path_existing(out, capacity, NULL, path);
 }
 
 /* ---- names ----------------------------------------------------------------------------------- */
@@ -43,11 +50,11 @@ static const char *identity_copy(const troupe_tls_identity_t *identity,
     if (!config_text(ret_copy->server_name, sizeof(ret_copy->server_name), name)) {
         return "tls.identities: a server_name is too long";
     }
-    if (!config_text(ret_copy->certificate_file, sizeof(ret_copy->certificate_file),
+    if (!config_path(ret_copy->certificate_file, sizeof(ret_copy->certificate_file),
                      identity->certificate_file)) {
         return "tls.identities: a certificate_file is missing, or its path too long";
     }
-    if (!config_text(ret_copy->key_file, sizeof(ret_copy->key_file), identity->key_file)) {
+    if (!config_path(ret_copy->key_file, sizeof(ret_copy->key_file), identity->key_file)) {
         return "tls.identities: a key_file is missing, or its path too long";
     }
     return NULL;
@@ -103,7 +110,7 @@ const char *trp_tls_config_verifier(const char *crl_file, troupe_tls_verify_fn f
         return "tls.crl_file and tls.verify_fn are for certificates that are verified";
     }
     if (crl_file != NULL &&
-        !config_text(ret_verifier->crl_file, sizeof(ret_verifier->crl_file), crl_file)) {
+        !config_path(ret_verifier->crl_file, sizeof(ret_verifier->crl_file), crl_file)) {
         return "tls.crl_file is too long";
     }
     ret_verifier->fn = fn;
@@ -122,7 +129,7 @@ static const char *config_copy_verify(const troupe_tls_options_t *options, trp_t
     if ((options->verify == TROUPE_TLS_VERIFY_NONE) != (ca_file[0] == '\0')) {
         return "tls.ca_file and tls.verify belong together";
     }
-    if (!config_text(config->ca_file, sizeof(config->ca_file), ca_file)) {
+    if (!config_path(config->ca_file, sizeof(config->ca_file), ca_file)) {
         return "tls.ca_file is too long";
     }
     config->verify = options->verify;
@@ -164,8 +171,8 @@ troupe_err_t trp_tls_file_error(char ret_text[TRP_TLS_TEXT_SIZE], const char *wh
 {
     unsigned long error = ERR_get_error();
     const char *reason = ERR_reason_error_string(error);
-    (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s: %s", path, what,
-                          reason != NULL ? reason : "it does not fit");
+    (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s: %s", trp_file_path_given(path),
+                          what, reason != NULL ? reason : "it does not fit");
     ERR_clear_error();
     return TROUPE_EINVAL;
 }
@@ -177,6 +184,7 @@ troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *pa
         return TROUPE_OK;
     }
     int error = errno;
+    path = trp_file_path_given(path);
     /* Do not log a key that was passed as a path. The shortest (Ed25519) has 64 characters in base64. */
     path = strlen(path) < 64 || trp_text_is_path(path) ? path : TRP_TEXT_HIDDEN_PATH;
     (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s", path, trp_text_of_errno(error));

@@ -3,8 +3,12 @@
 
 /* The module of entities and their store: life, reports, and the operations of the admin socket. */
 
+#include <errno.h>
+#include <fcntl.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/file_path.h"
 #include "base/number.h"
 #include "durable/durable.h"
 #include "entity/entities.h"
@@ -388,6 +392,26 @@ static void entity_warn(const trp_settings_t *settings, const trp_problems_t *wa
     }
 }
 
+/* Returns why SQLite is certain to fail at the path, or NULL. A file that only this user may not open can belong to the
+ * user of the service. */
+static const char *entity_check_sqlite(const char *path)
+{
+    static const char magic[] = "SQLite format 3";
+    char head[sizeof(magic)] = "";
+    const int error = trp_file_path_check_writable(path);
+    if (error != 0 && error != EACCES) {
+        return trp_text_of_errno(error);
+    }
+    const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0) {
+        return NULL;
+    }
+    const bool has_head = read(fd, head, sizeof(head)) == (ssize_t)sizeof(head);
+    (void)close(fd);
+    return has_head && memcmp(head, magic, sizeof(magic)) != 0 ? "the file is not a SQLite database"
+                                                               : NULL;
+}
+
 /* Leaves the database alone, since the running node may hold it. */
 static bool entity_check_files(const trp_settings_t *settings, const trp_problems_t *problems)
 {
@@ -402,7 +426,12 @@ static bool entity_check_files(const trp_settings_t *settings, const trp_problem
         return false;
     }
     store->destroy(store);
-    return true;
+    const char *reason =
+        trp_store_is_sqlite(options->store_url) ? entity_check_sqlite(options->store_url) : NULL;
+    if (reason != NULL) {
+        problems->add(problems, "store.url", reason);
+    }
+    return reason == NULL;
 }
 
 static troupe_err_t entity_create(trp_node_t *node)

@@ -17,6 +17,7 @@
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "net/gateway/sockaddr.h"
 #include "net/gateway/tls/tls_client.h"
 #include "node/admin/admin_frame.h"
 #include "node/admin/admin_session.h"
@@ -399,6 +400,12 @@ static bool rpc_check_files(const trp_settings_t *settings, const trp_problems_t
     trp_listener_tls_t tls;
     for (size_t i = 0; i < settings->of_modules.clients.len; i++) {
         rpc_check_client(problems, &settings->of_modules.clients.items[i]);
+    }
+    const char *address = settings->values.node.endpoint_address;
+    if (address != NULL && trp_sockaddr_parse(address, &(trp_sockaddr_t){0}) == TROUPE_EINVAL) {
+        problems->add(problems, "endpoint.address",
+                      "must be an IP address and a port, such as 127.0.0.1:7100");
+        return false;
     }
     return trp_listener_tls_check(problems, "endpoint", rpc_tls(&settings->values.node, &tls));
 }

@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# `troupe node --check` refuses what is certain to fail at the start, and names the options.
+
+# shellcheck source=tests/cli/common.sh
+source "$(dirname "$0")/common.sh"
+
+# refused TEXT FLAG...
+refused() {
+    run 2 "$TROUPE" node --check --security.insecure=true "${@:2}"
+    has ERR "$1"
+}
+
+refused "node.bind and link.direct_port" --node.bind=127.0.0.1:7001 --link.direct=true --link.direct_port=7001
+refused "node.bind and monitor.address" --node.bind=localhost:7001 --monitor.address=127.0.0.1:7001
+refused "endpoint.address and monitor.address" --endpoint.address=127.0.0.1:7001 --monitor.address=0.0.0.0:7001
+refused "endpoint.address: must be" --endpoint.address=a..invalid:7001
+refused "admin.socket and log.file" "--admin.socket=$WORK/same" "--log.file=$WORK/same"
+echo "some text that is no database" >"$WORK/text.db"
+for path in "$WORK/text.db" "$WORK/missing/a.db" "$WORK"; do
+    refused "store.url: " "--store.url=$path"
+done
+
+run 0 "$TROUPE" node --check --node.bind=127.0.0.1:7001 --link.direct_port=7001 --monitor.address=127.0.0.2:7001
+run 0 "$TROUPE" node --check --node.bind=127.0.0.1:0 --monitor.address=127.0.0.1:0
+run 0 "$TROUPE" node --check --security.insecure=true --node.bind=192.0.2.77:7001
+if [ "$(cat /proc/sys/net/ipv4/ip_nonlocal_bind)" = 0 ]; then
+    has ERR "warning: node.bind: 192.0.2.77 is no address of this machine"
+fi
+run 0 "$TROUPE" node --check --config "$TROUPE_SOURCE_DIR/deploy/image.yaml"
+
+run 2 "$TROUPE" node --bind=127.0.0.1:7001
+has ERR "did you mean --node.bind?"
+
+finish
