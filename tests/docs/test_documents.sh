@@ -30,12 +30,12 @@ between() {
     sed -n "/<!-- $2: begin/,/<!-- $2: end/p" "$1" | sed '1d;$d'
 }
 
-# compile FILE MARK NAME: the program of that page, as $scratch/NAME. Fails if there is none to run.
+# compile FILE MARK NAME [FLAG...]: the program of that page, as $scratch/NAME. Fails if there is none to run.
 compile() {
     between "$1" "$2" | sed '/^```/d' >"$scratch/$3.c"
     local link=(-fsyntax-only)
     ! is_built libtroupe.so || link=(-o "$scratch/$3" -L"$build" -ltroupe "-Wl,-rpath,$build")
-    cc -std=c11 -Wall -Wextra $werror -Iinclude "$scratch/$3.c" "${link[@]}" || fail "$3.c does not compile"
+    cc -std=c11 -Wall -Wextra $werror "${@:4}" -Iinclude "$scratch/$3.c" "${link[@]}" || fail "$3.c does not compile"
     [ -x "$scratch/$3" ]
 }
 
@@ -77,6 +77,36 @@ the_shell_session_works() {
     echo wait >>"$scratch/session"
     PATH=$build:$PATH XDG_RUNTIME_DIR=$scratch timeout 50 bash -e "$scratch/session" >"$scratch/printed" 2>&1 ||
         fail "the shell session ended with $?: $(cat "$scratch/printed")"
+}
+
+# The benchmark runs with fewer clients, and only briefly.
+the_main_uses_of_the_readme_work() {
+    compile README.md billing billing -Wno-unused-parameter && is_built troupe && is_built troupe-bench || return 0
+    local first second mark text
+    read -r first second < <(free_ports)
+    for mark in "two nodes" "third node" stress; do between README.md "$mark"; done | sed -n 's/^    \$ //p' |
+        sed "/^cc /d; s/:7001/:$first/g; s/:7002/:$second/g; s#/tmp/#$scratch/#g; /^kill/a wait" |
+        sed 's/--clients .*/--clients 2 --runs 1 --seconds 0.1/' >"$scratch/session"
+    sed -i "1i trap 'jobs -p | xargs -r kill || true' EXIT" "$scratch/session"
+    (cd "$scratch" && PATH=$build:$PATH XDG_RUNTIME_DIR=$scratch timeout 80 bash -e session >printed 2>&1) ||
+        fail "the README's session ended with $?: $(cat "$scratch/printed")"
+    for text in "billing: two teas" /user/billing oneway; do
+        grep -qF "$text" "$scratch/printed" || fail "the README's session has not printed $text"
+    done
+}
+
+every_example_is_in_the_index() {
+    local folder
+    for folder in examples/*/; do
+        grep -qF "]($(basename "$folder"))" examples/README.md || fail "examples/README.md lacks $folder"
+    done
+}
+
+the_documents_name_one_last_release() {
+    local version
+    version=$(sed -n 's/^#define TROUPE_VERSION_\(MAJOR\|MINOR\|PATCH\) //p' include/troupe/version.h | paste -sd .)
+    grep -qF "last release is $version" README.md && grep -qF "| $version |" SECURITY.md &&
+        grep -q "^## $version - " CHANGELOG.md || fail "the README, SECURITY.md or the changelog lacks $version"
 }
 
 the_tutorial_works() {
@@ -123,7 +153,7 @@ anchors() {
 links_lead_somewhere() {
     local file link path fragment
     local -A known
-    for file in ./*.md docs/*.md docs/*/*.md docs/reference/wire/*.md; do
+    for file in ./*.md {bench,examples}/README.md docs/*.md docs/*/*.md docs/reference/wire/*.md; do
         while read -r link; do
             case $link in http*) continue ;; esac
             path=${link%%#*}
@@ -155,6 +185,9 @@ headers_are_all_listed() {
 
 the_first_program_does_what_it_says
 the_shell_session_works
+the_main_uses_of_the_readme_work
+every_example_is_in_the_index
+the_documents_name_one_last_release
 the_tutorial_works
 late_answers_arrive
 the_first_hub_compiles
