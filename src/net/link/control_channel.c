@@ -9,14 +9,15 @@
 #include "base/memory.h"
 #include "net/link/link.h"
 #include "net/link/peer/credit.h"
+#include "net/link/peer/service_queue.h"
 #include "net/link/receive/receive.h"
 #include "net/link/socket/socket.h"
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-static troupe_err_t control_admit(trp_peer_t *peer, size_t size)
+static troupe_err_t control_admit(trp_peer_t *peer, size_t size, bool is_reliable)
 {
-    if (trp_peer_state(peer) != TRP_LINK_UP) {
+    if (trp_peer_state(peer) != TRP_LINK_UP && !is_reliable) {
         return TROUPE_EUNREACHABLE;
     }
     /* Load `seen` first, or it could exceed `sent`. Acquire: pairs with the releases in peer/credit.c. */
@@ -26,7 +27,7 @@ static troupe_err_t control_admit(trp_peer_t *peer, size_t size)
 }
 
 static troupe_err_t control_give(trp_link_t *link, trp_peer_t *peer, uint32_t service,
-                                 trp_view_t data)
+                                 trp_view_t data, bool is_reliable)
 {
     trp_service_out_t *out = trp_alloc(sizeof(*out) + TRP_WIRE_FRAME_SIZE + data.size);
     if (out == NULL) {
@@ -34,6 +35,8 @@ static troupe_err_t control_give(trp_link_t *link, trp_peer_t *peer, uint32_t se
     }
     out->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_SERVICE};
     out->peer = trp_peer_ref(peer);
+    out->service = (uint8_t)service;
+    out->is_reliable = is_reliable;
     out->size = (uint32_t)(TRP_WIRE_FRAME_SIZE + data.size);
     trp_frame_header_t header = {
         .kind = TRP_FRAME_SERVICE, .lane = TRP_LANE_CONTROL, .sequence = service};
@@ -46,8 +49,8 @@ static troupe_err_t control_give(trp_link_t *link, trp_peer_t *peer, uint32_t se
     return TROUPE_OK;
 }
 
-troupe_err_t trp_link_control_send(trp_link_t *link, uint64_t uid, uint32_t service,
-                                   const void *data, size_t size)
+static troupe_err_t control_submit(trp_link_t *link, uint64_t uid, uint32_t service,
+                                   const void *data, size_t size, bool is_reliable)
 {
     TRP_ASSERT(service < TRP_LINK_SERVICES_MAX);
     if (size > TRP_LINK_SERVICE_SIZE_MAX) {
@@ -57,23 +60,42 @@ troupe_err_t trp_link_control_send(trp_link_t *link, uint64_t uid, uint32_t serv
     if (peer == NULL) {
         return TROUPE_ENODE;
     }
-    troupe_err_t err = control_admit(peer, size);
+    troupe_err_t err = control_admit(peer, size, is_reliable);
     if (err == TROUPE_OK) {
-        err = control_give(link, peer, service, trp_view_make(data, size));
+        err = control_give(link, peer, service, trp_view_make(data, size), is_reliable);
     }
     trp_peer_unref(&peer);
     return err;
+}
+
+troupe_err_t trp_link_control_send(trp_link_t *link, uint64_t uid, uint32_t service,
+                                   const void *data, size_t size)
+{
+    return control_submit(link, uid, service, data, size, false);
+}
+
+troupe_err_t trp_link_control_send_reliably(trp_link_t *link, uint64_t uid, uint32_t service,
+                                            const void *data, size_t size)
+{
+    return control_submit(link, uid, service, data, size, true);
 }
 
 void trp_control_send(trp_link_t *link, trp_service_out_t *out)
 {
     (void)link;
     const trp_session_t *session = &out->peer->session;
+    const bool is_kept = out->is_reliable && out->peer->services.is_supported &&
+                         trp_peer_state(out->peer) != TRP_LINK_DEAD;
+    if (is_kept) {
+        trp_service_queue_add(&out->peer->services, out);
+    }
     if (session->is_up) {
         (void)trp_socket_send(&session->conn->lanes[TRP_LANE_CONTROL], out->data, out->size);
     }
     trp_peer_unref(&out->peer);
-    trp_free(out);
+    if (!is_kept) {
+        trp_free(out);
+    }
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -152,8 +174,8 @@ static troupe_err_t control_post(trp_link_t *link, const trp_service_t *service,
     return TROUPE_OK;
 }
 
-troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t service,
-                                  trp_view_t data)
+static troupe_err_t control_deliver(trp_link_t *link, trp_peer_t *peer, uint64_t service,
+                                    trp_view_t data)
 {
     if (service >= TRP_LINK_SERVICES_MAX || link->services[service].fn == NULL) {
         trp_counter_add(&peer->unknown_frames, 1);
@@ -167,4 +189,19 @@ troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t s
         return TROUPE_OK;
     }
     return control_post(link, handler, peer, data);
+}
+
+troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t sequence,
+                                  trp_view_t data)
+{
+    const uint64_t number = sequence >> TRP_SERVICE_BITS;
+    if (number != 0 && number <= peer->services.taken) {
+        return TROUPE_OK;
+    }
+    const troupe_err_t err =
+        control_deliver(link, peer, sequence - (number << TRP_SERVICE_BITS), data);
+    if (number != 0 && err == TROUPE_OK) {
+        peer->services.taken = number;
+    }
+    return err;
 }

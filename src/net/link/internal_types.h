@@ -204,6 +204,9 @@ typedef struct trp_service_out {
     trp_work_item_t item;
     trp_peer_t *peer; /* Reference. */
     uint32_t size;    /* Bytes in `data`, which is a whole frame. */
+    uint8_t service;
+    bool is_reliable;
+    trp_node_link_t link; /* In the peer's `services`. `peer` is NULL then. */
     uint8_t data[];
 } trp_service_out_t;
 

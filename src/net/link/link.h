@@ -138,6 +138,9 @@ troupe_err_t trp_link_service_register(trp_link_t *link, uint32_t service,
  * EUNREACHABLE: no session; ETOOBIG: above TRP_LINK_SERVICE_SIZE_MAX; EFULL; ENOMEM. */
 troupe_err_t trp_link_control_send(trp_link_t *link, uint64_t uid, uint32_t service,
                                    const void *data, size_t size);
+/* The same for a message of a few bytes, which also outlasts a lost session if the peer has TRP_LINK_CAP_RELIABLE. */
+troupe_err_t trp_link_control_send_reliably(trp_link_t *link, uint64_t uid, uint32_t service,
+                                            const void *data, size_t size);
 
 /* ---- counters -------------------------------------------------------------------------------- */
 

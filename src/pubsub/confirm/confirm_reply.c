@@ -27,7 +27,7 @@ static void confirm_reply_remote(trp_pubsub_t *pubsub, uint64_t node,
     const size_t size = answer->declined != 0 ? TRP_CONFIRM_DECLINE_SIZE : TRP_CONFIRM_REPLY_SIZE;
     if (pubsub->link != NULL) {
         troupe_err_t err =
-            trp_link_control_send(pubsub->link, node, TRP_SERVICE_PUBSUB, bytes, size);
+            trp_link_control_send_reliably(pubsub->link, node, TRP_SERVICE_PUBSUB, bytes, size);
         (void)err; /* Without this answer, the publish times out. */
     }
 }

@@ -105,8 +105,8 @@ void trp_flush_begin_node(trp_pubsub_shard_t *shard, trp_op_t *op, uint64_t node
     op->flush = (trp_flush_t){.nodes = 1, .has_nodes = true};
     trp_store_le64(bytes + 1, op->token);
     bytes[9] = (uint8_t)shard->d->index;
-    (void)!trp_link_control_send(shard->pubsub->link, node, TRP_SERVICE_PUBSUB, bytes,
-                                 sizeof(bytes));
+    (void)!trp_link_control_send_reliably(shard->pubsub->link, node, TRP_SERVICE_PUBSUB, bytes,
+                                          sizeof(bytes));
 }
 
 void trp_flush_answer(trp_dispatcher_t *d, uint64_t node, trp_view_t request)

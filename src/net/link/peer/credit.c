@@ -13,6 +13,7 @@
 #include "base/number.h"
 #include "net/link/direct/direct.h"
 #include "net/link/events.h"
+#include "net/link/peer/service_queue.h"
 #include "net/link/peer/session.h"
 #include "net/link/send/outbox.h"
 #include "net/link/send/transmit.h"
@@ -351,6 +352,7 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
     }
     if (credit_needs_ping(link, peer)) {
         peer->ping_ns = link->now;
+        peer->services.pinged = peer->services.last;
         peer->ping_service = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
         credit_send_mark(peer, TRP_FRAME_PING, link->now);
     }
@@ -387,6 +389,7 @@ void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
         return;
     }
     peer->session.answered = 0;
+    trp_service_queue_release(&peer->services, peer->services.pinged);
     credit_note_round_trip(link, peer, trp_clock_now() - mark);
     /* Release: pairs with the acquire in control_admit. */
     atomic_store_explicit(&peer->service_seen, peer->ping_service, memory_order_release);

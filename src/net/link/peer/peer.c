@@ -29,6 +29,7 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
     trp_list_link_init(&peer->unverified_peer);
     trp_retransmit_init(&peer->ordinary);
     trp_retransmit_init(&peer->control);
+    trp_list_init(&peer->services.kept);
     trp_bulk_queue_init(&peer->bulk_out);
     trp_bulk_set_init(&peer->bulk_in, seed ^ uid);
     return peer;

@@ -79,6 +79,16 @@ typedef struct trp_direct_session {
     uint8_t key[TRP_LINK_DIRECT_KEY_SIZE];
 } trp_direct_session_t;
 
+/* Reliable messages of control services (service_queue.h). All counts are their numbers. */
+typedef struct trp_service_queue {
+    trp_list_t kept; /* trp_service_out_t: those above `released`, up to `last`. */
+    uint64_t released;
+    uint64_t pinged; /* `last` at the last ping. */
+    uint64_t last;
+    uint64_t taken;    /* The last one from the peer. */
+    bool is_supported; /* TRP_LINK_CAP_RELIABLE. */
+} trp_service_queue_t;
+
 /* The current session. */
 typedef struct trp_session {
     bool is_up, is_broken; /* Broken: a dispatcher could not send on it. */
@@ -193,6 +203,7 @@ struct trp_peer {
     uint64_t tables_theirs;              /* The peer's `tables`; 0: not yet known. */
     trp_retransmit_t ordinary;
     trp_retransmit_t control;
+    trp_service_queue_t services;
     uint64_t next_ordinary, next_control; /* First sequences not taken yet. */
     trp_ids_in_t numbers;                 /* Maps the peer's type and topic numbers to local ids. */
     trp_bulk_queue_t bulk_out;
@@ -234,6 +245,7 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
     peer->has_bulk_window = (capabilities & TRP_LINK_CAP_BULK_WINDOW) != 0;
+    peer->services.is_supported = (capabilities & TRP_LINK_CAP_RELIABLE) != 0;
     peer->offers_direct = (capabilities & TRP_LINK_CAP_DIRECT) != 0;
     peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;
     atomic_store(&peer->lacks_descriptions, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);

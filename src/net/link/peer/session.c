@@ -14,6 +14,7 @@
 #include "net/link/events.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
+#include "net/link/peer/service_queue.h"
 #include "net/link/send/bulk_lane.h"
 #include "net/link/send/outbox.h"
 #include "net/link/send/transmit.h"
@@ -77,6 +78,7 @@ static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reas
     session_count(link, &unsent, reason);
     trp_credit_dequeue(peer, TRP_PARK_FRAMES, sent.size + unsent.size);
     trp_bulk_lane_clear(link, peer);
+    trp_service_queue_release(&peer->services, peer->services.last);
 }
 
 /* Posts a task to all dispatchers, which run it after their earlier sends. Returns false if there is no runtime or
@@ -117,6 +119,7 @@ static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_p
     peer->tables_theirs = theirs->tables;
     if (!is_known) {
         trp_bulk_lane_renew(link, peer); /* The peer has forgotten its partly sent bodies too. */
+        peer->services.taken = 0;
     }
     /* An older node cannot parse the type descriptions that were queued before its HELLO arrived. */
     bool is_readable =
@@ -151,6 +154,7 @@ static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_
     session_install(link, peer, session);
     session_resume(link, peer, theirs);
     trp_peer_set_state(peer, TRP_LINK_UP);
+    trp_service_queue_repeat(peer);
     trp_credit_begin(link, peer);
     /* Raised even if no LOST preceded it, because control services must resend what the last session lost. */
     trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK, NULL);

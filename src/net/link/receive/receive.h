@@ -15,7 +15,7 @@ size_t trp_receive_run(trp_link_t *link, size_t budget);
 
 /* Passes a service message to its handler. After EFULL or ENOMEM the session must end, because services repair
  * losses only when a new session begins. */
-troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t service,
+troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t sequence,
                                   trp_view_t data);
 
 /* Sends and frees a queued service message. Drops it if there is no session. */
