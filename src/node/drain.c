@@ -474,6 +474,9 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
 {
     uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t first = TROUPE_OK;
+    if (node->has_link_started) {
+        trp_link_expect_stop(node->link);
+    }
     for (size_t i = 0; i < TRP_ARRAY_LEN(drain_phases); i++) {
         const struct drain_phase *phase = &drain_phases[i];
         if ((phase->conditions & ~(reason | drain_conditions(node, timeout_ms))) != 0) {

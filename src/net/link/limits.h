@@ -160,6 +160,8 @@ _Static_assert(
 #define TRP_LINK_GATHER_FRAMES (TRP_LINK_ACK_FRAMES + TRP_LINK_ACK_FRAMES / 4)
 #define TRP_LINK_GATHER_MS 1u
 #define TRP_LINK_STALL_MS 2000u
+/* The stall timeout for a peer that may only be paused or cut off. It outlasts the default downing. */
+#define TRP_LINK_HOLD_MS 10000u
 /* For each step of an attempt: lookup, TCP connection, ZeroMQ's handshake and the link's. The last two get more if the
  * steps before them were slow. */
 #define TRP_LINK_HANDSHAKE_MS 3000u

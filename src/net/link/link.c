@@ -94,6 +94,7 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
     }
     uint32_t stall_ms = options->stall_ms != 0 ? options->stall_ms : TRP_LINK_STALL_MS;
     link->stall_ns = trp_clock_from_ms(stall_ms);
+    atomic_init(&link->hold_ns, trp_clock_from_ms(trp_or(options->stall_ms, TRP_LINK_HOLD_MS)));
     link->silent_ns =
         trp_clock_from_ms(options->silent_ms != 0 ? options->silent_ms : TRP_LINK_SILENT_MS);
     link->unverified_peer_ns =
@@ -345,6 +346,11 @@ troupe_err_t trp_link_start(trp_link_t *link)
 }
 
 /* ---- ending ---------------------------------------------------------------------------------- */
+
+void trp_link_expect_stop(trp_link_t *link)
+{
+    atomic_store_explicit(&link->hold_ns, link->stall_ns, memory_order_relaxed);
+}
 
 void trp_link_stop(trp_link_t *link)
 {

@@ -41,6 +41,9 @@ troupe_err_t trp_link_start(trp_link_t *link);
 troupe_err_t trp_link_count_marked(trp_link_t *link, trp_link_mark_t mark, uint64_t deadline_ns,
                                    trp_link_marked_t *ret_marked);
 
+/* From now on, a silent peer stalls as soon as a closed one, so that it does not use up the time of a stop. Any thread. */
+void trp_link_expect_stop(trp_link_t *link);
+
 /* Hands out what is queued (bounded in time), says good-bye and joins the thread. While the
  * dispatchers still run; sending afterwards drops as "node unreachable". Any thread but a dispatcher's. */
 void trp_link_stop(trp_link_t *link);

@@ -91,6 +91,7 @@ struct trp_link {
     uint64_t park_mark;  /* Outstanding bytes at which senders park, and resume. */
     uint64_t park_low;
     uint64_t stall_ns;
+    _Atomic uint64_t hold_ns; /* See credit_has_expired. Relaxed: it orders nothing. */
     uint64_t silent_ns;
     uint64_t unverified_peer_ns;
     trp_service_t services[TRP_LINK_SERVICES_MAX];

@@ -49,7 +49,7 @@ typedef struct trp_link_options {
     uint16_t direct_port;                /* 0: any free one. */
     uint32_t window;                     /* Bytes; 0: TRP_LINK_WINDOW. */
     uint32_t queue_size_max;             /* Bytes; 0: TRP_LINK_QUEUE_SIZE_MAX. */
-    uint32_t stall_ms;                   /* 0: TRP_LINK_STALL_MS. */
+    uint32_t stall_ms;                   /* 0: TRP_LINK_STALL_MS and TRP_LINK_HOLD_MS. */
     uint32_t io_threads;                 /* ZeroMQ's; 0: by the number of dispatchers. */
     uint32_t connections_max;            /* Inbound; 0: by the descriptor limit. */
     uint32_t version;                    /* Protocol version to claim; 0: ours. For tests. */

@@ -184,9 +184,10 @@
     X("flow.stall_ms", U32, node.flow_stall_ms, "10000", 10, TRP_OPTION_MS_MAX, "",                \
       "How long a receiver that makes no progress holds its senders. After that, what its "        \
       "mailbox cannot hold is dropped and counted.")                                               \
-    X("link.stall_ms", U32, node.link_stall_ms, "2000", 10, TRP_OPTION_MS_MAX, "",                 \
+    X("link.stall_ms", U32, node.link_stall_ms, "0", 0, TRP_OPTION_MS_MAX, "",                     \
       "A peer that grants no credit for so long no longer slows its senders; messages for it are " \
-      "dropped and counted.")                                                                      \
+      "dropped and counted. 0: 10 s, or 2 s if the peer has closed its connections or this node "  \
+      "is stopping.")                                                                              \
     X("link.window", SIZE, node.link_window, "4MiB", 65536, 1073741824, "",                        \
       "Bytes that may be under way to one peer before it must have taken some.")                   \
     X("link.queue_size", SIZE, node.link_queue_size_max, "16MiB", 65536, 4294967295, "",           \

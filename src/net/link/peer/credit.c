@@ -238,7 +238,8 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
 {
     const bool is_dead = trp_peer_state(peer) == TRP_LINK_DEAD;
     const bool is_unreachable = !peer->session.is_up && peer->dial.failing_ns != 0 &&
-                                link->now - peer->dial.failing_ns >= link->stall_ns;
+                                link->now - peer->dial.failing_ns >= link->stall_ns &&
+                                trp_credit_is_stalled(peer);
     const uint64_t outstanding = is_dead ? 0 : atomic_load(&peer->outstanding);
     const uint64_t size = outstanding - trp_min(outstanding, atomic_load(&peer->charged_size));
     const uint64_t bulk_size =
@@ -267,6 +268,15 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
 
 /* ---- pings ----------------------------------------------------------------------------------- */
 
+static int credit_lane_fd(const trp_peer_t *peer, trp_park_t wait)
+{
+    const trp_socket_t *lanes = peer->session.conn->lanes;
+    if (wait == TRP_PARK_BULK) {
+        return lanes[TRP_LANE_BULK].fd;
+    }
+    return trp_direct_is_used(peer) ? trp_direct_fd(peer) : lanes[TRP_LANE_ORDINARY].fd;
+}
+
 static trp_silence_verdict_t credit_check_silence(const trp_link_t *link, trp_peer_t *peer)
 {
     const trp_session_t *session = &peer->session;
@@ -275,8 +285,7 @@ static trp_silence_verdict_t credit_check_silence(const trp_link_t *link, trp_pe
     const trp_lane_sample_t samples[TRP_LANE_LEN] = {
         [TRP_LANE_CONTROL] = {true, session->heard_ns, 0, session->control_fd},
         [TRP_LANE_ORDINARY] = {peer->ordinary.first != peer->ordinary.unsent, peer->ordinary.acked,
-                               ordinary->steps,
-                               trp_direct_is_used(peer) ? trp_direct_fd(peer) : ordinary->fd},
+                               ordinary->steps, credit_lane_fd(peer, TRP_PARK_FRAMES)},
         [TRP_LANE_BULK] = {session->bulk_sent > session->bulk_released && !session->keeps_bulk,
                            session->bulk_released, bulk->steps, bulk->fd},
     };
@@ -312,6 +321,7 @@ static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
     atomic_store(&peer->is_blocked, peer->silence.is_blocked);
     if (verdict == TRP_SILENCE_END) {
         peer->is_renewing = peer->silence.is_blocked && lane != TRP_LANE_CONTROL;
+        peer->session.was_silent = true;
         trp_session_end(link, peer, TROUPE_ETIMEOUT, texts[lane]);
     } else if (verdict == TRP_SILENCE_BLOCKED) {
         trp_events_peer(link, TRP_LINK_EVENT_STALLED, peer, TROUPE_ETIMEOUT, texts[lane]);
@@ -428,16 +438,40 @@ static void credit_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
     trp_credit_unpark(link, peer);
 }
 
+/* A peer that is connected or silent may only be paused or cut off, so its senders are held for longer. That time runs
+ * on across sessions, or a lane that stays blocked would hold them anew with each. */
+static bool credit_has_expired(const trp_link_t *link, const trp_peer_t *peer, trp_park_t wait)
+{
+    const trp_session_t *session = &peer->session;
+    const uint64_t since_ns =
+        peer->owed_since_ns[wait] != 0 ? peer->owed_since_ns[wait] : session->credit_ns[wait];
+    return !(session->is_up || session->was_silent) ||
+           link->now - since_ns >= atomic_load_explicit(&link->hold_ns, memory_order_relaxed);
+}
+
+/* Credit comes only for whole frames and chunks, which can take long on a slow link. So it is progress, too, if TCP
+ * works off a backlog. */
+static void credit_note_slow_link(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    const trp_tcp_counts_t tcp = trp_system_tcp_counts(credit_lane_fd(peer, wait));
+    if (tcp.acked != peer->session.tcp_acked[wait] && tcp.acked < tcp.written) {
+        peer->session.credit_ns[wait] = link->now;
+    }
+    peer->session.tcp_acked[wait] = tcp.acked;
+}
+
 /* Returns whether another check is needed. */
 static bool credit_check_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     if (atomic_load(&peer->is_stalled[wait]) || !credit_owes(link, peer, wait)) {
         return false;
     }
+    credit_note_slow_link(link, peer, wait);
     if (wait == TRP_PARK_FRAMES) {
         trp_direct_check_stall(link, peer);
     }
-    if (link->now - peer->session.credit_ns[wait] >= link->stall_ns) {
+    if (link->now - peer->session.credit_ns[wait] >= link->stall_ns &&
+        credit_has_expired(link, peer, wait)) {
         credit_stall(link, peer, wait);
         return false;
     }
@@ -448,9 +482,14 @@ static void credit_on_stall_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
     if (!peer->session.is_up) {
-        trp_credit_count_queue(link, peer);
         /* The stall timeout also limits the wait for a session. */
-        credit_set_stalled(peer, true);
+        if (credit_has_expired(link, peer, TRP_PARK_FRAMES) ||
+            credit_has_expired(link, peer, TRP_PARK_BULK)) {
+            credit_set_stalled(peer, true);
+        } else {
+            trp_credit_wait(link, peer);
+        }
+        trp_credit_count_queue(link, peer);
         trp_credit_unpark(link, peer);
         return;
     }
@@ -491,6 +530,7 @@ troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordina
 static void credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     peer->session.credit_ns[wait] = link->now;
+    peer->owed_since_ns[wait] = 0;
     if (!atomic_load_explicit(&peer->is_stalled[wait], memory_order_relaxed)) {
         return;
     }
@@ -636,6 +676,11 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
     TRP_ASSERT(peer->session.is_up);
     trp_timer_cancel(link, &peer->stall_timer);
     credit_set_stalled(peer, false);
+    for (trp_park_t wait = 0; wait < TRP_PARK_LEN; wait++) {
+        if (trp_credit_awaited(peer, wait) == 0) {
+            peer->owed_since_ns[wait] = 0; /* The handshake has acknowledged everything. */
+        }
+    }
     atomic_store_explicit(&peer->credit, peer->session.window, memory_order_relaxed);
     /* Service data in flight on the previous session is lost. */
     atomic_store_explicit(&peer->service_seen,
@@ -648,8 +693,23 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
     credit_on_ping_timer(link, peer);
 }
 
+/* Carries the time without credit over to the wait for the next session. */
+static void credit_keep_clock(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait,
+                              bool is_owed)
+{
+    if (!is_owed) {
+        peer->owed_since_ns[wait] = 0;
+        peer->session.credit_ns[wait] = link->now;
+    } else if (peer->owed_since_ns[wait] == 0) {
+        peer->owed_since_ns[wait] = peer->session.credit_ns[wait];
+    }
+}
+
 void trp_credit_end(trp_link_t *link, trp_peer_t *peer)
 {
+    const trp_session_t *session = &peer->session;
+    credit_keep_clock(link, peer, TRP_PARK_FRAMES, session->sent > session->released);
+    credit_keep_clock(link, peer, TRP_PARK_BULK, session->bulk_sent > session->bulk_released);
     trp_timer_cancel(link, &peer->ack_timer);
     trp_timer_cancel(link, &peer->gather_timer);
     trp_timer_cancel(link, &peer->ping_timer);

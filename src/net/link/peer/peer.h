@@ -93,6 +93,7 @@ typedef struct trp_service_queue {
 typedef struct trp_session {
     bool is_up, is_broken; /* Broken: a dispatcher could not send on it. */
     bool is_closing;       /* The peer sent BYE. */
+    bool was_silent;       /* It has ended because nothing arrived. */
     uint64_t id;
     uint64_t generation;
     uint64_t peer_nonce;
@@ -107,6 +108,7 @@ typedef struct trp_session {
     uint64_t heard_ns;     /* When the last frame came on the control lane. */
     int control_fd;        /* The connection on which that frame came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
+    uint64_t tcp_acked[TRP_PARK_LEN]; /* On the data lanes, at the last check for a stall. */
     /* Credit owed to the peer. */
     uint64_t frame_bytes, chunk_bytes;             /* Released by our dispatchers. */
     uint64_t frame_bytes_acked, chunk_bytes_acked; /* The values in the last ack. */
@@ -189,9 +191,10 @@ struct trp_peer {
     trp_dial_t dial;
     trp_session_t session;
     trp_silence_t silence;
-    bool has_bulk_window;      /* TRP_LINK_CAP_BULK_WINDOW. */
-    bool reopens_lanes;        /* TRP_LINK_CAP_REOPEN. */
-    bool offers_direct;        /* TRP_LINK_CAP_DIRECT. */
+    uint64_t owed_since_ns[TRP_PARK_LEN]; /* `credit_ns` of an earlier session; 0 after credit. */
+    bool has_bulk_window;                 /* TRP_LINK_CAP_BULK_WINDOW. */
+    bool reopens_lanes;                   /* TRP_LINK_CAP_REOPEN. */
+    bool offers_direct;                   /* TRP_LINK_CAP_DIRECT. */
     uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
     uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
     _Atomic bool
