@@ -187,6 +187,27 @@ static void work_add_actor(trp_work_t *work, const troupe_actor_t *cell)
     }
 }
 
+/* A lone tick is no part of a round, because ticks never end. */
+static void work_add_round(trp_work_t *work, troupe_actor_t *cell)
+{
+    const bool has_mail =
+        cell->head != NULL && (cell->mail_len > 1 || (cell->head->flags & TRP_MESSAGE_TIMER) == 0);
+    trp_extra_t *extra = work->begins_round && has_mail ? trp_extra_get(cell) : cell->extra;
+    if (extra == NULL || extra->queue != NULL) {
+        return;
+    }
+    if (work->begins_round) {
+        extra->round_end = extra->taken + cell->mail_len;
+    }
+    const int32_t left = (int32_t)(extra->round_end - extra->taken);
+    if (has_mail && extra->round_end != 0 && left > 0) {
+        work->round_mail += (uint32_t)left;
+        work->round_actors++;
+    } else {
+        extra->round_end = 0;
+    }
+}
+
 /* A letter does not know its inbox, so each inbox that another thread reads is charged with all letters. */
 static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
 {
@@ -211,8 +232,9 @@ void trp_dispatcher_count_unsent(trp_dispatcher_t *d, uint64_t more)
 void trp_dispatcher_add_work(trp_dispatcher_t *d, trp_work_t *work)
 {
     work->owed += trp_core(d)->unsent_size;
-    const troupe_actor_t *cell = NULL;
+    troupe_actor_t *cell = NULL;
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
+        work_add_round(work, cell);
         if (cell->extra != NULL && cell->extra->queue != NULL) {
             work_add_inbox(work, cell);
         } else if (cell->extra != NULL && cell->parent != d->runtime->guardian_system) {

@@ -2,7 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The phases of a stop or leave. To drain, the node counts its unfinished work again and again, and waits while a count
- * reaches new lows. */
+ * reaches new lows.
+ *
+ * A stage that multiplies messages makes the counts grow, so the drain also follows the mail in rounds. The first round
+ * is the mail that is queued at the beginning, and each further round is what is queued when the last one has been taken.
+ * Each round empties at least one stage of a pipeline. Endless work keeps as many actors busy as before. */
 
 #include "node/drain.h"
 
@@ -28,8 +32,9 @@
 #define DRAIN_LINK_PATIENCE_NS (500 * TRP_NS_PER_MS)
 /* The same for work that nobody may be waiting for. */
 #define DRAIN_OPEN_PATIENCE_NS TRP_NS_PER_S
-/* If actors have taken this many times their backlog without shrinking it, their input never ends. */
+/* If actors have taken this many times their backlog without shrinking it, and as many rounds, their input never ends. */
 #define DRAIN_TURNOVER 4u
+#define DRAIN_SAMPLES_MAX 32u
 /* A bit of `declared`: once the count is zero, it stays zero. */
 #define DRAIN_DECLARED_CLOSING (UINT64_C(1) << 63)
 
@@ -66,8 +71,14 @@ typedef struct drain_progress {
     uint64_t taken; /* This and the next count are from that time. */
     uint64_t received;
     uint64_t idle_since_ns; /* Later than `at_ns` if the offloads of that time ran on. */
-    bool has_read;          /* A thread has taken something from an inbox. */
-    bool has_flushed;       /* Since `at_ns`, the drain has waited for the links' queues. */
+    uint64_t samples[DRAIN_SAMPLES_MAX]; /* Actors that were found running since `at_ns`. */
+    uint32_t samples_len;
+    uint64_t round_mail;   /* At the last look. */
+    uint64_t round_actors; /* At the beginning of the round. */
+    uint32_t
+        rounds;    /* Since `at_ns`, rounds that began with no fewer actors than the one before. */
+    bool has_read; /* A thread has taken something from an inbox. */
+    bool has_flushed; /* Since `at_ns`, the drain has waited for the links' queues. */
 } drain_progress_t;
 
 /* ---- looking --------------------------------------------------------------------------------- */
@@ -104,16 +115,20 @@ static void drain_visit_flush(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
     }
 }
 
-static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit, bool wants_work,
-                                 uint64_t deadline_ns, drain_look_t *ret_look)
+/* Without `progress`, the actors are not visited. */
+static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit,
+                                 const drain_progress_t *progress, uint64_t deadline_ns,
+                                 drain_look_t *ret_look)
 {
     drain_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), visit, NULL);
     if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
-    gather->look.wants_work = wants_work;
-    gather->look.work = (trp_work_t){
-        .waiter = pthread_self(), .owed_until_ns = UINT64_MAX, .offload_since_ns = UINT64_MAX};
+    gather->look.wants_work = progress != NULL;
+    gather->look.work = (trp_work_t){.waiter = pthread_self(),
+                                     .owed_until_ns = UINT64_MAX,
+                                     .offload_since_ns = UINT64_MAX,
+                                     .begins_round = progress != NULL && progress->round_mail == 0};
     troupe_err_t err = trp_scatter_gather_take(&gather->gather, node->base.runtime, deadline_ns);
     if (err == TROUPE_OK) {
         *ret_look = gather->look;
@@ -130,7 +145,7 @@ static troupe_err_t drain_await_members(trp_node_t *node, trp_visit_fn visit, ui
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && troupe_node_state(&node->base) == TROUPE_NODE_LEAVING) {
         drain_look_t look;
-        err = drain_gather(node, visit, false, deadline_ns, &look);
+        err = drain_gather(node, visit, NULL, deadline_ns, &look);
         if (err != TROUPE_OK || look.have_members_answered) {
             break;
         }
@@ -193,12 +208,44 @@ static void drain_note(drain_progress_t *progress, const drain_look_t *look, uin
     if (has_progress) {
         progress->at_ns = now;
         progress->has_flushed = false;
+        progress->rounds = 0;
+        progress->samples_len = 0;
         progress->taken = look->taken;
         progress->received = look->received;
     }
     if (has_progress || look->work.offload_since_ns <= progress->at_ns) {
         progress->idle_since_ns = now;
     }
+}
+
+static void drain_note_round(drain_progress_t *progress, const trp_work_t *work, uint64_t now)
+{
+    if (work->begins_round && work->round_actors > 0) {
+        progress->rounds += work->round_actors >= progress->round_actors;
+        progress->round_actors = work->round_actors;
+    }
+    if (work->round_mail != progress->round_mail && progress->rounds <= DRAIN_TURNOVER) {
+        progress->idle_since_ns = now;
+    }
+    progress->round_mail = work->round_mail;
+}
+
+/* Counts do not show the progress of a few messages that slow stages pass on. But those messages reach new actors,
+ * whereas endless work runs the same ones again and again. Returns whether such a new actor is running. */
+static bool drain_sample(const trp_runtime_t *runtime, drain_progress_t *progress)
+{
+    for (uint32_t i = 0; i < runtime->len && progress->samples_len < DRAIN_SAMPLES_MAX; i++) {
+        const uint64_t id = trp_dispatcher_sample(runtime->dispatchers[i]);
+        uint32_t seen = 0;
+        for (uint32_t k = 0; k < progress->samples_len; k++) {
+            seen += progress->samples[k] == id;
+        }
+        if (id != 0 && seen < DRAIN_TURNOVER) {
+            progress->samples[progress->samples_len++] = id;
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool drain_is_fed(const drain_progress_t *progress, const drain_look_t *look)
@@ -209,7 +256,9 @@ static bool drain_is_fed(const drain_progress_t *progress, const drain_look_t *l
 /* Whether a sender waits for what is left. The backlog of an inbox counts only if a thread works on it. */
 static bool drain_is_owed(const drain_progress_t *progress, const drain_look_t *look)
 {
-    return look->work.owed > 0 || (look->work.unread > 0 && progress->has_read) ||
+    return look->work.owed > 0 ||
+           (progress->round_mail > 0 && progress->rounds <= DRAIN_TURNOVER) ||
+           (look->work.unread > 0 && progress->has_read) ||
            (look->parked > 0 && look->counts[DRAIN_MAIL] > 0 && !drain_is_fed(progress, look));
 }
 
@@ -257,7 +306,9 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {
         drain_look_t look;
-        err = drain_gather(node, drain_visit_work, wants_work, deadline_ns, &look);
+        const bool has_new_actor = wants_work && drain_sample(node->base.runtime, &progress);
+        err =
+            drain_gather(node, drain_visit_work, wants_work ? &progress : NULL, deadline_ns, &look);
         if (err != TROUPE_OK) {
             break;
         }
@@ -267,7 +318,11 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
             break;
         }
         now = trp_clock_now();
+        if (has_new_actor && now - progress.at_ns < owed_patience_ns) {
+            progress.idle_since_ns = now;
+        }
         drain_note(&progress, &look, now);
+        drain_note_round(&progress, &look.work, now);
         if (look.work.owed_until_ns >= deadline_ns &&
             drain_is_futile(&progress, &look, owed_patience_ns, now) &&
             !drain_flush(node, &progress, &look, deadline_ns)) {

@@ -31,6 +31,10 @@ typedef struct trp_work {
     uint64_t unread; /* Messages in inboxes that `waiter` does not read. */
     uint64_t owed_until_ns;    /* The earliest timeout of the owed work. */
     uint64_t offload_since_ns; /* The start of an actor's unbroken series of offloads. */
+    /* A round is the mail that was in the mailboxes at one time. */
+    bool begins_round;     /* Set by the caller. */
+    uint64_t round_mail;   /* The part that is not taken yet, */
+    uint64_t round_actors; /* and the actors that have some of it. */
 } trp_work_t;
 
 /* Adds the work of the program's actors. Walks all actors of the dispatcher. */

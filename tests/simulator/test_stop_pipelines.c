@@ -1,0 +1,150 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A stop finishes the mail that is queued, with the mail that follows from it, but does not wait for endless mail. */
+
+#include <troupe/testkit.h>
+#include <troupe/troupe.h>
+
+#include "support/check.h"
+
+#define STAGES_MAX 12u
+
+typedef struct pipeline {
+    uint32_t stages;
+    uint32_t files;
+    uint32_t rows;        /* The first stage makes so many of each file. */
+    uint32_t stage_ms;    /* For each message, in every stage. */
+    uint32_t rows_per_ms; /* The pace of the last stage. */
+    uint32_t tick_ms;     /* A timer feeds the first stage. */
+    bool is_ring;
+} pipeline_t;
+
+static struct {
+    troupe_sim_t *sim;
+    pipeline_t plan;
+    troupe_ref_t refs[STAGES_MAX];
+    uint64_t stored;
+    uint64_t stop_ms;
+} world;
+
+static troupe_err_t stage_init(troupe_actor_t *self, void *state, const void *args)
+{
+    const uint32_t index = *(uint32_t *)state = *(const uint32_t *)args;
+    return index == 0 && world.plan.tick_ms != 0
+               ? troupe_timer_every(self, 1, world.plan.tick_ms, TROUPE_TYPE_BYTES, "", 0)
+               : TROUPE_OK;
+}
+
+static troupe_err_t stage_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    (void)message;
+    const pipeline_t *plan = &world.plan;
+    const uint32_t index = *(uint32_t *)state;
+    if (plan->stage_ms != 0) {
+        troupe_sim_sleep(world.sim, plan->stage_ms);
+    }
+    if (index + 1 == plan->stages && !plan->is_ring) {
+        if (++world.stored % plan->rows_per_ms == 0) {
+            troupe_sim_sleep(world.sim, 1);
+        }
+        return TROUPE_OK;
+    }
+    for (uint32_t i = 0; i < (index == 0 ? plan->rows : 1); i++) {
+        CHECK_OK(
+            troupe_tell(self, world.refs[(index + 1) % plan->stages], TROUPE_TYPE_BYTES, "", 0));
+    }
+    return TROUPE_OK;
+}
+
+static void configure(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    (void)index;
+    options->dispatchers = *(const uint32_t *)user;
+}
+
+static troupe_err_t run_and_stop(pipeline_t plan, uint32_t dispatchers, uint32_t timeout_ms)
+{
+    static const troupe_behavior_t stage = {.size = sizeof(stage),
+                                            .state_size = sizeof(uint32_t),
+                                            .init = stage_init,
+                                            .receive = stage_receive};
+    troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
+    options.configure = configure;
+    options.user = &dispatchers;
+    world.plan = plan;
+    world.stored = 0;
+    REQUIRE_OK(troupe_sim_create(&options, &world.sim));
+    REQUIRE_OK(troupe_sim_start_all(world.sim));
+    troupe_node_t *node = troupe_sim_node(world.sim, 0);
+    for (uint32_t i = plan.stages; i-- > 0;) {
+        const troupe_spawn_options_t spawn = {.size = sizeof(spawn),
+                                              .args = &i,
+                                              .args_size = sizeof(i),
+                                              .place = TROUPE_PLACE(i % dispatchers)};
+        REQUIRE_OK(troupe_node_spawn(node, &stage, &spawn, &world.refs[i]));
+    }
+    troupe_port_t *port = NULL;
+    REQUIRE_OK(troupe_port_open(node, &port));
+    for (uint32_t i = 0; i < plan.files; i++) {
+        CHECK_OK(troupe_port_tell(port, world.refs[0], (troupe_ref_t){0}, TROUPE_TYPE_BYTES, "", 0,
+                                  1000));
+    }
+    troupe_port_close(&port);
+    troupe_sim_sleep(world.sim, (uint64_t)plan.tick_ms * 20);
+    const uint64_t begin_ms = troupe_sim_now_ms(world.sim);
+    const troupe_err_t err = troupe_node_stop(node, timeout_ms);
+    world.stop_ms = troupe_sim_now_ms(world.sim) - begin_ms;
+    troupe_sim_destroy(&world.sim);
+    return err;
+}
+
+static void a_stop_finishes_a_pipeline(void)
+{
+    static const pipeline_t plans[] = {
+        {.stages = 2, .files = 40, .rows = 10000, .rows_per_ms = 100},
+        {.stages = 2, .files = 1, .rows = 3000, .rows_per_ms = 1},
+        {.stages = STAGES_MAX, .files = 10, .rows = 6000, .rows_per_ms = 20},
+        {.stages = STAGES_MAX, .files = 3, .rows = 1, .stage_ms = 60, .rows_per_ms = 1},
+        {.stages = 4, .files = 5, .rows = 4, .stage_ms = 200, .rows_per_ms = 1},
+    };
+    for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
+        for (uint32_t dispatchers = 1; dispatchers <= 3; dispatchers++) {
+            CHECK_OK(run_and_stop(plans[i], dispatchers, 40000));
+            CHECK_EQ_U64(world.stored, (uint64_t)plans[i].files * plans[i].rows);
+        }
+    }
+}
+
+static void a_stop_that_gives_a_pipeline_up_says_so(void)
+{
+    const pipeline_t plan = {.stages = 2, .files = 100, .rows = 10000, .rows_per_ms = 100};
+    CHECK_ERR(run_and_stop(plan, 2, 4000), TROUPE_ETIMEOUT);
+}
+
+static void a_stop_waits_little_for_tickers_and_rings(void)
+{
+    static const pipeline_t plans[] = {
+        {.stages = 1, .tick_ms = 1, .rows_per_ms = 1},
+        {.stages = 1, .tick_ms = 100, .stage_ms = 100, .rows_per_ms = 1},
+        {.stages = 3, .tick_ms = 1, .rows = 1000, .rows_per_ms = 500},
+        {.stages = 1, .files = 1, .rows = 1, .stage_ms = 1, .is_ring = true},
+        {.stages = 2, .files = 1, .rows = 1, .stage_ms = 50, .is_ring = true},
+        {.stages = STAGES_MAX, .files = 20, .rows = 1, .stage_ms = 1, .is_ring = true},
+    };
+    for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
+        for (uint32_t dispatchers = 1; dispatchers <= 2; dispatchers++) {
+            CHECK_OK(run_and_stop(plans[i], dispatchers, 10000));
+            CHECK_LT_U64(world.stop_ms, 2000);
+        }
+    }
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_stop_finishes_a_pipeline),
+    CHECK_CASE(a_stop_that_gives_a_pipeline_up_says_so),
+    CHECK_CASE(a_stop_waits_little_for_tickers_and_rings),
+};
+
+CHECK_MAIN("simulator.stop_pipelines", cases)
