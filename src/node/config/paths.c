@@ -10,60 +10,67 @@
 #include "base/file_path.h"
 #include "base/text.h"
 
+typedef struct paths_resolver {
+    const troupe_node_options_t *node;
+    trp_arena_t *arena;
+    const char *folder;
+} paths_resolver_t;
+
 /* The path begins after `prefix_size` bytes of the text. False without memory. */
-static bool paths_resolve_one(trp_settings_t *settings, const char **text, size_t prefix_size)
+static bool paths_resolve_one(const paths_resolver_t *paths, const char **text, size_t prefix_size)
 {
-    const troupe_node_options_t *node = &settings->values.node;
+    const troupe_node_options_t *node = paths->node;
     char resolved[TROUPE_CONFIG_TEXT_SIZE_MAX + PATH_MAX];
     if (*text == NULL || prefix_size > TROUPE_CONFIG_TEXT_SIZE_MAX) {
         return true;
     }
     memcpy(resolved, *text, prefix_size);
     if (text == &node->peers_file || text == &node->seeds_file) { /* These may appear later. */
-        trp_file_path_absolute(resolved, sizeof(resolved), settings->folder, *text);
+        trp_file_path_absolute(resolved, sizeof(resolved), paths->folder, *text);
     } else {
         (void)trp_file_path_existing(resolved + prefix_size, sizeof(resolved) - prefix_size,
-                                     settings->folder, *text + prefix_size);
+                                     paths->folder, *text + prefix_size);
     }
-    *text = trp_arena_keep(&settings->arena, resolved, strlen(resolved));
+    *text = trp_arena_keep(paths->arena, resolved, strlen(resolved));
     return *text != NULL;
 }
 
 /* The settings of services include files, as in "bank.teller.ca_file=ca.pem". */
-static bool paths_resolve_services(trp_settings_t *settings)
+static bool paths_resolve_services(const paths_resolver_t *paths)
 {
-    const troupe_string_list_t *pairs = &settings->values.node.service_addresses;
+    const troupe_string_list_t *pairs = &paths->node->service_addresses;
     const char **items = (const char **)(uintptr_t)pairs->items; /* The arena's copy. */
     for (size_t i = 0; i < pairs->len; i++) {
         if (trp_text_matches(items[i], "^[^=]*[.](ca|certificate|key|crl|token)_file=") &&
-            !paths_resolve_one(settings, &items[i], strcspn(items[i], "=") + 1)) {
+            !paths_resolve_one(paths, &items[i], strcspn(items[i], "=") + 1)) {
             return false;
         }
     }
     return true;
 }
 
-troupe_err_t trp_paths_resolve(trp_settings_t *settings, const char *inherited)
+troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
+                               const char *inherited, const char **ret_folder)
 {
-    troupe_node_options_t *node = &settings->values.node;
+    troupe_node_options_t *node = &values->node;
     char working[PATH_MAX];
     const char *folder = inherited != NULL ? inherited : getcwd(working, sizeof(working));
     if (folder == NULL) {
         return TROUPE_OK;
     }
-    settings->folder = trp_arena_keep(&settings->arena, folder, strlen(folder));
-    bool has_memory = settings->folder != NULL && paths_resolve_services(settings) &&
-                      paths_resolve_one(settings, &node->store_url_file, 0);
+    *ret_folder = trp_arena_keep(arena, folder, strlen(folder));
+    const paths_resolver_t *paths = &(paths_resolver_t){node, arena, *ret_folder};
+    bool has_memory = paths->folder != NULL && paths_resolve_services(paths) &&
+                      paths_resolve_one(paths, &node->store_url_file, 0);
     /* A first incarnation creates its SQLite file and its admin socket in the working directory of its start. */
     if (has_memory && inherited != NULL) {
-        settings->inherited_folder = settings->folder;
-        has_memory = paths_resolve_one(settings, &node->store_url, 0);
+        has_memory = paths_resolve_one(paths, &node->store_url, 0);
     }
     for (size_t i = 0; i < trp_option_len() && has_memory; i++) {
         const trp_option_t *option = trp_option_at(i);
-        void *field = (char *)&settings->values + option->offset;
+        void *field = (char *)values + option->offset;
         if (option->kind == TRP_OPTION_PATH && field != (void *)&node->admin_socket) {
-            has_memory = paths_resolve_one(settings, field, 0);
+            has_memory = paths_resolve_one(paths, field, 0);
         }
     }
     return has_memory ? TROUPE_OK : TROUPE_ENOMEM;

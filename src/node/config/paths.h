@@ -8,9 +8,11 @@
 #ifndef TROUPE_NODE_CONFIG_PATHS_H
 #define TROUPE_NODE_CONFIG_PATHS_H
 
-#include "node/config/settings.h"
+#include "node/config/option.h"
 
-/* `inherited` is the folder of the node's last incarnation, or NULL. ENOMEM. */
-troupe_err_t trp_paths_resolve(trp_settings_t *settings, const char *inherited);
+/* `inherited` is the folder of the node's last incarnation, or NULL. `ret_folder` gets the folder that was used, unless
+ * the working directory is unknown. All texts are in the arena. ENOMEM. */
+troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
+                               const char *inherited, const char **ret_folder);
 
 #endif

@@ -279,7 +279,8 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
     };
     troupe_err_t err = settings_adopt(settings, options, ret_problem);
     if (err == TROUPE_OK) {
-        err = trp_paths_resolve(settings, folder);
+        err = trp_paths_resolve(&settings->values, &settings->arena, folder, &settings->folder);
+        settings->inherited_folder = folder != NULL ? settings->folder : NULL;
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(steps) && err == TROUPE_OK; i++) {
         err = steps[i](settings, ret_problem);
