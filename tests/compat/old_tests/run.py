@@ -187,9 +187,10 @@ def main():
         sys.exit(f"differences.txt names tests that do not run: {sorted(unknown)}")
 
     tests.sort(key=lambda test: -test["TIMEOUT"])  # The long ones begin first. Most tests wait more than they work.
+    alone = [test for test in tests if test.get("RUN_SERIAL") or test.get("PROCESSORS", 1) > 1]
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("TROUPE_TEST_JOBS", 4 * PROCESSORS))) as pool:
-        results = list(pool.map(lambda test: judge(test, entries), [t for t in tests if not t.get("RUN_SERIAL")]))
-    results += [judge(test, entries) for test in tests if test.get("RUN_SERIAL")]
+        results = list(pool.map(lambda test: judge(test, entries), [test for test in tests if test not in alone]))
+    results += [judge(test, entries) for test in alone]
     print(", ".join(f"{results.count(name)} {name.lower()}" for name in ("passed", "as listed", "skipped", "FAILED")))
     return int("FAILED" in results)
 
