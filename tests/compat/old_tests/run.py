@@ -130,8 +130,8 @@ def check_origin(build):
     assert {Path(name).parent for name in libraries} == {TODAY}, libraries
     for tool in TOOLS:
         assert (build / tool).samefile(TODAY / tool), tool
-    for program in build.glob("tests/t*"):
-        if program.is_file() and os.access(program, os.X_OK):
+    for program in (build / name for name in re.findall(r" -o (tests/\S+)", commands)):
+        if program.exists():
             assert f"path: [{TODAY}" in output("readelf", "-d", program).decode(), f"{program} loads other engines"
 
 
