@@ -30,6 +30,8 @@ foreach(source IN LISTS sources)
     troupe_describe_test(simulator.${name} simulator)
 endforeach()
 
+troupe_contract(test_simulator_backlogs "${folder}/archive.troupe")
+troupe_contract(test_simulator_cycles "${folder}/load.troupe")
 troupe_contract(test_simulator_handlers "${folder}/load.troupe")
 troupe_contract(test_simulator_interference "${folder}/archive.troupe")
 

@@ -12,7 +12,7 @@ import re
 import sys
 from collections.abc import Iterator
 
-TABLE = pathlib.Path("src/actor/api/budget.h")
+TABLE = pathlib.Path("src/actor/api/marks.h")
 PAGE = pathlib.Path("docs/reference/flow-control.md")
 HEAD = "| Use of `limits.memory` | Effect |\n|---|---|\n"
 

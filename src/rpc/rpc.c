@@ -107,6 +107,12 @@ static bool rpc_answer(void *context, const trp_caller_answer_t *answer)
     return trp_pending_table_answer(rpc->pending, answer);
 }
 
+static troupe_ref_t rpc_reader(void *context, uint64_t id)
+{
+    const trp_rpc_t *rpc = context;
+    return trp_pending_table_reader(rpc->pending, id);
+}
+
 static bool slot_is_at_node(const troupe_slot_t *slot, const void *context)
 {
     return slot->attempt.servant.node == *(const uint64_t *)context;
@@ -208,8 +214,8 @@ static troupe_err_t rpc_hook(trp_rpc_t *rpc)
         err = trp_runtime_add_hook(rpc->runtime, &hook);
     }
     if (err == TROUPE_OK) {
-        rpc->runtime->callers =
-            (trp_caller_port_t){rpc, rpc_answer, rpc_node_down, trp_reply_stream_on_undelivered};
+        rpc->runtime->callers = (trp_caller_port_t){rpc, rpc_answer, rpc_node_down,
+                                                    trp_reply_stream_on_undelivered, rpc_reader};
     }
     return err;
 }

@@ -10,66 +10,10 @@
 #ifndef TROUPE_ACTOR_API_BUDGET_H
 #define TROUPE_ACTOR_API_BUDGET_H
 
+#include "actor/api/marks.h"
+#include "actor/api/memory.h"
 #include "actor/api/runtime.h"
-
-/* ---- marks ----------------------------------------------------------------------------------- */
-
-/* Every level of memory use at which a node changes its behavior: the name, the fraction of the ceiling, and the effect
- * above it. scripts/lib/marks.py copies this table into the manual. Each mark needs a test that fails without it.
- *
- * The bound of a single queue or cache is not a mark. Its divisor is a constant whose name ends in _SHARE. */
-/* clang-format off */
-#define TRP_MARKS(X) \
-    X(CACHES,      1, 16, "The node keeps no large scratch buffers, and copies received bodies into its pools.") \
-    X(RELAY,       1,  4, "A publish to many subscribers waits as one message in an actor `/relay-N`.") \
-    X(LOSSY,       3,  8, "A subscriber that allows drops, and is 250 ms behind, drops early.") \
-    X(LOSSY_FULL,  7, 16, "Such a subscriber keeps no backlog.") \
-    X(PRODUCERS,   1,  2, "Threads wait to send over 512 bytes. Actors that send more than they take are parked.") \
-    X(BURSTS,      5,  8, "A callback's burst to topics or other nodes gets `TROUPE_EOVERLOAD`.") \
-    X(INTAKE,      3,  4, "Links and ports wait, and take turns as memory is freed.") \
-    X(RECOVERY,    4,  5, "If use has reached the limit, sends go on failing.") \
-    X(PORTS,      13, 16, "A port gets no turn.") \
-    X(PRIORITY,    7,  8, "Priority topics from other nodes wait, and so does every relay. Actors' publishes fail.") \
-    X(LARGE_BODY, 15, 16, "A link begins no large body.") \
-    X(READERS,    31, 32, "A thread waits to send over 512 bytes even if it has just read from an inbox.") \
-    X(CEILING,     1,  1, "Every send that needs memory gets `TROUPE_EOVERLOAD`.") \
-    X(ACCEPTED,   33, 32, "The copies of a publish that was already accepted are dropped.") \
-    X(SYSTEM,     17, 16, "The node's own messages get no memory.")
-/* clang-format on */
-
-/* A mark's value is its fraction of this number, so marks can be compared. */
-#define TRP_MARK_SCALE 320
-#define TRP_MARK_VALUE(name, parts, whole, effect)                                                 \
-    TRP_MARK_##name = TRP_MARK_SCALE / (whole) * (parts),
-typedef enum trp_mark { TRP_MARKS(TRP_MARK_VALUE) } trp_mark_t;
-
-#define TRP_MARK_BETWEEN(name, parts, whole, effect)                                               \
-    TRP_MARK_##name &&TRP_MARK_SCALE % (whole) == 0 && TRP_MARK_##name <
-_Static_assert(0 < TRP_MARKS(TRP_MARK_BETWEEN) 2 * TRP_MARK_SCALE, "the marks are exact, and rise");
-_Static_assert(TRP_MARK_RELAY < TRP_MARK_PRODUCERS, "a fan-out waits before unrelated senders do");
-_Static_assert(TRP_MARK_LOSSY < TRP_MARK_PRODUCERS, "a subscriber that allows drops slows nobody");
-_Static_assert(TRP_MARK_PRODUCERS < TRP_MARK_BURSTS, "senders wait before they are refused");
-_Static_assert(TRP_MARK_PRODUCERS < TRP_MARK_INTAKE,
-               "two nodes whose memory is queued for each other still drain");
-_Static_assert(TRP_MARK_BURSTS < TRP_MARK_INTAKE, "one callback cannot stop its node's intake");
-_Static_assert(TRP_MARK_INTAKE < TRP_MARK_PRIORITY, "priority topics pass a paused intake");
-_Static_assert(TRP_MARK_PRIORITY < TRP_MARK_READERS,
-               "input cannot stop the threads that free memory");
-_Static_assert(TRP_MARK_READERS < TRP_MARK_CEILING, "a reader waits before it is refused");
-_Static_assert(TRP_MARK_ACCEPTED < TRP_MARK_SYSTEM,
-               "user messages leave a reserve for the node's own");
-
-#define TRP_MARK_CASE(name, parts, whole, effect)                                                  \
-    case TRP_MARK_##name:                                                                          \
-        return ceiling / (whole) * (parts);
-
-static TRP_ALWAYS_INLINE size_t trp_mark_size(size_t ceiling, trp_mark_t mark)
-{
-    switch (mark) {
-        TRP_MARKS(TRP_MARK_CASE)
-    }
-    return ceiling;
-}
+#include "base/number.h"
 
 /* ---- the clock of a wait --------------------------------------------------------------------- */
 
@@ -119,12 +63,19 @@ static inline size_t trp_budget_share(const trp_runtime_t *runtime, size_t size,
 }
 
 /* The message memory without the output for outside clients, who must not slow the node. */
-size_t trp_budget_used(const trp_runtime_t *runtime);
+static inline size_t trp_budget_used(const trp_runtime_t *runtime)
+{
+    const size_t used = trp_depot_used(runtime->depot);
+    return used - trp_min(used, trp_depot_output(runtime->depot));
+}
 
 static inline bool trp_budget_is_above(const trp_runtime_t *runtime, trp_mark_t mark)
 {
     return trp_budget_is_on(runtime) && trp_budget_used(runtime) > trp_budget_mark(runtime, mark);
 }
+
+/* Whether there is memory for a subscriber with a policy to exceed the default bound, which a low ceiling lowers. */
+bool trp_budget_spares_lossy(const troupe_actor_t *cell);
 
 /* Whether use has passed half of the ceiling. It costs one load, and may stay true for a while after use has fallen. */
 static inline bool trp_budget_may_be_short(const trp_runtime_t *runtime)
@@ -141,7 +92,7 @@ troupe_err_t trp_budget_wait(trp_runtime_t *runtime, size_t size, uint64_t deadl
 /* Charges a send to the running actor, which may be parked after its callback. Call it only if trp_is_throttled. */
 void trp_budget_spend(trp_dispatcher_t *d, size_t size);
 /* The same for a send whose memory is allocated after it has returned OK. EOVERLOAD, which is counted as a drop. */
-troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, bool is_publish);
+troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size);
 
 /* Parks the running actor for a moment, after which it checks again. */
 void trp_budget_retry_later(trp_dispatcher_t *d);

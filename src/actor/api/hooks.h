@@ -235,6 +235,8 @@ typedef struct trp_caller_port {
     /* Offers a user message that its actor cannot take. True: it has been handled. The message is borrowed. May run
      * inside any callback, and may be NULL. */
     bool (*undelivered)(trp_dispatcher_t *d, trp_message_t *message);
+    /* The inbox that a waiting caller's thread had read last, or no actor. May be NULL. */
+    troupe_ref_t (*reader)(void *context, uint64_t id);
 } trp_caller_port_t;
 
 static inline bool trp_id_is_caller(uint64_t id)

@@ -177,7 +177,8 @@ struct troupe_port {
 struct troupe_letter {
     troupe_message_t view;
     trp_message_t *message;
-    trp_runtime_t *runtime; /* A reference, which keeps the depot. */
+    trp_runtime_t *runtime;         /* A reference, which keeps the depot. */
+    struct trp_letter_queue *queue; /* Counts the letter when it is freed. May be NULL. */
 };
 
 trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox);

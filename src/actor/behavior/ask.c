@@ -328,6 +328,9 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
     ask->on_reply = on_reply;
     ask->context = context;
     ask->purpose = ask_purpose(d->message, cell, timeout_ms);
+    if (TRP_UNLIKELY(d->message != NULL && trp_id_is_ask(d->message->sender))) {
+        trp_ask_table_set_waiter(&trp_core(d)->asks, ask->id, trp_message_sender(d, d->message));
+    }
     ask_set_deadline(d, ask, trp_dispatcher_now_exact(d) + timeout_ms * TRP_NS_PER_MS);
     trp_ask_table_link_later(&trp_core(d)->asks, ask, trp_pool_peek(&d->pool, 0));
     *ret_id = ask->id;

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 
@@ -20,6 +21,7 @@ void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher)
 void trp_ask_table_fini(trp_ask_table_t *asks)
 {
     trp_free(asks->started_ns);
+    trp_free(asks->waiters);
     for (uint32_t i = 0; i < TRP_ASK_CHUNKS; i++) {
         trp_free(asks->chunks[i]);
     }
@@ -83,4 +85,24 @@ void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask)
         asks->free_last->next_free = ask;
     }
     asks->free_last = ask;
+}
+
+TRP_NOINLINE void trp_ask_table_set_waiter(trp_ask_table_t *asks, uint64_t id, troupe_ref_t waiter)
+{
+    uint32_t at = asks->waiters_capacity;
+    if (TRP_ARRAY_RESERVE(asks->waiters, asks->waiters_capacity, asks->fresh, 64) != TROUPE_OK) {
+        return;
+    }
+    for (; at < asks->waiters_capacity; at++) {
+        asks->waiters[at].ask = 0;
+    }
+    asks->waiters[trp_id_slot(id) - TRP_SLOT_ASK] = (trp_ask_waiter_t){id, waiter};
+}
+
+troupe_ref_t trp_ask_table_waiter(const trp_ask_table_t *asks, uint64_t id)
+{
+    const uint32_t index = trp_id_slot(id) - TRP_SLOT_ASK;
+    return index < asks->waiters_capacity && asks->waiters[index].ask == id
+               ? asks->waiters[index].ref
+               : troupe_ref_none();
 }

@@ -74,6 +74,11 @@ typedef struct trp_ask {
 
 _Static_assert(sizeof(trp_ask_t) == 2 * TRP_CACHE_LINE, "an ask is two cache lines");
 
+typedef struct trp_ask_waiter {
+    uint64_t ask; /* The entry is stale once this ask has ended. */
+    troupe_ref_t ref;
+} trp_ask_waiter_t;
+
 typedef struct trp_ask_table {
     trp_ask_t *chunks[TRP_ASK_CHUNKS];
     uint32_t dispatcher;
@@ -86,6 +91,8 @@ typedef struct trp_ask_table {
     trp_ask_t *earlier;               /* The ask whose `later` is the newest one, or NULL. */
     uint64_t *started_ns;             /* By index, because an ask has no space left. */
     uint32_t started_capacity;
+    uint32_t waiters_capacity;
+    trp_ask_waiter_t *waiters; /* By index too. */
     trp_histogram_t request_times;
 } trp_ask_table_t;
 
@@ -96,6 +103,11 @@ void trp_ask_table_fini(trp_ask_table_t *asks);
 trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks);
 /* Frees an ask whose timer and link are unlinked. Its id becomes stale. */
 void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask);
+
+/* Records who waits for an ask besides its owner: the question that it was made for, or the inbox that the asking thread
+ * reads. Without memory, a cycle through this ask is not found (ask_probe.h). */
+void trp_ask_table_set_waiter(trp_ask_table_t *asks, uint64_t id, troupe_ref_t waiter);
+troupe_ref_t trp_ask_table_waiter(const trp_ask_table_t *asks, uint64_t id);
 
 static inline trp_ask_t *trp_ask_table_at(trp_ask_table_t *asks, uint32_t index)
 {

@@ -38,6 +38,9 @@ troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms)
     if (!trp_handler_is_open(self)) {
         extra->handler.since_ns = d->now;
         extra->is_asked = d->message != NULL && trp_id_is_ask(d->message->sender);
+        if (extra->is_asked) {
+            extra->asker = trp_message_sender(d, d->message);
+        }
         extra->is_serving = d->is_serving;
     }
     /* The answers that the actor waits for must not be stuck behind user mail. */

@@ -51,9 +51,10 @@ struct trp_channel {
     bool is_dirty;         /* In its channel set's list of channels to flush. */
     bool is_unfenced;      /* Published since the channel set's last fence. */
     bool blocks_ports;     /* Ports wait for it too (injector.h). */
-    bool is_stalled;       /* For this and the next three, see flow/channel_stall.h. */
-    uint32_t idle_checks;
+    bool is_stalled;       /* For this and the next four, see flow/channel_stall.h. */
     uint32_t head_checked;
+    uint16_t idle_checks;
+    uint16_t turn_checked; /* The low bits of the consumer's turn at that time. */
     uint32_t stalled_size; /* Bytes of bodies put since it stalled. */
     /* Written by the producer, read by the consumer. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t tail_shared;

@@ -200,6 +200,17 @@ bool trp_mailbox_is_full(const troupe_actor_t *cell)
     return mailbox_has_reached(cell, 1);
 }
 
+bool trp_budget_spares_lossy(const troupe_actor_t *cell)
+{
+    const trp_letter_queue_t *queue = cell->extra != NULL ? cell->extra->queue : NULL;
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    const size_t stash_size = cell->extra != NULL ? cell->extra->stash_size : 0;
+    return (cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) == 0 &&
+           (queue == NULL || !queue->is_dropping) && backlog.len < TRP_MAILBOX_LEN_MAX &&
+           backlog.size + stash_size < TRP_MAILBOX_SIZE_MAX &&
+           !trp_budget_is_above(cell->dispatcher->runtime, TRP_MARK_LOSSY);
+}
+
 bool trp_mailbox_is_half_full(const troupe_actor_t *cell)
 {
     return mailbox_has_reached(cell, 2);
@@ -253,7 +264,8 @@ TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t
         trp_parking_enter(d, cell->parking);
     }
     const bool may_overdraw = trp_congestion_offer(d, cell, message, arrival);
-    if (mailbox_has_reached(cell, 1)) {
+    if (mailbox_has_reached(cell, 1) &&
+        !(arrival != NULL && arrival->is_lossy && trp_budget_spares_lossy(cell))) {
         const bool is_refused_ask =
             (cell->flags & TRP_CELL_BOUNDED) != 0 && trp_id_is_ask(message->sender);
         if ((!may_overdraw || is_refused_ask) &&

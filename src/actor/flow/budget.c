@@ -35,12 +35,6 @@ static trp_budget_waiters_t *budget_waiters(const trp_dispatcher_t *d)
 
 /* ---- marks ----------------------------------------------------------------------------------- */
 
-size_t trp_budget_used(const trp_runtime_t *runtime)
-{
-    const size_t used = trp_depot_used(runtime->depot);
-    return used - trp_min(used, trp_depot_output(runtime->depot));
-}
-
 /* Whether use is above half. If it no longer is, ends the episode that the depot has begun. */
 static bool budget_is_short(trp_runtime_t *runtime)
 {
@@ -58,6 +52,7 @@ static bool budget_is_short(trp_runtime_t *runtime)
     atomic_store(&budget->raised_mark, 0);
     atomic_store(&budget->is_stalled, false);
     atomic_store(&budget->has_refused, false);
+    atomic_store(&budget->has_paused, false);
     return false;
 }
 
@@ -79,9 +74,15 @@ TRP_NOINLINE bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_class_
     }
     const size_t used = trp_budget_used(runtime);
     const size_t intake_mark = trp_budget_mark(runtime, TRP_MARK_INTAKE);
-    const size_t sizes[TRP_BUDGET_CLASSES] = {[TRP_BUDGET_PRODUCERS] =
-                                                  atomic_load(&budget->raised_mark),
-                                              [TRP_BUDGET_INTAKE] = intake_mark};
+    const size_t raised_mark = atomic_load(&budget->raised_mark);
+    /* No wait frees the letters that the program keeps, so producers always have some space above them. */
+    const size_t kept_mark = atomic_load(&trp_runtime_core(runtime)->letters_size) +
+                             runtime->options.ceiling / BUDGET_RAISE_SHARE;
+    const size_t sizes[TRP_BUDGET_CLASSES] = {
+        [TRP_BUDGET_PRODUCERS] =
+            trp_max(raised_mark, trp_min(kept_mark, trp_budget_mark(runtime, TRP_MARK_BURSTS))),
+        [TRP_BUDGET_INTAKE] = intake_mark,
+    };
     const uint64_t since = atomic_load(&budget->waiting_since[kind]);
     if (used <= sizes[kind]) {
         if (since != 0) {
@@ -100,7 +101,12 @@ TRP_NOINLINE bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_class_
     }
     if (since == 0) {
         atomic_store(&budget->waiting_since[kind], now);
-    } else if (kind == TRP_BUDGET_PRODUCERS && sizes[kind] == 0 && verdict.may_relent) {
+        if (kind == TRP_BUDGET_INTAKE && !atomic_exchange(&budget->has_paused, true)) {
+            TRP_LOG_LIMITED(runtime->log, &budget->pause_log, now, TROUPE_LOG_ACTOR,
+                            TROUPE_LOG_WARN, "memory.intake_paused", "bytes=%zu limit=%zu", used,
+                            runtime->options.ceiling);
+        }
+    } else if (kind == TRP_BUDGET_PRODUCERS && raised_mark == 0 && verdict.may_relent) {
         atomic_store(&budget->raised_mark,
                      trp_min(used + runtime->options.ceiling / BUDGET_RAISE_SHARE, intake_mark));
     } else if (verdict.is_stalled && !atomic_exchange(&budget->is_stalled, true)) {
@@ -296,17 +302,19 @@ static bool budget_is_overdrawn(trp_runtime_t *runtime, size_t sent, size_t size
     }
     return size > ceiling / BUDGET_HUGE_SHARE
                ? used > size + trp_budget_mark(runtime, TRP_MARK_RELAY)
-               : used > trp_budget_mark(runtime, TRP_MARK_BURSTS);
+               : used + size > trp_budget_mark(runtime, TRP_MARK_BURSTS);
 }
 
-TRP_NOINLINE troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, bool is_publish)
+TRP_NOINLINE troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size)
 {
     trp_runtime_t *runtime = d->runtime;
     if (!budget_is_short(runtime) || !budget_may_park(d, d->current)) {
         return TROUPE_OK;
     }
-    if (!budget_is_overdrawn(runtime, budget_spend(d, size), size) &&
-        !(is_publish && trp_budget_is_above(runtime, TRP_MARK_PRIORITY))) {
+    const size_t sent = budget_spend(d, size);
+    /* A callback that passes its message on frees as much as it takes. */
+    const size_t freed = d->message != NULL ? d->message->size : 0;
+    if (sent + size <= freed + BUDGET_SMALL_SIZE || !budget_is_overdrawn(runtime, sent, size)) {
         return TROUPE_OK;
     }
     if (!atomic_exchange(&budget_of(runtime)->has_refused, true)) {

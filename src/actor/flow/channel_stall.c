@@ -55,9 +55,14 @@ void trp_channel_stall_check(trp_dispatcher_t *d, trp_alarm_t *alarm)
             continue;
         }
         bool is_waiting = !trp_channel_has_space(channel) && trp_channel_is_awaited(channel);
-        bool is_idle = is_waiting && channel->head_seen == channel->head_checked;
+        /* One round of many slow actors can take longer than `stall_ms`. Relaxed: the count orders nothing. */
+        const uint16_t turn = (uint16_t)atomic_load_explicit(
+            &trp_core(d->runtime->dispatchers[i])->slices.turn, memory_order_relaxed);
+        bool is_idle = is_waiting && channel->head_seen == channel->head_checked &&
+                       turn == channel->turn_checked;
+        channel->turn_checked = turn;
         channel->head_checked = channel->head_seen;
-        channel->idle_checks = is_idle ? channel->idle_checks + 1 : 0;
+        channel->idle_checks = (uint16_t)(is_idle ? channel->idle_checks + 1 : 0);
         if (channel->idle_checks >= TRP_CHANNEL_STALL_CHECKS) {
             channel->idle_checks = 0;
             channel_stall_begin(d, i);

@@ -5,9 +5,11 @@
 
 #include "actor/api/budget.h"
 #include "actor/api/send.h"
+#include "actor/behavior/ask_probe.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/client_pacing.h"
 #include "actor/flow/controller.h"
+#include "actor/flow/pause.h"
 #include "actor/flow/sources.h"
 #include "actor/flow/throttle.h"
 #include "actor/memory/cell_extra.h"
@@ -21,17 +23,19 @@
 #define CONGESTION_MIN (TRP_BACKLOG_HIGH / 16)
 #define CONGESTION_CEILING_SHARE 16u /* No limit in bytes is above this part of the ceiling. */
 #define CONGESTION_MEASURED_LEN 4u
-#define CONGESTION_SHARE_MIN 16384u /* Dropping a smaller backlog frees too little memory. */
+#define CONGESTION_SHARE_MIN 16384u /* A smaller backlog takes too little memory to matter. */
 #define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS) /* How long a reader's wait stays valid. */
 #define CONGESTION_DELAY_MIN_MS 10u
 /* A receiver that needs less time for a message lets up to this many bytes pass between two that it examines. */
 #define CONGESTION_SKIP_NS 10000u
 #define CONGESTION_SKIP_SIZE 65536u
-/* A dispatcher is slow if its backlog would take this long, in this many laps in a row. One lap is not
- * enough, because the thread may only have lost its processor. */
-#define CONGESTION_DELAY_NS (5 * TRP_NS_PER_MS)
-#define CONGESTION_SLOW_LAPS 3u
-#define CONGESTION_SLOW_LAP_NS (50 * TRP_NS_PER_MS) /* One lap of this length is enough. */
+
+/* A wait for an answer. Unlike a wait for credit, it is no progress. */
+typedef struct congestion_question {
+    troupe_ref_t asked;
+    trp_wait_root_t root; /* Depth 0: there is none. */
+    uint32_t taken;       /* It ends when the count of taken messages changes. */
+} congestion_question_t;
 
 /* Stays until the actor ends, so that bursts allocate nothing. */
 typedef struct trp_congestion {
@@ -40,8 +44,11 @@ typedef struct trp_congestion {
     troupe_actor_t *cell;
     trp_sources_t sources;
     size_t excluded; /* Its part of the dispatcher's `excluded`. */
+    size_t shared;   /* Its part of the budget's `backlogs`. */
+    uint64_t freed;  /* An inbox's count of freed letters at the latest sample. */
     trp_controller_t controller;
     uint64_t tick_ns;
+    uint32_t stash_balance;   /* When the measuring began. */
     uint32_t skip_size;       /* Bytes that may still pass unexamined. */
     bool are_skipped_limited; /* They count like the last examined message. */
     bool is_quick;
@@ -49,6 +56,10 @@ typedef struct trp_congestion {
     uint64_t renew_at;
     trp_wait_root_t root; /* Depth 0: it waits for nobody. */
     uint64_t root_at;
+    congestion_question_t question;
+    uint64_t
+        overdrawn_key; /* See trp_congestion_overdraw. Each is 0 if there is no such throttle. */
+    uint64_t owed_key;
     /* Its jobs were moved away, so it stays busy until then or until it takes one. */
     uint64_t stuck_until;
     bool has_had_jobs; /* Jobs may still wait after the actor has left their group. */
@@ -56,6 +67,7 @@ typedef struct trp_congestion {
     bool is_busy;
     bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
     bool is_stalled;
+    bool was_blocking; /* See trp_congestion_take_blocking. */
 } trp_congestion_t;
 
 static size_t congestion_weight(const troupe_actor_t *cell)
@@ -126,6 +138,20 @@ static uint64_t congestion_stall_ns(const trp_dispatcher_t *d)
     return trp_clock_from_ms(d->runtime->options.stall_ms);
 }
 
+/* The times that a message was stashed, less the messages that were handled. It wraps. */
+static uint32_t congestion_stash_balance(const troupe_actor_t *cell)
+{
+    return cell->extra->put_back - congestion_backlog(cell).taken;
+}
+
+/* An actor that stashes the same messages again and again works in batches. A longer stash would only slow it. */
+static bool congestion_stashes_once(const troupe_actor_t *cell)
+{
+    const int32_t len = (int32_t)cell->extra->bounds.stash_len;
+    return len > 0 &&
+           (int32_t)(congestion_stash_balance(cell) - congestion_of(cell)->stash_balance) <= len;
+}
+
 /* A mailbox with a small bound of its own has asked for drops, and must not reach the limit. */
 static trp_controller_params_t congestion_params(const trp_dispatcher_t *d,
                                                  const troupe_actor_t *cell)
@@ -147,7 +173,58 @@ static trp_controller_params_t congestion_params(const trp_dispatcher_t *d,
         params.len = params.fresh_len = TRP_INBOX_MARK_LEN;
         params.size = TRP_INBOX_MARK_SIZE;
     }
+    /* A service's queue or a stash may wait for a message that its senders have yet to send. */
+    if (is_bounded && cell->extra->overflow == TRP_OVERFLOW_REFUSE_ASKS) {
+        params.idle_len = cell->extra->bounds.len_max / 2;
+    } else if (congestion_stashes_once(cell) &&
+               (cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) == 0) {
+        params.idle_len =
+            trp_budget_share(d->runtime, TRP_MAILBOX_LEN_MAX, TRP_MAILBOX_LEN_SHARE) / 2;
+        params.idle_size =
+            trp_budget_share(d->runtime, TRP_MAILBOX_SIZE_MAX, TRP_MAILBOX_SIZE_SHARE);
+    }
+    params.idle_len = trp_min(params.idle_len, TRP_INBOX_MARK_LEN);
     return params;
+}
+
+/* Sets this backlog's part of the node's sum, and returns the others' part. Relaxed: the sum orders nothing. */
+static size_t congestion_count_shared(const trp_dispatcher_t *d, trp_congestion_t *congestion,
+                                      size_t size)
+{
+    const size_t before = congestion->shared;
+    congestion->shared = size;
+    return atomic_fetch_add_explicit(&trp_runtime_core(d->runtime)->budget.backlogs, size - before,
+                                     memory_order_relaxed) -
+           before;
+}
+
+/* The limits of many receivers add up to more than the memory. So a backlog may take only what is left below the mark.
+ * Waiting frees no memory that the program keeps, such as letters. Therefore all backlogs together may always take as
+ * much as a single one. */
+static TRP_NOINLINE uint64_t congestion_share(const trp_dispatcher_t *d,
+                                              trp_congestion_t *congestion)
+{
+    if ((congestion->cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) != 0) {
+        return UINT64_MAX;
+    }
+    const size_t mark = trp_budget_mark(d->runtime, TRP_MARK_BACKLOGS);
+    const size_t single = trp_budget_share(d->runtime, SIZE_MAX, CONGESTION_CEILING_SHARE);
+    const size_t others = congestion_count_shared(
+        d, congestion, congestion->is_stalled ? 0 : congestion_backlog(congestion->cell).size);
+    const size_t left = trp_max(mark - trp_min(mark, trp_budget_used(d->runtime)),
+                                single - trp_min(single, others));
+    return trp_max(left, trp_max(congestion->controller.quick_size, CONGESTION_SHARE_MIN));
+}
+
+/* Memory can fill up between two samples, so this precedes every comparison with the limit. */
+static void congestion_update_share(const trp_dispatcher_t *d, trp_congestion_t *congestion)
+{
+    if (congestion->owed_key != 0) {
+        congestion->controller.share = 0;
+        return;
+    }
+    congestion->controller.share =
+        trp_budget_may_be_short(d->runtime) ? congestion_share(d, congestion) : UINT64_MAX;
 }
 
 /* The bound of an inbox begins above its limit. */
@@ -207,16 +284,45 @@ static void congestion_check_overrun(trp_dispatcher_t *d, const troupe_actor_t *
 
 /* ---- sampling -------------------------------------------------------------------------------- */
 
+/* Whether a reader of the inbox has had to wait since the last sample, and still would. */
+static bool congestion_reader_waits(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                    trp_wait_root_t *ret_root)
+{
+    trp_throttles_t *throttles = &trp_runtime_core(d->runtime)->throttles;
+    const trp_payer_t inbox = {trp_dispatcher_ref(d, cell->id), d->now, true, true};
+    const uint64_t key = trp_throttle_take_reader(throttles, cell->id);
+    const trp_credit_verdict_t verdict =
+        key != 0 ? trp_throttle_judge(throttles, key, &inbox, ret_root) : TRP_CREDIT_GO;
+    if (verdict == TRP_CREDIT_CYCLE || verdict == TRP_CREDIT_OVERDRAW) {
+        trp_congestion_overdraw(d, cell, key, verdict);
+    }
+    return verdict == TRP_CREDIT_WAIT;
+}
+
+/* Half of the credit that an owing actor has beyond its backlog. Ends the debt if the throttle is gone. */
+static uint64_t congestion_pass_credit(trp_dispatcher_t *d, trp_congestion_t *congestion)
+{
+    const int64_t left =
+        trp_throttle_peek(&trp_runtime_core(d->runtime)->throttles, congestion->owed_key);
+    const int64_t len = congestion->controller.sample.len;
+    if (left == INT64_MAX) {
+        congestion->owed_key = 0;
+        return 0;
+    }
+    return left > len ? (uint64_t)(left - len + 1) / 2 : 0;
+}
+
 /* An actor that waits for another has not stalled. The other has its own deadline. Returns whether it waits. */
 static bool congestion_check_waits(trp_dispatcher_t *d, trp_congestion_t *congestion,
                                    bool has_progress)
 {
     troupe_actor_t *cell = congestion->cell;
     trp_wait_root_t root = congestion->root;
-    const trp_payer_t inbox = {trp_dispatcher_ref(d, cell->id), d->now, false};
-    if (congestion_is_inbox(cell) &&
-        trp_throttle_reader_waits(&trp_runtime_core(d->runtime)->throttles, &inbox, &root)) {
+    if (congestion_is_inbox(cell) && congestion_reader_waits(d, cell, &root)) {
         congestion->root_at = d->now;
+        if (!has_progress) {
+            (void)trp_ask_probe_mail(d, cell, root);
+        }
     } else if (congestion_is_inbox(cell)
                    ? has_progress || d->now > congestion->root_at + CONGESTION_ROOT_NS
                    : (cell->flags & TRP_CELL_PAUSED) == 0) {
@@ -230,18 +336,51 @@ static bool congestion_check_waits(trp_dispatcher_t *d, trp_congestion_t *conges
     return is_waiting;
 }
 
+static void congestion_expire_question(trp_congestion_t *congestion)
+{
+    if (congestion->question.root.depth > 0 &&
+        congestion->question.taken != congestion_backlog(congestion->cell).taken) {
+        congestion->question = (congestion_question_t){0};
+    }
+}
+
+static trp_wait_root_t congestion_notice_root(trp_dispatcher_t *d, trp_congestion_t *congestion)
+{
+    const trp_payer_t self = {trp_dispatcher_ref(d, congestion->cell->id), .now = d->now};
+    const uint64_t key =
+        congestion->owed_key != 0 ? congestion->owed_key : congestion->overdrawn_key;
+    trp_wait_root_t root = {self.ref, .depth = 0};
+    congestion_expire_question(congestion);
+    if (congestion->root.depth > 0) {
+        return congestion->root;
+    }
+    if (congestion->question.root.depth > 0) {
+        return congestion->question.root;
+    }
+    if (key != 0 && trp_throttle_judge(&trp_runtime_core(d->runtime)->throttles, key, &self,
+                                       &root) == TRP_CREDIT_GO) {
+        congestion->overdrawn_key = 0;
+    }
+    return root;
+}
+
 static void congestion_fill_notice(trp_dispatcher_t *d, trp_congestion_t *congestion,
                                    uint64_t delay_ns)
 {
     const troupe_actor_t *cell = congestion->cell;
     trp_notice_t *notice = &congestion->sources.notice;
-    notice->depth = congestion->root.depth;
-    notice->root = notice->depth > 0 ? congestion->root.actor : trp_dispatcher_ref(d, cell->id);
+    const trp_wait_root_t root = congestion_notice_root(d, congestion);
+    if (root.depth != notice->depth || !troupe_ref_equal(root.actor, notice->root)) {
+        congestion->renew_at = 0;
+    }
+    notice->depth = root.depth;
+    notice->root = root.actor;
     notice->lease_ms = d->runtime->options.stall_ms;
     notice->delay_ms =
         (uint32_t)trp_min(delay_ns / TRP_NS_PER_MS + CONGESTION_DELAY_MIN_MS, UINT32_MAX);
     notice->flags = (uint16_t)((congestion_is_half_full(cell) ? TRP_NOTICE_HARD : 0) |
-                               (congestion_is_inbox(cell) ? TRP_NOTICE_INBOX : 0));
+                               (congestion_is_inbox(cell) ? TRP_NOTICE_INBOX : 0) |
+                               (root.is_asked ? TRP_NOTICE_ASKED : 0));
 }
 
 static void congestion_serve_sources(trp_dispatcher_t *d, trp_congestion_t *congestion,
@@ -259,7 +398,7 @@ static void congestion_serve_sources(trp_dispatcher_t *d, trp_congestion_t *cong
     }
     const bool was_overrun = sources->is_overrun;
     sources->is_overrun = decision->is_overrun;
-    const trp_grant_t grant = {decision->credits, decision->taken > 0,
+    const trp_grant_t grant = {decision->credits, decision->taken > 0 && congestion->owed_key == 0,
                                d->now >= congestion->renew_at ||
                                    (sources->sets != NULL && sources->is_overrun != was_overrun)};
     if (grant.must_renew) {
@@ -282,7 +421,10 @@ static void congestion_stop_measuring(trp_dispatcher_t *d, trp_congestion_t *con
     trp_alarm_cancel(d, &congestion->alarm);
     congestion_set_congested(d, congestion, false);
     congestion_set_busy(d, congestion, false);
+    (void)congestion_count_shared(d, congestion, 0);
     congestion->is_measured = false;
+    congestion->was_blocking = false;
+    congestion->overdrawn_key = 0;
     congestion->is_stalled = false;
 }
 
@@ -300,6 +442,17 @@ static void congestion_shed(trp_dispatcher_t *d, trp_congestion_t *congestion)
     }
 }
 
+/* The letters that an inbox's readers have freed since the last call. Relaxed: a counter orders nothing. */
+static uint64_t congestion_take_freed(trp_congestion_t *congestion)
+{
+    const uint64_t before = congestion->freed;
+    if (congestion_is_inbox(congestion->cell)) {
+        congestion->freed =
+            atomic_load_explicit(&congestion->cell->extra->queue->freed, memory_order_relaxed);
+    }
+    return congestion->freed - before;
+}
+
 static trp_controller_decision_t congestion_sample(trp_dispatcher_t *d,
                                                    trp_congestion_t *congestion)
 {
@@ -307,16 +460,23 @@ static trp_controller_decision_t congestion_sample(trp_dispatcher_t *d,
     const trp_controller_params_t params = congestion_params(d, cell);
     trp_controller_sample_t sample = {
         .backlog = congestion_backlog(cell),
+        .freed = congestion_take_freed(congestion),
         .now = trp_dispatcher_now(d),
         .tick_ns = congestion->tick_ns,
         .is_limiting = !trp_sources_is_empty(&congestion->sources),
         .is_half_full = congestion_is_half_full(cell),
         .was_busy = congestion->is_busy,
     };
-    const bool has_progress =
-        sample.backlog.taken != congestion->controller.sample.taken || sample.backlog.len == 0;
+    const bool has_progress = sample.backlog.taken != congestion->controller.sample.taken ||
+                              sample.freed > 0 || sample.backlog.len == 0;
     sample.is_waiting = congestion_check_waits(d, congestion, has_progress);
-    return trp_controller_step(&congestion->controller, &params, &sample);
+    congestion_update_share(d, congestion);
+    trp_controller_decision_t decision =
+        trp_controller_step(&congestion->controller, &params, &sample);
+    if (congestion->owed_key != 0) {
+        decision.credits = congestion_pass_credit(d, congestion);
+    }
+    return decision;
 }
 
 static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -333,13 +493,14 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         congestion_serve_sources(d, congestion, &decision);
     }
     const bool is_limiting = !trp_sources_is_empty(&congestion->sources);
-    congestion->is_quick = decision.taken * CONGESTION_SKIP_NS > decision.ns;
+    congestion->is_quick =
+        congestion->owed_key == 0 && decision.taken * CONGESTION_SKIP_NS > decision.ns;
     congestion->skip_size = 0;
     if (decision.taken > 0) {
         congestion->stuck_until = 0;
     }
     const bool is_stuck = d->now < congestion->stuck_until;
-    if (backlog.len == 0 && !is_limiting && !is_stuck) {
+    if (backlog.len == 0 && !is_limiting && !is_stuck && congestion->owed_key == 0) {
         congestion_stop_measuring(d, congestion);
         return;
     }
@@ -378,6 +539,8 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
                                   trp_dispatcher_now(d) - congestion->controller.sampled_at);
         const trp_controller_params_t params = congestion_params(d, cell);
         trp_controller_start(&congestion->controller, &params, congestion_backlog(cell), d->now);
+        (void)congestion_take_freed(congestion);
+        congestion->stash_balance = congestion_stash_balance(cell);
         congestion->is_quick = false;
         trp_core(d)->flow.alarms++;
         congestion_arm(d, congestion, 0);
@@ -455,6 +618,11 @@ static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
 bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
                           const trp_arrival_t *arrival)
 {
+    if (trp_id_is_ask(message->sender) &&
+        ((cell->flags & TRP_CELL_PAUSED) != 0 ||
+         (congestion_of(cell) != NULL && congestion_of(cell)->owed_key != 0))) {
+        trp_pause_note_question(d, cell, trp_message_sender(d, message));
+    }
     const size_t weight = congestion_weight(cell) + trp_message_weight(message);
     const bool is_blocked = (cell->flags & TRP_CELL_BLOCKED) != 0;
     const bool is_lossy = (arrival != NULL && arrival->is_lossy) ||
@@ -470,6 +638,7 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
     }
     trp_congestion_t *congestion = congestion_of(cell);
     const trp_backlog_t backlog = congestion_backlog(cell);
+    congestion_update_share(d, congestion);
     const bool is_high = trp_controller_has_reached(&congestion->controller, backlog, 1);
     congestion->is_stalled =
         congestion->is_stalled && backlog.taken == congestion->controller.sample.taken;
@@ -514,10 +683,12 @@ uint32_t trp_congestion_skip(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t
 bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message)
 {
     trp_congestion_t *congestion = cell->extra->congestion;
+    congestion_update_share(d, congestion);
     if (cell->mail_len >= congestion->controller.len_max ||
-        cell->mail_size >= congestion->controller.size_max || congestion->is_counted ||
-        congestion->is_stalled || !trp_sources_is_empty(&congestion->sources) ||
-        congestion_is_inbox(cell) || cell->extra->bounds.stash_len > 0) {
+        cell->mail_size >= trp_controller_size_max(&congestion->controller) ||
+        congestion->is_counted || congestion->is_stalled ||
+        !trp_sources_is_empty(&congestion->sources) || congestion_is_inbox(cell) ||
+        cell->extra->bounds.stash_len > 0) {
         return false;
     }
     congestion_exclude(d, congestion, congestion_weight(cell) + trp_message_weight(message));
@@ -534,10 +705,12 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
     if (congestion == NULL || !congestion->is_measured) {
         return;
     }
+    congestion_update_share(d, congestion);
     if (congestion_is_inbox(cell) &&
         trp_controller_has_reached(&congestion->controller, backlog, 1)) {
         congestion_set_congested(d, congestion, true);
-    } else if (backlog.len == 0 && trp_sources_is_empty(&congestion->sources)) {
+    } else if (backlog.len == 0 && congestion->owed_key == 0 &&
+               trp_sources_is_empty(&congestion->sources)) {
         congestion_set_congested(d, congestion, false);
     }
     if ((cell->flags & TRP_CELL_CONGESTED) != 0) {
@@ -547,29 +720,8 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-/* The weight that a lap has worked off. If the backlog stays level, actors answer each other, and all that they took
- * counts. A lap that added mail, as with a sender on this dispatcher, is judged by one turn. */
-static size_t congestion_lap_step(trp_dispatcher_t *d, size_t before)
+void trp_congestion_begin_runnable(trp_dispatcher_t *d)
 {
-    const size_t backlog = trp_dispatcher_backlog(d);
-    const size_t turn = d->throughput * (size_t)TRP_MESSAGE_WEIGHT;
-    const uint64_t taken = trp_balance_of(d, TRP_USER)->taken - trp_core(d)->flow.lap_taken;
-    if (backlog < before) {
-        return before - backlog;
-    }
-    return backlog - before < turn / 2 ? trp_max(taken * TRP_MESSAGE_WEIGHT, turn) : turn;
-}
-
-void trp_congestion_lap(trp_dispatcher_t *d, size_t before)
-{
-    trp_flow_control_t *flow = &trp_core(d)->flow;
-    uint64_t lap_ns = d->now - flow->lap_at;
-    size_t step = congestion_lap_step(d, before);
-    bool is_slow = lap_ns >= CONGESTION_DELAY_NS / (trp_dispatcher_backlog(d) / step + 1);
-    flow->slow_laps = is_slow ? flow->slow_laps + 1 : 0;
-    if (!is_slow || (flow->slow_laps < CONGESTION_SLOW_LAPS && lap_ns < CONGESTION_SLOW_LAP_NS)) {
-        return;
-    }
     for (troupe_actor_t *cell = d->run_first; cell != NULL; cell = cell->run_next) {
         if ((cell->flags & TRP_CELL_CONGESTED) == 0 && congestion_weight(cell) >= CONGESTION_MIN) {
             trp_congestion_begin(d, cell);
@@ -580,8 +732,9 @@ void trp_congestion_lap(trp_dispatcher_t *d, size_t before)
 void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root)
 {
     trp_congestion_t *congestion = congestion_of(cell);
-    if (congestion == NULL || (root.depth == congestion->root.depth &&
-                               troupe_ref_equal(root.actor, congestion->root.actor))) {
+    if (congestion == NULL ||
+        (root.depth == congestion->root.depth && root.is_asked == congestion->root.is_asked &&
+         troupe_ref_equal(root.actor, congestion->root.actor))) {
         return;
     }
     congestion->root = root;
@@ -591,16 +744,70 @@ void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait
     }
 }
 
+/* The asked actor is the root at first, which finds most cycles at once. If its own chain of waits turns out to be
+ * longer, that chain has another question in it, and its root is passed on. */
+void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t asked,
+                          trp_wait_root_t root)
+{
+    trp_congestion_t *congestion = congestion_of(cell);
+    const bool is_due = congestion->renew_at == 0; /* Further probes must not put the sample off. */
+    congestion_expire_question(congestion);
+    if (!troupe_ref_equal(asked, congestion->question.asked) || root.depth <= TRP_REROOT_DEPTH) {
+        root = (trp_wait_root_t){asked, .depth = TRP_REROOT_DEPTH};
+    }
+    root.is_asked = true;
+    congestion->question = (congestion_question_t){asked, root, congestion_backlog(cell).taken};
+    congestion->renew_at = 0;
+    if (!is_due) {
+        congestion_arm(d, congestion, 0);
+    }
+}
+
+void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key,
+                             trp_credit_verdict_t verdict)
+{
+    trp_congestion_t *congestion = congestion_measure(d, cell);
+    if (congestion == NULL) {
+        return;
+    }
+    congestion->overdrawn_key = key;
+    if (verdict == TRP_CREDIT_OVERDRAW) {
+        congestion->owed_key = key;
+        congestion_set_congested(d, congestion, true);
+    }
+}
+
+bool trp_congestion_take_blocking(const troupe_actor_t *cell)
+{
+    trp_congestion_t *congestion = congestion_of(cell);
+    if (!trp_congestion_limits_senders(cell) || congestion->was_blocking) {
+        return false;
+    }
+    congestion->was_blocking = trp_controller_is_idle(&congestion->controller);
+    return congestion->was_blocking;
+}
+
+void trp_congestion_on_reader_wait(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    troupe_actor_t *cell = trp_cell_find(d, TRP_PAYLOAD(uint64_t, payload, size));
+    if (cell != NULL && congestion_is_inbox(cell)) {
+        (void)congestion_measure(d, cell);
+    }
+}
+
+/* The caller drops messages, so the share for senders that wait does not apply. */
 bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
 {
     const trp_congestion_t *congestion = congestion_of(cell);
+    const trp_backlog_t backlog = congestion_backlog(cell);
     return trp_mailbox_is_full(cell) ||
            (congestion != NULL && congestion->is_measured &&
-            trp_controller_has_reached(&congestion->controller, congestion_backlog(cell), divisor));
+            (backlog.len >= congestion->controller.len_max / divisor ||
+             backlog.size >= congestion->controller.size_max / divisor));
 }
 
-/* The share is the memory that is left below 7/16 of the ceiling. So the largest backlogs shrink first, and any number
- * of them stays below the half at which senders wait. */
+/* The share is the memory that is left below the mark at which senders wait. So the largest backlogs shrink first,
+ * and any number of them slows nobody. */
 bool trp_mailbox_is_over_share(troupe_actor_t *cell)
 {
     const trp_runtime_t *runtime = cell->dispatcher->runtime;
@@ -610,7 +817,7 @@ bool trp_mailbox_is_over_share(troupe_actor_t *cell)
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     const size_t size = backlog.size + backlog.len * sizeof(trp_message_t);
     if (backlog.len < 2 || size < CONGESTION_SHARE_MIN ||
-        trp_budget_used(runtime) + size <= trp_budget_mark(runtime, TRP_MARK_LOSSY_FULL)) {
+        trp_budget_used(runtime) + size <= trp_budget_mark(runtime, TRP_MARK_PRODUCERS)) {
         return false;
     }
     const trp_congestion_t *congestion = congestion_measure(cell->dispatcher, cell);

@@ -18,6 +18,7 @@
 #ifndef TROUPE_ACTOR_FLOW_CONGESTION_H
 #define TROUPE_ACTOR_FLOW_CONGESTION_H
 
+#include "actor/flow/credits.h"
 #include "actor/flow/notice.h"
 #include "actor/scheduler/dispatcher.h"
 
@@ -45,11 +46,28 @@ uint32_t trp_congestion_skip(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t
 /* An actor that is slow or congested has had its turn, or an inbox has queued a batch. */
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell);
 
-/* A dispatcher that is behind has finished a lap, which began with that backlog. */
-void trp_congestion_lap(trp_dispatcher_t *d, size_t before);
+/* The dispatcher is slow. Makes its runnable actors congested if they have much mail. */
+void trp_congestion_begin_runnable(trp_dispatcher_t *d);
 
 /* Sets the end of the chain of waits that a paused actor is in. Its sources are told soon. */
 void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root);
+
+/* Until it takes a message, an actor that limits its senders waits for an answer of `asked`, whose own wait ends at
+ * `root`. */
+void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t asked,
+                          trp_wait_root_t root);
+
+/* The actor ignores a throttle because of a cycle. Its notices still name that wait, so that the others find the cycle
+ * too. With TRP_CREDIT_OVERDRAW it empties its mailbox for each question, which then no longer holds its senders back.
+ * So it *owes*: for as long as that throttle lasts, they get only the credit that it gets. */
+void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key,
+                             trp_credit_verdict_t verdict);
+
+/* Whether the actor is idle while it limits its senders. Returns true only once until its backlog is gone. */
+bool trp_congestion_take_blocking(const troupe_actor_t *cell);
+
+/* A task, whose payload is the id of an inbox. One of its readers lacks credit. */
+void trp_congestion_on_reader_wait(trp_dispatcher_t *d, void *payload, size_t size);
 
 bool trp_congestion_limits_senders(const troupe_actor_t *cell);
 

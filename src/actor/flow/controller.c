@@ -3,8 +3,6 @@
 
 #include "actor/flow/controller.h"
 
-#include "base/number.h"
-
 #define CONTROLLER_QUICK_NS (25 * TRP_NS_PER_MS) /* Less work sets no limit. */
 #define CONTROLLER_QUICK_SIZE_MAX ((size_t)16 * 1024 * 1024)
 #define CONTROLLER_PACE_SAMPLES 3u
@@ -43,14 +41,18 @@ void trp_controller_set_limit(trp_controller_t *controller, const trp_controller
                               uint64_t quick)
 {
     const trp_controller_pace_t *pace = &controller->pace;
-    const uint64_t quick_size = trp_min(quick * controller->mean_size, CONTROLLER_QUICK_SIZE_MAX);
+    controller->quick_size = trp_min(quick * controller->mean_size, CONTROLLER_QUICK_SIZE_MAX);
     uint64_t len = pace->ns == 0 ? params->fresh_len : params->len;
     if (pace->samples >= CONTROLLER_PACE_SAMPLES && params->follows_pace) {
         const uint64_t work = pace->taken * TRP_CONTROLLER_WORK_NS / trp_max(pace->ns, 1);
         len = trp_min(len, trp_max(work, TRP_CONTROLLER_BURST_LEN));
     }
     controller->len_max = trp_max(len, trp_min(quick, TRP_MAILBOX_LEN_MAX / 4));
-    controller->size_max = trp_min(trp_max(params->size, quick_size), params->size_cap);
+    controller->size_max = trp_min(trp_max(params->size, controller->quick_size), params->size_cap);
+    if (trp_controller_is_idle(controller)) {
+        controller->len_max = trp_max(controller->len_max, params->idle_len);
+        controller->size_max = trp_max(controller->size_max, params->idle_size);
+    }
 }
 
 void trp_controller_start(trp_controller_t *controller, const trp_controller_params_t *params,
@@ -59,6 +61,10 @@ void trp_controller_start(trp_controller_t *controller, const trp_controller_par
     controller->sample = backlog;
     controller->sampled_at = now;
     controller->progress_at = now;
+    controller->share = UINT64_MAX;
+    if (backlog.len > 0) {
+        controller->mean_size = backlog.size / backlog.len;
+    }
     controller->pace = (trp_controller_pace_t){0};
     trp_controller_set_limit(controller, params, 0);
 }
@@ -67,20 +73,22 @@ void trp_controller_start(trp_controller_t *controller, const trp_controller_par
 
 /* Grants half of the space below the limit, or else three quarters of the work that was done for the
  * sources, so that a backlog above the limit shrinks. In a mailbox that is half full, only a net
- * decrease counts. */
+ * decrease counts. A reader that is still working off an earlier batch earns the last quarter. */
 static uint64_t controller_credits(trp_controller_t *controller,
                                    const trp_controller_sample_t *sample, uint64_t taken)
 {
     const trp_backlog_t backlog = sample->backlog;
     const uint64_t before =
         controller->sample.len + (sample->is_half_full ? 0 : controller->arrived);
+    const uint64_t freed = taken == 0 && !sample->is_half_full ? sample->freed : 0;
     uint64_t space = 0;
     taken = trp_min(taken, before - trp_min(before, backlog.len));
     if (!trp_controller_has_reached(controller, backlog, 1)) {
-        space = trp_min(controller->len_max - backlog.len,
-                        (controller->size_max - backlog.size) / (controller->mean_size + 1) + 1);
+        space = trp_min(
+            controller->len_max - backlog.len,
+            (trp_controller_size_max(controller) - backlog.size) / (controller->mean_size + 1) + 1);
     }
-    const uint64_t quarters = controller->quarters + 3 * taken;
+    const uint64_t quarters = controller->quarters + 3 * taken + freed;
     controller->quarters = quarters % 4;
     return trp_max(quarters / 4, (space + 1) / 2);
 }
@@ -95,8 +103,8 @@ static void controller_limit_senders(trp_controller_t *controller,
         controller->high_at = sample->now;
     }
     decision->stays_low = sample->now >= controller->high_at + CONTROLLER_LOW_NS;
-    decision->is_overrun =
-        backlog.len / 2 >= controller->len_max || backlog.size / 2 >= controller->size_max;
+    decision->is_overrun = backlog.len / 2 >= controller->len_max ||
+                           backlog.size / 2 >= trp_controller_size_max(controller);
     decision->credits = controller_credits(controller, sample, decision->taken);
 }
 
@@ -107,10 +115,11 @@ trp_controller_decision_t trp_controller_step(trp_controller_t *controller,
     const trp_backlog_t backlog = sample->backlog;
     const uint64_t taken = (uint32_t)(backlog.taken - controller->sample.taken);
     const uint64_t ns = sample->now - controller->sampled_at;
+    controller->sampled_at = sample->now;
     if (backlog.len > 0) {
         controller->mean_size = backlog.size / backlog.len;
     }
-    if (taken > 0 || backlog.len == 0 || sample->is_waiting) {
+    if (taken > 0 || sample->freed > 0 || backlog.len == 0 || sample->is_waiting) {
         controller->progress_at = sample->now;
     }
     controller_add_pace(controller, ns, taken);
@@ -131,7 +140,6 @@ trp_controller_decision_t trp_controller_step(trp_controller_t *controller,
         controller_limit_senders(controller, sample, &decision);
     }
     controller->sample = backlog;
-    controller->sampled_at = sample->now;
     controller->arrived = 0;
     return decision;
 }

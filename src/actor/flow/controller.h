@@ -15,6 +15,7 @@
 
 #include "actor/api/mailbox.h"
 #include "base/clock.h"
+#include "base/number.h"
 
 /* Once the pace is known, the limit falls to this much work, but not below the length of a burst. */
 #define TRP_CONTROLLER_WORK_NS TRP_NS_PER_S
@@ -23,7 +24,8 @@
 #define TRP_CONTROLLER_BUSY_NS                                                                     \
     (250 * TRP_NS_PER_MS)                           /* Busy from this much work until half of it. */
 #define TRP_CONTROLLER_TICK_NS (50 * TRP_NS_PER_MS) /* The usual time between two samples. */
-#define TRP_CONTROLLER_RENEWALS 4u                  /* Per lease. */
+#define TRP_CONTROLLER_IDLE_NS (500 * TRP_NS_PER_MS) /* Idle after this long without progress. */
+#define TRP_CONTROLLER_RENEWALS 4u                   /* Per lease. */
 
 /* The differences between actors, inboxes, and mailboxes with bounds of their own. */
 typedef struct trp_controller_params {
@@ -32,11 +34,15 @@ typedef struct trp_controller_params {
     uint64_t fresh_len; /* Replaces `len` until a sample finds older mail still waiting. */
     uint64_t size_cap;  /* No pace raises the limit above this. */
     bool follows_pace;  /* Whether a slow pace lowers the limit. */
+    /* Not 0: the receiver may be collecting mail until a later message, so this is its limit while it is idle. */
+    uint64_t idle_len;
+    uint64_t idle_size;
     uint64_t stall_ns;
 } trp_controller_params_t;
 
 typedef struct trp_controller_sample {
     trp_backlog_t backlog;
+    uint64_t freed; /* Letters that readers have freed since the last sample. */
     uint64_t now;
     uint64_t tick_ns; /* The planned time since the last sample. */
     bool is_limiting; /* Some senders need credit. */
@@ -69,6 +75,8 @@ typedef struct trp_controller_pace {
 typedef struct trp_controller {
     uint64_t len_max; /* The limit. */
     uint64_t size_max;
+    uint64_t share;      /* Lowers `size_max` for senders that wait. The owner keeps it current. */
+    uint64_t quick_size; /* The bytes that the receiver works off in a few samples. */
     uint64_t mean_size;
     trp_backlog_t sample; /* The latest. */
     uint64_t sampled_at;
@@ -101,12 +109,22 @@ uint64_t trp_controller_bound_tick(uint64_t tick_ns, bool is_limiting, uint32_t 
 /* The time that `len` messages will take. */
 uint64_t trp_controller_delay_ns(const trp_controller_t *controller, uint32_t len);
 
+static inline bool trp_controller_is_idle(const trp_controller_t *controller)
+{
+    return controller->sampled_at >= controller->progress_at + TRP_CONTROLLER_IDLE_NS;
+}
+
+static inline uint64_t trp_controller_size_max(const trp_controller_t *controller)
+{
+    return trp_min(controller->size_max, controller->share);
+}
+
 /* Whether the backlog has reached 1/divisor of the limit. */
 static inline bool trp_controller_has_reached(const trp_controller_t *controller,
                                               trp_backlog_t backlog, uint32_t divisor)
 {
     return backlog.len >= controller->len_max / divisor ||
-           backlog.size >= controller->size_max / divisor;
+           backlog.size >= trp_controller_size_max(controller) / divisor;
 }
 
 #endif

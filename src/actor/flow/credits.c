@@ -13,7 +13,11 @@
 #define CREDITS_EXEMPT_NS TRP_NS_PER_S
 #define CREDITS_RECONNECT_NS (250 * TRP_NS_PER_MS) /* Limits outlast a link's reconnect. */
 #define CREDITS_DEPTH_MAX 255u                     /* A longer chain counts as a cycle. */
-#define CREDITS_REROOT_DEPTH 4u
+
+typedef struct credit_exemption {
+    troupe_ref_t actor;
+    uint64_t until;
+} credit_exemption_t;
 
 typedef struct credit {
     trp_table_entry_t entry; /* By receiver. */
@@ -22,8 +26,8 @@ typedef struct credit {
     int64_t left;
     int64_t granted; /* Since the last settlement. */
     uint64_t until;
-    troupe_ref_t exempt;
-    uint64_t exempt_until;
+    credit_exemption_t congested; /* The receiver waits for that actor's credit, */
+    credit_exemption_t asked;     /* or for its answer. */
 } credit_t;
 
 static void credit_remove(trp_credits_t *credits, credit_t *credit)
@@ -155,33 +159,50 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
 
 /* ---- waiting --------------------------------------------------------------------------------- */
 
-static bool credit_is_cycle(credit_t *credit, const trp_payer_t *payer)
+static bool credit_exempts(credit_exemption_t *exemption, const trp_payer_t *payer, bool is_cycle)
 {
-    if (!payer->is_congested) {
-        return false;
+    if (is_cycle) {
+        *exemption = (credit_exemption_t){payer->ref, payer->now + CREDITS_EXEMPT_NS};
     }
-    if (troupe_ref_equal(credit->notice.root, payer->ref) ||
-        troupe_ref_equal(credit->receiver, payer->ref) ||
-        credit->notice.depth >= CREDITS_DEPTH_MAX) {
-        credit->exempt = payer->ref;
-        credit->exempt_until = payer->now + CREDITS_EXEMPT_NS;
-    }
-    return troupe_ref_equal(credit->exempt, payer->ref) && payer->now < credit->exempt_until;
+    return troupe_ref_equal(exemption->actor, payer->ref) && payer->now < exemption->until;
 }
 
-bool trp_credits_must_wait(trp_credits_t *credits, const trp_payer_t *payer,
-                           trp_wait_root_t *ret_root)
+static bool credit_is_asking(const credit_t *credit)
+{
+    return (credit->notice.flags & TRP_NOTICE_ASKED) != 0;
+}
+
+static bool credit_awaits_answer(credit_t *credit, const trp_payer_t *payer)
+{
+    return payer->is_asked && credit_exempts(&credit->asked, payer,
+                                             credit_is_asking(credit) &&
+                                                 troupe_ref_equal(credit->notice.root, payer->ref));
+}
+
+static bool credit_is_cycle(credit_t *credit, const trp_payer_t *payer)
+{
+    const bool is_cycle =
+        (!credit_is_asking(credit) && troupe_ref_equal(credit->notice.root, payer->ref)) ||
+        troupe_ref_equal(credit->receiver, payer->ref) || credit->notice.depth >= CREDITS_DEPTH_MAX;
+    return payer->is_congested && credit_exempts(&credit->congested, payer, is_cycle);
+}
+
+trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t *payer,
+                                       trp_wait_root_t *ret_root)
 {
     const credit_t *deepest[2] = {NULL, NULL}; /* By whether it is pooled. */
     bool is_pool_open = credits->pool > credits->spent;
     if (trp_credits_left(credits) > 0) {
-        return false;
+        return TRP_CREDIT_GO;
     }
     TRP_TABLE_FOREACH (entry, &credits->receivers) {
         credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
         bool is_pooled = credit_is_pooled(credit);
         if (!is_pooled && credit->left > credits->spent) {
             continue;
+        }
+        if (credit_awaits_answer(credit, payer)) {
+            return TRP_CREDIT_OVERDRAW;
         }
         if (credit_is_cycle(credit, payer)) {
             is_pool_open = is_pool_open || is_pooled;
@@ -192,12 +213,18 @@ bool trp_credits_must_wait(trp_credits_t *credits, const trp_payer_t *payer,
     }
     const credit_t *cause = deepest[0] != NULL || is_pool_open ? deepest[0] : deepest[1];
     if (cause == NULL) {
-        return false;
+        return TRP_CREDIT_CYCLE;
+    }
+    /* If only one member of a cycle ran, all mail would gather at the next. So the next becomes the root. */
+    if (!credit_is_asking(cause) && troupe_ref_equal(cause->notice.root, payer->ref)) {
+        *ret_root = (trp_wait_root_t){cause->receiver, .depth = 1};
+        return TRP_CREDIT_WAIT;
     }
     /* A root that has left a cycle would circle in it for ever. So the payer becomes the root at each
      * power of two, as in Brent's search for cycles. */
     uint16_t depth = (uint16_t)trp_min(cause->notice.depth + 1u, CREDITS_DEPTH_MAX);
-    bool is_root = depth >= CREDITS_REROOT_DEPTH && (depth & (depth - 1)) == 0;
-    *ret_root = (trp_wait_root_t){is_root ? payer->ref : cause->notice.root, depth};
-    return true;
+    bool is_root = depth >= TRP_REROOT_DEPTH && (depth & (depth - 1)) == 0;
+    *ret_root = (trp_wait_root_t){is_root ? payer->ref : cause->notice.root, depth,
+                                  !is_root && credit_is_asking(cause)};
+    return TRP_CREDIT_WAIT;
 }

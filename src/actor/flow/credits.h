@@ -32,7 +32,15 @@ typedef struct trp_payer {
     troupe_ref_t ref;
     uint64_t now;
     bool is_congested; /* If so, others may be waiting for it. */
+    bool is_asked;     /* A question waits in its mailbox. */
 } trp_payer_t;
+
+typedef enum trp_credit_verdict {
+    TRP_CREDIT_GO,
+    TRP_CREDIT_WAIT,
+    TRP_CREDIT_CYCLE,    /* It goes on, because a receiver waits for its credit. */
+    TRP_CREDIT_OVERDRAW, /* A receiver waits for the payer's answer. See trp_congestion_overdraw. */
+} trp_credit_verdict_t;
 
 void trp_credits_init(trp_credits_t *credits, uint64_t seed, uint64_t now);
 void trp_credits_fini(trp_credits_t *credits);
@@ -54,7 +62,7 @@ static inline int64_t trp_credits_left(const trp_credits_t *credits)
 }
 
 /* Whether the payer must wait, and for which actor. It never waits for a receiver that waits for it in turn. */
-bool trp_credits_must_wait(trp_credits_t *credits, const trp_payer_t *payer,
-                           trp_wait_root_t *ret_root);
+trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t *payer,
+                                       trp_wait_root_t *ret_root);
 
 #endif

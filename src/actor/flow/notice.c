@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/behavior/ask_probe.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"
@@ -26,6 +27,8 @@ static void notice_take(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *
         trp_pause_take_notice(d, node, notice, text);
     } else if (notice->kind == TRP_NOTICE_STALLED && text.size > 0) {
         trp_events_stalled(d, (troupe_ref_t){node, notice->receiver}, text);
+    } else if (notice->kind == TRP_NOTICE_PROBE || notice->kind == TRP_NOTICE_BLOCKED) {
+        trp_ask_probe_take(d, notice, text);
     } else if ((notice->kind == TRP_NOTICE_REPLIES || notice->kind == TRP_NOTICE_FETCH) &&
                index < d->runtime->len) {
         const trp_notice_request_t request = {node, *notice};

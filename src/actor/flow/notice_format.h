@@ -17,6 +17,10 @@ typedef enum trp_notice_kind {
     TRP_NOTICE_FETCH =
         5, /* To a receiver: asks for the names of the set `subject`, from number `credits` on. */
     TRP_NOTICE_NAMES = 6, /* The answer, followed by those names. The set has `members` in all. */
+    /* To the ask or actor `receiver`: it waits for the actor `subject` of the node `group`, which waits for credit.
+     * `credits` counts the hops. Followed by the paths of the actors on the way. See behavior/ask_probe.h. */
+    TRP_NOTICE_PROBE = 7,
+    TRP_NOTICE_BLOCKED = 8, /* To the root: a probe that has ended. */
 } trp_notice_kind_t;
 
 #define TRP_NOTICE_TEXT_SIZE_MAX 2048u
@@ -25,13 +29,18 @@ enum {
     TRP_NOTICE_HARD = 1 << 0, /* The mailbox is half full. */
     TRP_NOTICE_INBOX = 1 << 1,
     TRP_NOTICE_PAGE_END = 1 << 2, /* The last answer to one TRP_NOTICE_FETCH. */
+    TRP_NOTICE_ASKED = 1 << 3,    /* The root is awaited for its answer, and not for its credit. */
 };
 
 /* The actor at the end of a chain of waits, and the number of waits that lead there. */
 typedef struct trp_wait_root {
     troupe_ref_t actor;
     uint16_t depth;
+    bool is_asked; /* TRP_NOTICE_ASKED */
 } trp_wait_root_t;
+
+/* At this depth, and at each further power of two, a waiting actor names itself as the root. */
+#define TRP_REROOT_DEPTH 4u
 
 /* Crosses links: fixed layout. Release 0.2 knows only the fields before `receiver`. */
 typedef struct trp_notice {

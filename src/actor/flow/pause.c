@@ -5,6 +5,7 @@
 
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
+#include "actor/behavior/ask_probe.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
@@ -53,10 +54,31 @@ static void pause_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
+/* The count of taken messages, with those of the running activation. */
+static uint32_t pause_taken(trp_dispatcher_t *d, const troupe_actor_t *cell)
+{
+    const uint64_t running =
+        d->current == cell ? trp_balance_of(d, TRP_USER)->taken - d->turn_base : 0;
+    return cell->extra->taken + (uint32_t)running;
+}
+
+static void pause_set_asked(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t position)
+{
+    cell->extra->pause.is_asked = true;
+    cell->extra->pause.asked_until = pause_taken(d, cell) + position;
+}
+
+/* An actor overdraws only until it has reached the question. Otherwise one that feeds itself would flood the asker. */
+static bool pause_is_asked(trp_dispatcher_t *d, const troupe_actor_t *cell)
+{
+    return cell->extra != NULL && cell->extra->pause.is_asked &&
+           cell->extra->pause.asked_until - pause_taken(d, cell) - 1 <= cell->mail_len;
+}
+
 static trp_payer_t pause_payer(trp_dispatcher_t *d, const troupe_actor_t *cell)
 {
     return (trp_payer_t){trp_dispatcher_ref(d, cell->id), trp_dispatcher_now(d),
-                         trp_congestion_limits_senders(cell)};
+                         trp_congestion_limits_senders(cell), pause_is_asked(d, cell)};
 }
 
 /* Sends in a row to one destination are charged in batches: in advance, or afterwards if the actor is deep in debt and
@@ -107,6 +129,9 @@ static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_des
     if (spending.short_key == 0 || trp_extra_get(cell) == NULL) {
         return;
     }
+    if (spending.overdrawn_key != 0) {
+        trp_congestion_overdraw(d, cell, spending.overdrawn_key, spending.verdict);
+    }
     trp_pause_t *pause = &cell->extra->pause;
     pause->sent_at = spending.payer.now;
     if (!is_reply && (cell->flags & (TRP_CELL_ENTITY | TRP_CELL_ATTACHED)) == 0) {
@@ -117,6 +142,8 @@ static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_des
         pause_leave(d, cell);
         trp_list_push_back(queue, &pause->link);
         pause->debt = spending.debt;
+        pause->wait_key = spending.wait_key;
+        pause->probe_at = trp_max(pause->probe_at, d->now + TRP_ASK_PROBE_NS);
         cell->flags |= TRP_CELL_PAUSED;
         trp_core(d)->parked++;
         d->attention = d->attention || d->current == cell;
@@ -154,19 +181,57 @@ void trp_pause_charge(trp_dispatcher_t *d, uint64_t actor, uint64_t key)
 
 /* ---- resuming -------------------------------------------------------------------------------- */
 
-/* Whether a paused actor is in a cycle, and must run although there is no credit. */
-static bool pause_is_cycle(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key)
+static void pause_resume(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    pause_leave(d, cell);
+    cell->extra->pause.sent_at = trp_dispatcher_now(d);
+}
+
+/* Whether a paused actor must go on waiting. In a cycle it runs, although there is no credit. */
+static bool pause_must_wait(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t *ret_root)
 {
     const trp_payer_t payer = pause_payer(d, cell);
+    const uint64_t key = cell->extra->pause.wait_key;
+    const trp_credit_verdict_t verdict =
+        trp_throttle_judge(pause_throttles(d), key, &payer, ret_root);
+    if (verdict == TRP_CREDIT_WAIT) {
+        trp_congestion_set_root(d, cell, *ret_root);
+    } else if (verdict != TRP_CREDIT_GO) {
+        trp_congestion_overdraw(d, cell, key, verdict);
+    }
+    return verdict == TRP_CREDIT_WAIT;
+}
+
+static bool pause_is_cycle(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    const bool may_probe = cell->head != NULL && d->now >= cell->extra->pause.probe_at;
     trp_wait_root_t root;
-    if (!payer.is_congested) {
+    if (!may_probe && !trp_congestion_limits_senders(cell) && !pause_is_asked(d, cell)) {
         return false;
     }
-    if (!trp_throttle_must_wait(pause_throttles(d), key, &payer, &root)) {
+    if (!pause_must_wait(d, cell, &root)) {
         return true;
     }
-    trp_congestion_set_root(d, cell, root);
+    if (may_probe && trp_ask_probe_mail(d, cell, root)) {
+        pause_set_asked(d, cell, cell->mail_len);
+    }
     return false;
+}
+
+/* Only the first question is probed at once, so that a busy server sends few probes. */
+void trp_pause_note_question(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t asker)
+{
+    const bool is_first = !pause_is_asked(d, cell);
+    trp_wait_root_t root;
+    pause_set_asked(d, cell, cell->mail_len + 1);
+    if (!is_first || (cell->flags & TRP_CELL_PAUSED) == 0) {
+        return;
+    }
+    if (pause_must_wait(d, cell, &root)) {
+        trp_ask_probe(d, cell, root, asker);
+    } else {
+        pause_resume(d, cell);
+    }
 }
 
 static void pause_on_credit(trp_dispatcher_t *d, void *payload, size_t size)
@@ -183,9 +248,8 @@ static void pause_on_credit(trp_dispatcher_t *d, void *payload, size_t size)
         if (left > 0 && resumed++ == left) {
             break;
         }
-        if (left > 0 || pause_is_cycle(d, cell, key)) {
-            pause_leave(d, cell);
-            cell->extra->pause.sent_at = trp_dispatcher_now(d);
+        if (left > 0 || pause_is_cycle(d, cell)) {
+            pause_resume(d, cell);
             trp_mailbox_kick(d, cell);
         }
     }

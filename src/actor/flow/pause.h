@@ -24,4 +24,8 @@ void trp_pause_end(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* After the dispatcher has ended. */
 void trp_pause_fini(trp_dispatcher_t *d);
 
+/* A question is about to enter the mailbox of an actor that is paused, or owes credit. The actor may be resumed, and
+ * the caller must then schedule it. */
+void trp_pause_note_question(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t asker);
+
 #endif

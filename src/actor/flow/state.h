@@ -28,6 +28,11 @@ typedef struct trp_pause {
     int64_t debt;         /* The throttle's debt when it was paused. */
     uint64_t sent_at;     /* The time of its last send without credit. */
     uint64_t short_key;   /* The key of the throttle that lacked it. */
+    uint64_t wait_key;    /* The key of the throttle that it was paused for. */
+    uint64_t probe_at;    /* The earliest time to probe the questions in its mailbox. */
+    uint32_t
+        asked_until; /* With `is_asked`: the count of taken messages that includes its last known question. */
+    bool is_asked;
 } trp_pause_t;
 
 /* ---- the memory budget (budget.c) ------------------------------------------------------------ */
@@ -43,6 +48,9 @@ typedef struct trp_budget {
     _Atomic uint32_t deferrals;
     _Atomic bool is_stalled;
     _Atomic bool has_refused;
+    _Atomic bool has_paused; /* The intake, since use was last below half. */
+    trp_log_limit_t pause_log;
+    _Atomic size_t backlogs; /* The bytes of the backlogs that share the memory (congestion.c). */
 } trp_budget_t;
 
 /* An actor can be parked only after it has sent. Other actors of its behavior are expected to send as much, and are
@@ -105,10 +113,13 @@ typedef struct trp_flow_control {
     /* congestion.c */
     uint32_t congested_len;
     trp_list_t congestions;
+    uint64_t slow_clients_at; /* No slow client may pace its senders before this time. */
+    /* scheduler/lap.c */
     uint64_t lap_at;    /* When the last lap of a dispatcher that is behind began. */
     uint64_t lap_taken; /* The count of taken messages at that time. */
     uint32_t slow_laps;
-    uint64_t slow_clients_at; /* No slow client may pace its senders before this time. */
+    /* behavior/ask_probe.c */
+    trp_log_limit_t blocked_log;
     /* pause.c */
     bool is_settling;
     uint32_t prepaid;     /* Sends that are paid for. */

@@ -334,8 +334,15 @@ static void throttle_spend(throttle_t *throttle, bool is_reply, trp_spending_t *
         return;
     }
     credits->spent++;
-    if (-trp_credits_left(credits) > spending->debt &&
-        trp_credits_must_wait(credits, &spending->payer, &spending->root)) {
+    if (-trp_credits_left(credits) <= spending->debt) {
+        return;
+    }
+    const trp_credit_verdict_t verdict =
+        trp_credits_judge(credits, &spending->payer, &spending->root);
+    if (verdict != TRP_CREDIT_WAIT) {
+        spending->verdict = verdict;
+        spending->overdrawn_key = throttle->waiters.key;
+    } else {
         spending->wait_key = throttle->waiters.key;
         spending->debt = -trp_credits_left(credits);
         throttle->waiters.dispatchers[index / 64] |= UINT64_C(1) << index % 64;
@@ -401,32 +408,42 @@ int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dis
     return left;
 }
 
-bool trp_throttle_must_wait(trp_throttles_t *throttles, uint64_t key, const trp_payer_t *payer,
-                            trp_wait_root_t *ret_root)
+int64_t trp_throttle_peek(trp_throttles_t *throttles, uint64_t key)
+{
+    pthread_mutex_lock(&throttles->mutex);
+    const throttle_t *throttle = throttle_find(throttles, key);
+    const int64_t left = throttle != NULL ? trp_credits_left(&throttle->credits) : INT64_MAX;
+    pthread_mutex_unlock(&throttles->mutex);
+    return left <= UINT32_MAX ? left : INT64_MAX;
+}
+
+trp_credit_verdict_t trp_throttle_judge(trp_throttles_t *throttles, uint64_t key,
+                                        const trp_payer_t *payer, trp_wait_root_t *ret_root)
 {
     pthread_mutex_lock(&throttles->mutex);
     throttle_t *throttle = throttle_find(throttles, key);
-    bool must_wait = throttle != NULL && trp_credits_must_wait(&throttle->credits, payer, ret_root);
+    const trp_credit_verdict_t verdict =
+        throttle != NULL ? trp_credits_judge(&throttle->credits, payer, ret_root) : TRP_CREDIT_GO;
     pthread_mutex_unlock(&throttles->mutex);
-    return must_wait;
+    return verdict;
 }
 
 /* ---- threads --------------------------------------------------------------------------------- */
 
-bool trp_throttle_reader_waits(trp_throttles_t *throttles, const trp_payer_t *inbox,
-                               trp_wait_root_t *ret_root)
+uint64_t trp_throttle_take_reader(trp_throttles_t *throttles, uint64_t inbox)
 {
     uint64_t key = 0;
     pthread_mutex_lock(&throttles->mutex);
-    bool has_waited = trp_map_remove(&throttles->readers, inbox->ref.id, &key);
+    (void)trp_map_remove(&throttles->readers, inbox, &key);
     pthread_mutex_unlock(&throttles->mutex);
-    return has_waited && trp_throttle_must_wait(throttles, key, inbox, ret_root);
+    return key;
 }
 
 /* The first throttle that the thread must wait for, or NULL. In the search for cycles, the thread stands for the
  * inbox that it has read last. It may overdraw a receiver that waits for that inbox by THROTTLE_CYCLE_SENDS. In the
- * name of a congested inbox, it may send only as many messages as it has read. */
-static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
+ * name of a congested inbox, it may send only as many messages as it has read. `short_key` gets the key of a
+ * throttle that the thread waits for, or overdraws in a cycle. */
+static throttle_t *throttle_find_closed(const throttle_matches_t *matches, uint64_t *short_key)
 {
     trp_wait_root_t root;
     for (throttle_t *throttle = matches->first; throttle != NULL; throttle = throttle->next_match) {
@@ -434,10 +451,14 @@ static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
             continue;
         }
         int64_t floor = throttle == matches->of_sender ? 0 : -THROTTLE_CYCLE_SENDS;
-        const trp_payer_t payer = {trp_inbox_reader.inbox, trp_clock_now(),
-                                   trp_inbox_reader.inbox.id != 0 &&
-                                       trp_inbox_reader.unanswered > floor};
-        if (trp_credits_must_wait(&throttle->credits, &payer, &root)) {
+        const bool is_reading =
+            trp_inbox_reader.inbox.id != 0 && trp_inbox_reader.unanswered > floor;
+        const trp_payer_t payer = {trp_inbox_reader.inbox, trp_clock_now(), is_reading, is_reading};
+        const trp_credit_verdict_t verdict = trp_credits_judge(&throttle->credits, &payer, &root);
+        if (verdict != TRP_CREDIT_GO) {
+            *short_key = throttle->waiters.key;
+        }
+        if (verdict == TRP_CREDIT_WAIT) {
             return throttle;
         }
     }
@@ -464,16 +485,20 @@ static void throttle_await(trp_throttles_t *throttles, throttle_t *throttle, uin
 }
 
 troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to,
-                               uint64_t sender, uint64_t deadline_ns)
+                               uint64_t sender, uint64_t deadline_ns, bool *ret_is_new)
 {
     throttle_matches_t matches;
     throttle_t *closed = NULL;
+    *ret_is_new = false;
     pthread_mutex_lock(&throttles->mutex);
     for (;; throttle_await(throttles, closed, deadline_ns)) {
         throttle_match(throttles, to, sender, &matches);
-        closed = throttle_find_closed(&matches);
-        if (closed != NULL && trp_inbox_reader.inbox.node == throttles->runtime->uid) {
-            (void)!trp_map_put(&throttles->readers, trp_inbox_reader.inbox.id, closed->waiters.key);
+        uint64_t short_key = 0;
+        closed = throttle_find_closed(&matches, &short_key);
+        if (short_key != 0 && trp_inbox_reader.inbox.node == throttles->runtime->uid) {
+            *ret_is_new =
+                *ret_is_new || trp_map_find(&throttles->readers, trp_inbox_reader.inbox.id) == NULL;
+            (void)!trp_map_put(&throttles->readers, trp_inbox_reader.inbox.id, short_key);
         }
         if (closed == NULL || throttles->is_closed || trp_clock_now() >= deadline_ns) {
             break;
@@ -508,7 +533,7 @@ bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *t
     throttle_matches_t matches;
     pthread_mutex_lock(&throttles->mutex);
     throttle_match(throttles, to, sender, &matches);
-    bool is_open = throttle_find_closed(&matches) == NULL;
+    bool is_open = throttle_find_closed(&matches, &(uint64_t){0}) == NULL;
     pthread_mutex_unlock(&throttles->mutex);
     return is_open;
 }

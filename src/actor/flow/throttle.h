@@ -69,6 +69,8 @@ typedef struct trp_spending {
     uint64_t wait_key;  /* The throttle to wait for, or 0. */
     int64_t debt;       /* That throttle's debt. */
     trp_wait_root_t root;
+    uint64_t overdrawn_key;       /* A throttle that is ignored because of a cycle, or 0. */
+    trp_credit_verdict_t verdict; /* That throttle's. */
     bool must_tell; /* The receiver is an inbox, and must learn that replies fill it. */
 } trp_spending_t;
 
@@ -81,18 +83,19 @@ void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to,
 /* The sends that a throttle allows now. If it has no receiver left, returns INT64_MAX and stops notifying that
  * dispatcher. */
 int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dispatcher);
-bool trp_throttle_must_wait(trp_throttles_t *throttles, uint64_t key, const trp_payer_t *payer,
-                            trp_wait_root_t *ret_root);
+/* The same for a caller that has no paused actors. */
+int64_t trp_throttle_peek(trp_throttles_t *throttles, uint64_t key);
+trp_credit_verdict_t trp_throttle_judge(trp_throttles_t *throttles, uint64_t key,
+                                        const trp_payer_t *payer, trp_wait_root_t *ret_root);
 
-/* As trp_external_pace. */
+/* As trp_external_pace. `ret_is_new` is always set: whether trp_throttle_take_reader has news for the thread's inbox. */
 troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to,
-                               uint64_t sender, uint64_t deadline_ns);
+                               uint64_t sender, uint64_t deadline_ns, bool *ret_is_new);
 /* Charges a thread's reply. True: the receiver is an inbox, and must learn that replies fill it. */
 bool trp_throttle_charge_reply(trp_throttles_t *throttles, const trp_destination_t *to);
 /* As trp_external_has_credit. */
 bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender);
-/* Whether a reader of the inbox has had to wait since the last call. */
-bool trp_throttle_reader_waits(trp_throttles_t *throttles, const trp_payer_t *inbox,
-                               trp_wait_root_t *ret_root);
+/* The key of a throttle that has lacked credit for a reader of the inbox since the last call, or 0. */
+uint64_t trp_throttle_take_reader(trp_throttles_t *throttles, uint64_t inbox);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "actor/api/budget.h"
+#include "actor/api/marks.h"
 #include "actor/api/message.h"
 #include "actor/memory/pool.h"
 #include "base/assert.h"

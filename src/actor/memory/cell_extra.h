@@ -105,9 +105,10 @@ struct trp_extra {
     uint32_t
         put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
-    bool is_asked;   /* The open handler serves an ask or a call. */
-    bool is_serving; /* It serves a call or a consumer's entry. */
-    uint8_t aborted; /* trp_aborted_t */
+    bool is_asked;      /* The open handler serves an ask or a call. */
+    bool is_serving;    /* It serves a call or a consumer's entry. */
+    uint8_t aborted;    /* trp_aborted_t */
+    troupe_ref_t asker; /* With `is_asked`. */
     trp_alarm_t hold;
     trp_open_handler_t handler;
     /* delivery/mailbox.c */

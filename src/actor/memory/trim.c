@@ -5,7 +5,7 @@
 
 #include "actor/memory/trim.h"
 
-#include "actor/api/budget.h"
+#include "actor/api/marks.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/array.h"
 #include "base/memory.h"

@@ -12,6 +12,7 @@
 #include "actor/delivery/deliver.h"
 #include "actor/flow/congestion.h"
 #include "actor/scheduler/activation.h"
+#include "actor/scheduler/lap.h"
 #include "actor/scheduler/watchdog.h"
 #include "base/assert.h"
 #include "base/cancel.h"
@@ -341,7 +342,7 @@ static bool round_behind(trp_dispatcher_t *d)
     size_t done = core->backlog_before > trp_dispatcher_backlog(d)
                       ? core->backlog_before - trp_dispatcher_backlog(d)
                       : 0;
-    trp_congestion_lap(d, core->backlog_before);
+    trp_lap_end(d, core->backlog_before);
     core->debt = done > 0 && done < core->debt ? core->debt - done : 0;
     bool worked = false;
     if (core->debt == 0) {

@@ -7,6 +7,7 @@
 
 #include "actor/api/budget.h"
 #include "actor/api/send.h"
+#include "actor/flow/congestion.h"
 #include "actor/flow/notice.h"
 #include "actor/threads/post.h"
 #include "base/assert.h"
@@ -181,8 +182,16 @@ troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *
     if (!trp_throttle_may_apply(runtime, to, sender)) {
         return TROUPE_OK;
     }
-    return trp_throttle_wait(&trp_runtime_core(runtime)->throttles, to, sender,
-                             trp_external_is_inside(runtime) ? 0 : deadline_ns);
+    bool is_new = false;
+    const troupe_err_t err =
+        trp_throttle_wait(&trp_runtime_core(runtime)->throttles, to, sender,
+                          trp_external_is_inside(runtime) ? 0 : deadline_ns, &is_new);
+    if (is_new) {
+        const uint64_t inbox = trp_inbox_reader.inbox.id;
+        (void)!trp_runtime_post(runtime, trp_id_dispatcher(inbox), trp_congestion_on_reader_wait,
+                                &inbox, sizeof(inbox));
+    }
+    return err;
 }
 
 /* A callback that uses a port is treated as an actor. */

@@ -74,7 +74,8 @@ static void inbox_destroy(trp_handle_t *handle)
     troupe_inbox_t *inbox = TRP_CONTAINER_OF(handle, troupe_inbox_t, handle);
     (void)pthread_cond_destroy(&inbox->stopped);
     (void)pthread_mutex_destroy(&inbox->queue.mutex);
-    trp_free(inbox);
+    _Static_assert(offsetof(troupe_inbox_t, queue) == 0, "the queue frees the inbox");
+    trp_letter_queue_count_freed(&inbox->queue, 0 - inbox->queue.lent);
 }
 
 /* Once the actor is gone, the shared counters stand in for its dispatcher's. */
@@ -512,6 +513,7 @@ static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters,
             return *len > 0 ? TROUPE_OK : TROUPE_ENOMEM;
         }
         uint64_t at = 0;
+        size_t size = 0;
         uint32_t left =
             trp_letter_queue_take(queue, trp_min(len_max - *len, inbox->spare_len), &at);
         for (; left > 0; left--, at++) {
@@ -530,9 +532,13 @@ static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters,
                 }
                 (*requests)++;
             }
-            letters[*len] = inbox->spares[--inbox->spare_len];
-            trp_letter_init(letters[(*len)++], inbox->runtime, message);
+            troupe_letter_t *letter = inbox->spares[--inbox->spare_len];
+            trp_letter_init(letter, inbox->runtime, message);
+            letter->queue = queue;
+            letters[(*len)++] = letter;
+            size += message->size;
         }
+        trp_letter_count_kept(inbox->runtime, size);
     }
     return TROUPE_OK;
 }
@@ -557,6 +563,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
         if (*len > 0) {
             trp_link_wait_note(&inbox->handle, ret_letters[0]->message);
         }
+        inbox->queue.lent += *len;
         inbox->queue.reader = pthread_self();
         trp_inbox_reader.inbox = inbox->ref;
         trp_inbox_reader.unanswered = (int64_t)*len;

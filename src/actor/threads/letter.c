@@ -5,17 +5,10 @@
 
 #include "actor/api/mailbox.h"
 #include "actor/behavior/shedding.h"
+#include "actor/threads/letter_queue.h"
 
 _Static_assert(sizeof(troupe_letter_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
                "a letter is a smallest block");
-
-void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime, trp_message_t *message)
-{
-    trp_message_show(runtime->dispatchers[0], message,
-                     &letter->view); /* It reads only the node's uid. */
-    letter->message = message;
-    letter->runtime = runtime;
-}
 
 void trp_messages_free(trp_runtime_t *runtime, trp_message_t *first)
 {
@@ -45,6 +38,8 @@ void troupe_letters_free(troupe_letter_t **letters, size_t len)
     size_t at = 0;
     while (letters != NULL && at < len) {
         trp_runtime_t *runtime = NULL;
+        trp_letter_queue_t *queue = NULL;
+        size_t size = 0;
         uint32_t used = 0;
         for (; at < len && used < TRP_LETTER_BATCH; at++) {
             troupe_letter_t *letter = letters[at];
@@ -52,13 +47,19 @@ void troupe_letters_free(troupe_letter_t **letters, size_t len)
                 letters[at] = NULL;
                 continue;
             }
-            if (runtime != NULL && letter->runtime != runtime) {
+            if (runtime != NULL && (letter->runtime != runtime || letter->queue != queue)) {
                 break;
             }
             runtime = letter->runtime;
+            queue = letter->queue;
+            size += letter->message->size;
             blocks[used++] = trp_letter_release(letter->message);
             blocks[used++] = (trp_block_t){letter, 0};
             letters[at] = NULL;
+        }
+        if (queue != NULL) {
+            trp_letter_count_kept(runtime, 0 - size);
+            trp_letter_queue_count_freed(queue, used / 2);
         }
         if (runtime != NULL) {
             trp_depot_put_many(runtime->depot, blocks, used);

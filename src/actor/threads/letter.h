@@ -11,13 +11,28 @@
 
 #include <troupe/inbox.h>
 
+#include "actor/api/mailbox.h"
 #include "actor/runtime.h"
 
 #define TRP_LETTER_BATCH                                                                           \
     256u /* Blocks that are taken from the depot, or given back, under one lock. */
 
 /* Fills a letter that is a block of the smallest class, or lies on the stack. Takes no reference. */
-void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime, trp_message_t *message);
+static inline void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime,
+                                   trp_message_t *message)
+{
+    trp_message_show(runtime->dispatchers[0], message,
+                     &letter->view); /* It reads only the node's uid. */
+    letter->message = message;
+    letter->runtime = runtime;
+    letter->queue = NULL;
+}
+
+/* Adds to the bytes in the letters that the program has taken from inboxes. Relaxed: the sum orders nothing. */
+static inline void trp_letter_count_kept(trp_runtime_t *runtime, size_t size)
+{
+    atomic_fetch_add_explicit(&trp_runtime_core(runtime)->letters_size, size, memory_order_relaxed);
+}
 
 /* Releases a message's shared body, and returns the block that the caller must give to the depot. */
 static inline trp_block_t trp_letter_release(trp_message_t *message)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "actor/api/send.h"
+#include "actor/scheduler/dispatcher.h"
 #include "actor/threads/letter.h"
 #include "actor/threads/link_wait.h"
 #include "base/cancel.h"
@@ -21,6 +22,7 @@ typedef struct ask_wait {
     troupe_err_t err;
     trp_latch_t latch;
     uint64_t ask_id;
+    troupe_ref_t reader;        /* The inbox that the thread has read last. */
     trp_link_wait_t *link_wait; /* Not NULL: the thread may sleep there, and not at the latch. */
 } ask_wait_t;
 
@@ -147,6 +149,10 @@ static void asker_start(troupe_actor_t *self, void *context)
     }
     if (asker->ask_id != 0) {
         (void)trp_ask_on_abandon(self, asker_on_abandon);
+        if (asker->reader.id != 0 && asker->reader.id != self->id) {
+            trp_ask_table_set_waiter(&trp_core(self->dispatcher)->asks, asker->ask_id,
+                                     asker->reader);
+        }
     }
     start->err = ask->start(self, asker->ask_id, ask->context);
     if (start->err != TROUPE_OK && asker->ask_id != 0) {
@@ -235,6 +241,7 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     (void)pthread_mutex_init(&asker->mutex, NULL);
     trp_latch_init(&asker->latch);
     asker->ask = ask;
+    asker->reader = trp_inbox_reader.inbox;
     asker->err = TROUPE_ETIMEOUT;
     const trp_task_t task = {asker_on_task, asker_on_task_abandon, &asker, sizeof(asker)};
     trp_link_wait_t *link_wait = &trp_runtime_core(runtime)->link_wait;

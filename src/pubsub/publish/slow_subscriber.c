@@ -161,6 +161,7 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
     /* A smaller bound of the subscriber's own would drop the newest. */
     bool has_dropped = false;
     while (subscription->slow == TROUPE_SLOW_DROP_OLDEST && trp_mailbox_is_full(cell) &&
+           !trp_budget_spares_lossy(cell) &&
            slow_subscriber_drop_oldest(d, topic, subscription, cell)) {
         has_dropped = true;
     }

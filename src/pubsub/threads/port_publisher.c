@@ -235,8 +235,7 @@ static bool port_remind(troupe_actor_t *cell)
 }
 
 /* When memory is short, the node stops reading its links and ports. A flooding link takes all memory that becomes free
- * before a waiting port looks again. So a port gets one turn whenever reading has resumed and stopped again, unless
- * more than 13/16 of the memory is in use. */
+ * before a waiting port looks again. So a port gets one turn whenever reading has resumed and stopped again. */
 static bool port_must_wait(trp_runtime_t *runtime, trp_port_publisher_t *publisher)
 {
     if (!trp_is_throttled(runtime) || !trp_budget_must_wait(runtime, TRP_BUDGET_INTAKE)) {
@@ -244,8 +243,7 @@ static bool port_must_wait(trp_runtime_t *runtime, trp_port_publisher_t *publish
     }
     const uint64_t last_pause_ns = publisher->intake_pause_ns;
     publisher->intake_pause_ns = trp_budget_intake_paused_at(runtime);
-    return publisher->intake_pause_ns == last_pause_ns ||
-           trp_budget_used(runtime) > trp_budget_mark(runtime, TRP_MARK_PORTS);
+    return publisher->intake_pause_ns == last_pause_ns;
 }
 
 /* Publishes until the buffers are empty or the actor is to be parked. */

@@ -72,6 +72,7 @@ struct troupe_slot {
     trp_sleeper_t *sleeper;
     trp_slot_fn done; /* The completion callback; may be NULL. */
     trp_attempt_t attempt;
+    troupe_ref_t reader; /* The inbox that the calling thread had read last. */
     /* The outcome. */
     troupe_err_t error;   /* Not OK: there is no answer. */
     troupe_ref_t servant; /* The answer's sender. */

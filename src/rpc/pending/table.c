@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/hash.h"
@@ -110,6 +111,7 @@ static bool slot_set(troupe_slot_t *slot, const trp_inflight_t *inflight,
                      const trp_attempt_t *attempt)
 {
     slot->servant = troupe_ref_none();
+    slot->reader = trp_inbox_reader.inbox;
     slot->inflight.proxy = inflight->proxy;
     slot->inflight.method = inflight->method;
     slot->inflight.begun_ns = inflight->begun_ns;
@@ -273,6 +275,16 @@ bool trp_pending_table_answer(trp_pending_table_t *pending, const trp_caller_ans
     trp_free(copied.data);
     pending_notify(wakeup);
     return slot != NULL;
+}
+
+troupe_ref_t trp_pending_table_reader(trp_pending_table_t *pending, uint64_t id)
+{
+    trp_pending_table_shard_t *shard = &pending->shards[trp_pending_table_id_shard(id)];
+    (void)pthread_mutex_lock(&shard->mutex);
+    const troupe_slot_t *slot = trp_pending_table_shard_find(shard, id);
+    const troupe_ref_t reader = slot != NULL ? slot->reader : troupe_ref_none();
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return reader;
 }
 
 bool trp_slot_abandon(troupe_slot_t *slot, uint64_t *ret_id, troupe_ref_t *ret_servant)

@@ -54,6 +54,9 @@ uint64_t trp_pending_table_renew(troupe_slot_t *slot, troupe_ref_t servant, uint
 /* Gives a waiting slot a new id. With the shard's lock held, as in `retry`. */
 void trp_slot_renew_id(troupe_slot_t *slot);
 
+/* The `reader` of the waiting slot with that id, or no actor. */
+troupe_ref_t trp_pending_table_reader(trp_pending_table_t *pending, uint64_t id);
+
 /* Delivers an answer to the slot with its id. False: no such slot is waiting. */
 bool trp_pending_table_answer(trp_pending_table_t *pending, const trp_caller_answer_t *answer);
 /* Fails a waiting slot. False: it had completed. The caller must own the slot. */

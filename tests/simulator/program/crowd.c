@@ -143,6 +143,7 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
                  ? TROUPE_OK
                  : troupe_timer_once(self, 1, CROWD_STASH_MS, TROUPE_TYPE_TEXT, "", 0));
         reader->has_stashed = true;
+        crowds_seen++; /* Its timer may wait behind seconds of such work. */
         MUST(troupe_stash(self));
     } else {
         reader_see(reader, message->body);

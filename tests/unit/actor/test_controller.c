@@ -80,7 +80,6 @@ static void for_each_model(void (*check)(model_t *model))
                     .tick_ns = TRP_NS_PER_MS,
                     .is_limiting = true};
                 trp_controller_start(&model.controller, &model.params, model.sample.backlog, 0);
-                model.controller.mean_size = size;
                 check(&model);
             }
         }

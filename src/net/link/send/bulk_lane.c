@@ -225,7 +225,7 @@ static bool bulk_lane_must_wait(trp_link_t *link, trp_peer_t *peer, const trp_ch
     const trp_budget_verdict_t verdict =
         trp_budget_clock_step(&waiting->clock, used, link->now, stall_ns);
     if (verdict.may_relent && budget->used == 0 && atomic_load(&peer->late.size) == 0 &&
-        used + chunk->size <= trp_budget_mark(runtime, TRP_MARK_LARGE_BODY)) {
+        used + chunk->size <= trp_budget_mark(runtime, TRP_MARK_CEILING)) {
         waiting->clock.lowest = SIZE_MAX;
         return false;
     }
