@@ -15,7 +15,7 @@ static struct counts {
     uint64_t accepted;
     uint64_t refused;
     bool is_ready;
-    troupe_letter_t *kept[2 * MEMORY / TILE_SIZE];
+    troupe_letter_t *kept[16384];
     size_t kept_len;
 } seen;
 
@@ -376,6 +376,37 @@ static void a_callback_that_passes_its_message_on_is_not_refused(void)
     end();
 }
 
+static troupe_err_t late_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                 const troupe_message_t *message TRP_UNUSED)
+{
+    while (!seen.is_ready) {
+        stage_sleep(10);
+    }
+    publish_tile(self, 200);
+    return TROUPE_OK;
+}
+
+static void an_accepted_publish_may_exceed_the_limit(void)
+{
+    static const troupe_behavior_t late = {.size = sizeof(late), .receive = late_receive};
+    troupe_ref_t ref;
+    begin(1, MEMORY);
+    keep(61 * MIB);
+    troupe_inbox_t *keeper = stage.inboxes[0];
+    troupe_inbox_t *inbox = stage_inbox(0, "tiles");
+    const uint32_t free_dispatcher = 1 - (uint32_t)(troupe_inbox_ref(keeper).id >> 56);
+    const troupe_spawn_options_t options = {.size = sizeof(options),
+                                            .place = TROUPE_PLACE(free_dispatcher)};
+    REQUIRE_OK(troupe_node_spawn(stage_node(0), &late, &options, &ref));
+    CHECK_OK(stage_tell(0, ref, 0));
+    while (stage_tell(0, troupe_inbox_ref(keeper), 500) == TROUPE_OK) {
+        REQUIRE_OK(troupe_inbox_receive(keeper, 1000, &seen.kept[seen.kept_len++]));
+    }
+    seen.is_ready = true;
+    CHECK_EQ_U64(drain(inbox), 1);
+    end();
+}
+
 static void a_paused_intake_is_logged_and_resumes(void)
 {
     begin(2, MEMORY);
@@ -403,6 +434,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_small_backlog_survives_beside_a_large_one),
     CHECK_CASE(a_burst_is_refused_just_before_it_stops_the_intake),
     CHECK_CASE(a_callback_that_passes_its_message_on_is_not_refused),
+    CHECK_CASE(an_accepted_publish_may_exceed_the_limit),
     CHECK_CASE(a_paused_intake_is_logged_and_resumes),
 };
 

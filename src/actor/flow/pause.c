@@ -75,10 +75,12 @@ static bool pause_is_asked(trp_dispatcher_t *d, const troupe_actor_t *cell)
            cell->extra->pause.asked_until - pause_taken(d, cell) - 1 <= cell->mail_len;
 }
 
+/* An outside client's frames need no credit, so nothing would limit a session that overdraws for questions. */
 static trp_payer_t pause_payer(trp_dispatcher_t *d, const troupe_actor_t *cell)
 {
     return (trp_payer_t){trp_dispatcher_ref(d, cell->id), trp_dispatcher_now(d),
-                         trp_congestion_limits_senders(cell), pause_is_asked(d, cell)};
+                         trp_congestion_limits_senders(cell),
+                         pause_is_asked(d, cell) && (cell->flags & TRP_CELL_CLIENT) == 0};
 }
 
 /* Sends in a row to one destination are charged in batches: in advance, or afterwards if the actor is deep in debt and
