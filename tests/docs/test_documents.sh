@@ -95,6 +95,37 @@ the_main_uses_of_the_readme_work() {
     done
 }
 
+# await SECONDS COMMAND...
+await() {
+    local end=$((SECONDS + $1))
+    until "${@:2}"; do
+        [ "$SECONDS" -lt "$end" ] || return 1
+        sleep 0.1
+    done
+}
+
+top_shows_the_printer() {
+    "$build/troupe" top --socket "$scratch/printer.sock" >"$scratch/top" 2>&1 &&
+        grep -q '/user/printer .* slow' "$scratch/top" && grep -q '/user/scanner .* waiting' "$scratch/top"
+}
+
+the_printer_slows_the_scanner() {
+    sed 's/troupe_hold(self, 1)/troupe_hold(self, 60000)/' docs/guide/back-pressure.md >"$scratch/jammed.md"
+    compile docs/guide/back-pressure.md printer printer -Wno-unused-parameter &&
+        compile "$scratch/jammed.md" printer jammed -Wno-unused-parameter && is_built troupe || return 0
+    local name pids=()
+    for name in printer:10000 jammed:500; do
+        "$scratch/${name%:*}" --node.bind=127.0.0.1:0 "--admin.socket=$scratch/${name%:*}.sock" --log.level=warn \
+            "--flow.stall_ms=${name#*:}" 2>"$scratch/${name%:*}.log" &
+        pids+=($!)
+    done
+    await 30 top_shows_the_printer || fail "top does not show the printer and the scanner: $(cat "$scratch/top")"
+    await 60 grep -q '^scanned 8000, backlog [1-6]...$' "$scratch/printer.log" || fail "the scanner is not slowed"
+    await 30 grep -q 'warn actor receiver.stalled receiver=/user/printer' "$scratch/jammed.log" || fail "no stall is logged"
+    kill -KILL "${pids[@]}"
+    wait "${pids[@]}" 2>/dev/null || true
+}
+
 every_example_is_in_the_index() {
     local folder
     for folder in examples/*/; do
@@ -189,6 +220,7 @@ the_main_uses_of_the_readme_work
 every_example_is_in_the_index
 the_documents_name_one_last_release
 the_tutorial_works
+the_printer_slows_the_scanner
 late_answers_arrive
 the_first_hub_compiles
 links_lead_somewhere

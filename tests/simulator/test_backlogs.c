@@ -382,7 +382,9 @@ static troupe_err_t late_receive(troupe_actor_t *self, void *state TRP_UNUSED,
     while (!seen.is_ready) {
         stage_sleep(10);
     }
-    publish_tile(self, 200);
+    for (uint32_t i = 0; i < 800; i++) {
+        publish_tile(self, 200);
+    }
     return TROUPE_OK;
 }
 
@@ -403,7 +405,8 @@ static void an_accepted_publish_may_exceed_the_limit(void)
         REQUIRE_OK(troupe_inbox_receive(keeper, 1000, &seen.kept[seen.kept_len++]));
     }
     seen.is_ready = true;
-    CHECK_EQ_U64(drain(inbox), 1);
+    stage_sleep(1000);
+    CHECK_EQ_U64(drain(inbox), 800);
     end();
 }
 
