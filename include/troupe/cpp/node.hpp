@@ -28,6 +28,7 @@ public:
     static constexpr duration stop_timeout{10000};
 
     /* Starts a node, and waits until it is up, unless `timeout` is 0. Without `options.log`, warnings go to stderr. */
+    template <size_t = sizeof(troupe_node_options_t)>
     TROUPE_ABI explicit node(const troupe_node_options_t &options = TROUPE_NODE_OPTIONS_INIT,
                              duration timeout = join_timeout)
         : node(start(options, timeout), true)
@@ -187,6 +188,8 @@ private:
         detail::instance<A>::describe(raw(), options);
     }
 
+    /* The options grow. Their size is part of this name and the constructor's, so other headers get their own copy. */
+    template <size_t = sizeof(troupe_node_options_t)>
     TROUPE_ABI static detail::shared_node start(troupe_node_options_t options, duration timeout)
     {
         if (options.log == nullptr) {
