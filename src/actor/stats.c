@@ -190,8 +190,8 @@ static void work_add_actor(trp_work_t *work, const troupe_actor_t *cell)
 /* A lone tick is no part of a round, because ticks never end. */
 static void work_add_round(trp_work_t *work, troupe_actor_t *cell)
 {
-    const bool has_mail =
-        cell->head != NULL && (cell->mail_len > 1 || (cell->head->flags & TRP_MESSAGE_TIMER) == 0);
+    const bool has_mail = cell->head != NULL && work_mail_len(cell) > 0 &&
+                          (cell->mail_len > 1 || (cell->head->flags & TRP_MESSAGE_TIMER) == 0);
     trp_extra_t *extra = work->begins_round && has_mail ? trp_extra_get(cell) : cell->extra;
     if (extra == NULL || extra->queue != NULL) {
         return;

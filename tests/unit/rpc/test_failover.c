@@ -324,10 +324,7 @@ static void check_successor(troupe_proxy_t *proxy, troupe_port_t *port)
         troupe_result_free(&result);
     }
     CHECK_EQ_I64(sum, CALLS * (CALLS + 1) / 2);
-    const troupe_ref_t successor = hold_instance(proxy);
-    CHECK_EQ_U64(successor.node, killed.node);
-    troupe_port_kill(port,
-                     successor); /* A stop would wait until it has heard that its caller left. */
+    CHECK_EQ_U64(hold_instance(proxy).node, killed.node);
 }
 
 static void an_instance_that_ends_has_its_successor_where_it_was(void)
