@@ -19,9 +19,11 @@ typedef struct world {
     uint32_t stall_ms;
     bool is_direct;
     size_t size;
+    uint64_t len; /* 0: a flood. */
     uint64_t sent;
     uint64_t received;
-    uint64_t longest_ms;
+    uint64_t longest_ms; /* For one publish. */
+    uint64_t held_ms;    /* For all. */
     uint64_t alarms;
     bool has_finished;
 } world_t;
@@ -65,13 +67,14 @@ static void run_flood(troupe_node_t *node, void *user)
     (void)node;
     (void)user;
     static char body[BULK_BODY];
-    for (; world.sent < FLOOD_SIZE / world.size; world.sent++) {
+    for (; world.sent < (world.len != 0 ? world.len : FLOOD_SIZE / world.size); world.sent++) {
         const uint64_t begin_ms = troupe_sim_now_ms(world.sim);
         CHECK_OK(troupe_port_publish(world.port, "rows", TROUPE_TYPE_BLOB, body, world.size,
                                      PATIENCE_MS));
         if (troupe_sim_now_ms(world.sim) - begin_ms > world.longest_ms) {
             world.longest_ms = troupe_sim_now_ms(world.sim) - begin_ms;
         }
+        world.held_ms += troupe_sim_now_ms(world.sim) - begin_ms;
         troupe_sim_sleep(world.sim, 1);
     }
     world.has_finished = true;
@@ -128,6 +131,19 @@ static void a_pause_shorter_than_the_hold_loses_nothing(void)
     }
 }
 
+static void a_sender_whose_messages_fit_the_queue_is_not_held_for_long(void)
+{
+    for (size_t size = FRAME_BODY; size <= BULK_BODY; size *= BULK_BODY / FRAME_BODY) {
+        start((world_t){.size = size, .len = 16000000 / size}, run_flood);
+        CHECK_OK(troupe_sim_pause(world.sim, 1, true));
+        troupe_sim_sleep(world.sim, 8000);
+        CHECK_OK(troupe_sim_pause(world.sim, 1, false));
+        finish();
+        CHECK_EQ_U64(world.received, world.sent);
+        CHECK_LT_U64(world.longest_ms, 3000);
+    }
+}
+
 static void a_lost_peer_holds_its_senders_for_a_bounded_time(void)
 {
     static const struct {
@@ -140,8 +156,8 @@ static void a_lost_peer_holds_its_senders_for_a_bounded_time(void)
         CHECK_OK(losses[i].closes ? troupe_sim_crash(world.sim, 1)
                                   : troupe_sim_partition(world.sim, (uint32_t[]){1}, 1));
         finish();
-        CHECK_LT_U64(losses[i].held_ms - 1000, world.longest_ms);
-        CHECK_LT_U64(world.longest_ms, losses[i].held_ms + 1500);
+        CHECK_LT_U64(losses[i].held_ms - 1000, world.held_ms);
+        CHECK_LT_U64(world.held_ms, losses[i].held_ms + 1500);
     }
 }
 
@@ -178,6 +194,7 @@ static void a_reconnect_loses_no_answer_to_a_confirmed_publish(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_pause_shorter_than_the_hold_loses_nothing),
+    CHECK_CASE(a_sender_whose_messages_fit_the_queue_is_not_held_for_long),
     CHECK_CASE(a_lost_peer_holds_its_senders_for_a_bounded_time),
     CHECK_CASE(a_slow_link_is_not_a_silent_one),
     CHECK_CASE(a_reconnect_loses_no_answer_to_a_confirmed_publish),

@@ -411,6 +411,7 @@ static void credit_set_stalled(trp_peer_t *peer, bool is_stalled)
 {
     for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
         atomic_store(&peer->is_stalled[wait], is_stalled);
+        atomic_store(&peer->is_overdue[wait], false);
     }
 }
 
@@ -444,7 +445,7 @@ static bool credit_has_expired(const trp_link_t *link, const trp_peer_t *peer, t
 {
     const trp_session_t *session = &peer->session;
     const uint64_t since_ns =
-        peer->owed_since_ns[wait] != 0 ? peer->owed_since_ns[wait] : session->credit_ns[wait];
+        peer->owed_since_ns[wait] != 0 ? peer->owed_since_ns[wait] : peer->session.credit_ns[wait];
     return !(session->is_up || session->was_silent) ||
            link->now - since_ns >= atomic_load_explicit(&link->hold_ns, memory_order_relaxed);
 }
@@ -455,6 +456,7 @@ static void credit_note_slow_link(const trp_link_t *link, trp_peer_t *peer, trp_
 {
     const trp_tcp_counts_t tcp = trp_system_tcp_counts(credit_lane_fd(peer, wait));
     if (tcp.acked != peer->session.tcp_acked[wait] && tcp.acked < tcp.written) {
+        peer->session.slow_ns[wait] += link->now - peer->session.credit_ns[wait];
         peer->session.credit_ns[wait] = link->now;
     }
     peer->session.tcp_acked[wait] = tcp.acked;
@@ -475,6 +477,10 @@ static bool credit_check_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wa
         credit_stall(link, peer, wait);
         return false;
     }
+    if (link->now - peer->session.credit_ns[wait] + peer->session.slow_ns[wait] >= link->stall_ns) {
+        atomic_store(&peer->is_overdue[wait], true);
+        trp_credit_unpark(link, peer);
+    }
     return true;
 }
 
@@ -487,6 +493,8 @@ static void credit_on_stall_timer(trp_link_t *link, void *owner)
             credit_has_expired(link, peer, TRP_PARK_BULK)) {
             credit_set_stalled(peer, true);
         } else {
+            atomic_store(&peer->is_overdue[TRP_PARK_FRAMES], true);
+            atomic_store(&peer->is_overdue[TRP_PARK_BULK], true);
             trp_credit_wait(link, peer);
         }
         trp_credit_count_queue(link, peer);
@@ -530,7 +538,9 @@ troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordina
 static void credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     peer->session.credit_ns[wait] = link->now;
+    peer->session.slow_ns[wait] = 0;
     peer->owed_since_ns[wait] = 0;
+    atomic_store(&peer->is_overdue[wait], false);
     if (!atomic_load_explicit(&peer->is_stalled[wait], memory_order_relaxed)) {
         return;
     }
@@ -614,11 +624,23 @@ static void credit_release(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
     }
 }
 
+bool trp_credit_may_fill(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    if (!atomic_load(&peer->is_overdue[wait]) || atomic_load(&peer->is_stalled[wait])) {
+        return false;
+    }
+    const uint64_t size = trp_credit_awaited(peer, wait) + atomic_load(&peer->reserved[wait]);
+    return wait == TRP_PARK_FRAMES
+               ? size < trp_min(link->queue_max, link->queued_max / 2)
+               : size + link->bulk_mark < trp_min(TRP_LINK_BULK_QUEUE_MAX, link->queued_max);
+}
+
 bool trp_credit_must_park(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     return trp_credit_awaited(peer, wait) >= (wait == TRP_PARK_FRAMES
                                                   ? trp_credit_park_mark(link, peer)
-                                                  : trp_credit_bulk_mark(peer));
+                                                  : trp_credit_bulk_mark(peer)) &&
+           !trp_credit_may_fill(link, peer, wait);
 }
 
 /* Credit does not say which bytes were lossy, so their part shrinks in proportion. Other threads only add to it. */
@@ -642,7 +664,8 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
     /* Sequentially consistent: either a dispatcher that has just set its bit sees the free space, or this thread
      * sees the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
-        trp_credit_awaited(peer, TRP_PARK_FRAMES) <= trp_credit_park_low(link, peer)) {
+        trp_credit_awaited(peer, TRP_PARK_FRAMES) <= trp_credit_park_low(link, peer) ||
+        trp_credit_may_fill(link, peer, TRP_PARK_FRAMES)) {
         trp_space_wait_tell(&link->space);
         credit_release(link, peer, TRP_PARK_FRAMES);
     }

@@ -125,6 +125,16 @@ static inline bool trp_credit_is_over_share(const trp_link_t *link, trp_peer_t *
                link->queued_max;
 }
 
+/* Whether no further large body may be queued. A peer that is connected but stalled gets at most the queues' share of
+ * the ceiling. Any thread. */
+static inline bool trp_credit_is_bulk_full(const trp_link_t *link, trp_peer_t *peer)
+{
+    const uint64_t size = atomic_load(&peer->bulk_outstanding);
+    return size >= TRP_LINK_BULK_QUEUE_MAX ||
+           (size >= link->queued_max && atomic_load(&peer->is_stalled[TRP_PARK_BULK]) &&
+            trp_peer_state(peer) == TRP_LINK_UP);
+}
+
 /* ---- parked senders -------------------------------------------------------------------------- */
 
 /* The outstanding bytes at which senders are parked. Any thread. */
@@ -176,6 +186,9 @@ static inline uint64_t trp_credit_awaited(trp_peer_t *peer, trp_park_t wait)
                                                                  : size - trp_min(size, lossy);
 }
 
+/* While credit is overdue, senders may go beyond the parking mark, up to the bounds of a stalled peer. So a long wait
+ * only takes the place of a loss. Any thread. */
+bool trp_credit_may_fill(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait);
 /* Whether senders of this kind of data must be parked. Any thread. */
 bool trp_credit_must_park(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait);
 

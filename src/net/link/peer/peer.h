@@ -109,6 +109,7 @@ typedef struct trp_session {
     int control_fd;        /* The connection on which that frame came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
     uint64_t tcp_acked[TRP_PARK_LEN]; /* On the data lanes, at the last check for a stall. */
+    uint64_t slow_ns[TRP_PARK_LEN];   /* How far a slow link has advanced `credit_ns`. */
     /* Credit owed to the peer. */
     uint64_t frame_bytes, chunk_bytes;             /* Released by our dispatchers. */
     uint64_t frame_bytes_acked, chunk_bytes_acked; /* The values in the last ack. */
@@ -156,6 +157,7 @@ struct trp_peer {
     _Atomic uint64_t
         near_mark; /* Not 0: replaces the link's `park_mark`. The link thread writes. */
     _Atomic bool is_stalled[TRP_PARK_LEN]; /* Senders are no longer parked. */
+    _Atomic bool is_overdue[TRP_PARK_LEN]; /* See trp_credit_may_fill. */
     /* Masks of the dispatchers with parked senders, by reason. */
     _Atomic uint64_t parked[TRP_PARK_LEN][TRP_LINK_MASK_WORDS];
     /* Bytes that dispatchers have released and the link thread has yet to collect. */

@@ -317,7 +317,8 @@ static bool outbox_has_taken(const outbox_request_t *request, uint64_t share)
 
 static bool outbox_is_full(const outbox_request_t *request)
 {
-    return outbox_has_taken(request, 1) && trp_peer_state(request->peer) != TRP_LINK_DEAD;
+    return outbox_has_taken(request, 1) && trp_peer_state(request->peer) != TRP_LINK_DEAD &&
+           !trp_credit_may_fill(request->link, request->peer, request->wait);
 }
 
 static bool outbox_must_wait(void *context)

@@ -129,8 +129,7 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
         }
     }
     trp_peer_t *peer = out->peer;
-    bool is_bulk_full = atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MAX &&
-                        send_is_bulk(outbox, what);
+    bool is_bulk_full = trp_credit_is_bulk_full(outbox->link, peer) && send_is_bulk(outbox, what);
     const uint64_t queued = what->is_lossy ? atomic_load(&peer->outstanding)
                                            : trp_credit_awaited(peer, TRP_PARK_FRAMES);
     const bool is_full = is_bulk_full || queued >= send_queue_max(outbox->link, peer, what);
