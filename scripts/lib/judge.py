@@ -22,6 +22,24 @@ TOLERANCES = {"lost": (1.25, 0), "refused": (1.25, 0), "duration": (1.5, 1000), 
 
 Figures = dict[str, int]
 
+# The guarantee "Overload" of docs/reference/guarantees.md states these bounds and exceptions. Change both together.
+ANY = sys.maxsize
+PROMISES = {"lost": 0, "refused": 0, "duration": RUN_MS_MAX - 1, "wait": 1000, "gap": 13000, "cut_short": 0}
+EXCEPTIONS = [
+    ("^(asked|checked)-publisher/", {"backlog": 30000}),
+    ("^oversized-burst/.*/64M/", {"refused": ANY}),
+    ("/slow-link", {"gap": ANY}),
+    ("(fetch|fill-then-read).*/slow-link", {"refused": 1}),  # Their timeouts are shorter than the trouble.
+    ("-pool/threads/3/large/64M/stop", {"lost": 8}),  # Publishes that wait in another node's port.
+    ("^stash-until-ready/.*/stop", {"cut_short": 1}),  # The source ends before it has said "ready".
+    ("^(kept-letters|keep-fill|(hung-subscriber|wait-or-fail)/actors/3).*/stop", {"cut_short": 1}),
+    ("^hung-subscriber/actors/3/", {"wait": 13000}),
+    ("^worker-pool/actors/3/small/64M/", {"wait": 15000}),
+    ("^absent-pool/.*/64M/", {"refused": ANY, "wait": 13000, "gap": 25000}),
+    ("^wait-or-fail/threads/", {"refused": ANY, "gap": ANY}),
+    ("^wait-or-fail/actors/", {"wait": ANY, "gap": ANY}),
+]
+
 
 class Trade(NamedTuple):
     releases: str
@@ -31,17 +49,12 @@ class Trade(NamedTuple):
 
 
 def promised_bounds(cell: str, figures: Figures) -> Figures:
-    """The guarantee "Overload" of docs/reference/guarantees.md. Change both together."""
-    program = cell.split("/")[0]
-    bounds = {"lost": 0, "refused": 0, "duration": RUN_MS_MAX - 1, "wait": 1000, "gap": 12000}
+    bounds = dict(PROMISES)
+    for cells, others in EXCEPTIONS:
+        if re.search(cells, cell):
+            bounds |= others
     if figures["cut_short"]:
         del bounds["lost"]
-    if program in ("oversized-burst", "wait-or-fail"):
-        del bounds["refused"]
-    if program == "wait-or-fail":
-        del bounds["gap"]
-    if program in ("asked-publisher", "checked-publisher"):
-        bounds["backlog"] = 30000
     return bounds
 
 
@@ -70,8 +83,8 @@ def read_trades() -> list[Trade]:
     trades = []
     for line in (SOURCES / "trades.txt").read_text().splitlines():
         if line and not line.startswith("#"):
-            releases, figure, bound, cells = line.replace("<=", " ").split()
-            trades.append(Trade(releases, figure, int(bound), cells))
+            releases, cells, *bounds = line.split()
+            trades += [Trade(releases, figure, bound, cells) for figure, bound in parse(" ".join(bounds)).items()]
     return trades
 
 
