@@ -14,6 +14,7 @@
 #include "hub/connection/call.h"
 #include "hub/expose/proxies.h"
 #include "rpc/client/actor_call.h"
+#include "rpc/client/proxy.h"
 
 /* Immutable once the hub has its routes. The node owns it. */
 typedef struct exposed_service {
@@ -67,14 +68,21 @@ static troupe_err_t service_on_result(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static troupe_err_t service_call(trp_hub_call_t *call, const troupe_service_t *service,
+static troupe_err_t service_call(trp_hub_call_t *call, const exposed_service_t *exposed,
                                  troupe_text_t key)
 {
     const troupe_call_options_t options = {.size = sizeof(options), .key = key};
     troupe_request_t outgoing = {NULL, service_method_of(call), call->request.message, &options};
-    troupe_err_t err = trp_hub_proxies_get(call->connection, service, &outgoing.proxy);
+    troupe_err_t err = trp_hub_proxies_get(call->connection, exposed->service, &outgoing.proxy);
     if (err != TROUPE_OK) {
         return err;
+    }
+    if (exposed->user_is_key && trp_proxy_key_is_shared(outgoing.proxy, key)) {
+        TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_ERROR, "hub.service_not_keyed",
+                    "service=%s problem=%s", exposed->service->name,
+                    "all users would share one instance; serve it with TROUPE_INSTANCE_KEY, or "
+                    "remove user_is_key");
+        return service_refuse(call, TROUPE_HUB_REQUEST_FAILED);
     }
     if ((outgoing.method->flags & TROUPE_METHOD_ONEWAY) != 0) {
         return troupe_proxy_send(&outgoing);
@@ -107,7 +115,7 @@ static troupe_err_t service_run(troupe_hub_request_t *request)
             return service_refuse(call, TROUPE_HUB_INVALID_REQUEST);
         }
     }
-    return service_call(call, exposed->service, key);
+    return service_call(call, exposed, key);
 }
 
 /* ---- exposing -------------------------------------------------------------------------------- */

@@ -180,6 +180,13 @@ troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy)
                                                                   : troupe_ref_none();
 }
 
+bool trp_proxy_key_is_shared(troupe_proxy_t *proxy, troupe_text_t key)
+{
+    trp_balancer_choice_t choice;
+    return proxy_choose(proxy, trp_key_hash(key.data, key.size), 0, troupe_ref_none(), &choice) &&
+           choice.instances == TROUPE_INSTANCE_SINGLE;
+}
+
 /* The instance's key; empty if the call needs none. */
 static troupe_text_t rpc_request_key(const trp_rpc_request_t *outgoing,
                                      const troupe_request_t *request)

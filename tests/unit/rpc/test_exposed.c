@@ -171,6 +171,14 @@ static void the_current_user_is_the_principal(void)
     scene_close();
 }
 
+static void users_never_share_the_one_instance_of_an_unkeyed_service(void)
+{
+    scene_open(TROUPE_INSTANCE_SINGLE);
+    CHECK_OK(EXPOSE(.name = "my", .methods = METHODS, .user_is_key = true));
+    CHECK_EQ_STR(ask(scene.ann, "my:echo", "{\"text\":\"\"}"), "troupe:error:request-failed");
+    scene_close();
+}
+
 static void anonymous_connections_share_no_session(void)
 {
     scene_open(TROUPE_INSTANCE_CALLER);
@@ -229,6 +237,7 @@ static void a_topic_reaches_the_group_of_its_name(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_client_reaches_only_what_is_exposed),
     CHECK_CASE(the_current_user_is_the_principal),
+    CHECK_CASE(users_never_share_the_one_instance_of_an_unkeyed_service),
     CHECK_CASE(anonymous_connections_share_no_session),
     CHECK_CASE(a_call_ends_when_its_client_cancels_or_leaves),
     CHECK_CASE(a_topic_reaches_the_group_of_its_name),
