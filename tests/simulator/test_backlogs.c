@@ -156,6 +156,23 @@ static void a_thread_can_fill_inboxes_before_it_reads(void)
     end();
 }
 
+static void unread_inboxes_keep_their_limits_in_each_round(void)
+{
+    begin(2, MEMORY);
+    for (uint32_t i = 0; i < WORKERS; i++) {
+        (void)stage_inbox(0, NULL);
+    }
+    for (uint32_t round = 0; round < 2; round++) {
+        for (uint32_t i = 0; i < 44 * WORKERS; i++, stage_sleep(1)) {
+            REQUIRE_OK(stage_tell(1, troupe_inbox_ref(stage.inboxes[i % WORKERS]), 65000));
+        }
+        for (uint32_t i = 0; i < WORKERS; i++) {
+            CHECK_EQ_U64(drain(stage.inboxes[i]), 44);
+        }
+    }
+    end();
+}
+
 static void kept_letters_leave_space_for_a_backlog(void)
 {
     begin(1, MEMORY);
@@ -427,6 +444,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_busy_pool_leaves_its_node_reachable),
     CHECK_CASE(a_dispatcher_with_many_slow_actors_has_not_stalled),
     CHECK_CASE(a_thread_can_fill_inboxes_before_it_reads),
+    CHECK_CASE(unread_inboxes_keep_their_limits_in_each_round),
     CHECK_CASE(kept_letters_leave_space_for_a_backlog),
     CHECK_CASE(kept_letters_stop_no_producer),
     CHECK_CASE(a_stash_lets_the_awaited_message_in),

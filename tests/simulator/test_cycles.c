@@ -23,6 +23,7 @@ typedef enum way {
     WAY_THREAD, /* The catalogue is a thread. */
     WAY_HIDDEN, /* The front asks from a timer, so the node cannot know for whom. */
     WAY_NONE,   /* Only a health check asks. */
+    WAY_ASIDE,  /* The indexer asks now and then, and does not wait for the answer. */
 } way_t;
 
 static struct cycle {
@@ -180,6 +181,12 @@ static troupe_err_t indexer_on_result(troupe_actor_t *self, void *state,
     return indexer_on_reply(self, state, &(troupe_reply_t){.error = result->error}, context);
 }
 
+static troupe_err_t indexer_ignore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                   const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
 static troupe_err_t indexer_init(troupe_actor_t *self, void *state TRP_UNUSED,
                                  const void *args TRP_UNUSED)
 {
@@ -193,7 +200,12 @@ static troupe_err_t indexer_receive(troupe_actor_t *self, void *state,
         return TROUPE_OK;
     }
     CHECK_OK(troupe_hold(self, 0));
+    if (cycle.way == WAY_ASIDE && cycle.handled % 100 == 0) {
+        CHECK_OK(
+            troupe_ask(self, cycle.asked, TROUPE_TYPE_BYTES, "", 0, ASK_MS, indexer_ignore, NULL));
+    }
     switch (cycle.way) {
+    case WAY_ASIDE:
     case WAY_NONE:
         return indexer_on_reply(self, state, &(troupe_reply_t){0}, NULL);
     case WAY_REQUEST:
@@ -318,6 +330,17 @@ static void a_health_check_does_not_defeat_back_pressure(void)
     check_progress();
 }
 
+static void a_question_that_nobody_waits_for_is_no_cycle(void)
+{
+    begin(WAY_ASIDE, 2, false);
+    for (uint32_t i = 0; i < 8000; i++) {
+        CHECK_OK(stage_tell(0, cycle.catalogue, 0));
+    }
+    stage_sleep(1500);
+    CHECK_LT_U64(cycle.published, 7000);
+    stage_end();
+}
+
 static void the_log_names_the_members_of_a_hidden_cycle(void)
 {
     begin(WAY_HIDDEN, 2, false);
@@ -398,6 +421,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_subscriber_can_ask_its_publisher_in_any_way),
     CHECK_CASE(a_publisher_that_feeds_itself_runs_only_to_answer),
     CHECK_CASE(a_health_check_does_not_defeat_back_pressure),
+    CHECK_CASE(a_question_that_nobody_waits_for_is_no_cycle),
     CHECK_CASE(the_log_names_the_members_of_a_hidden_cycle),
     CHECK_CASE(a_ring_of_threads_slows_its_feeders),
 };

@@ -67,7 +67,8 @@ typedef struct trp_congestion {
     bool is_busy;
     bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
     bool is_stalled;
-    bool was_blocking; /* See trp_congestion_take_blocking. */
+    bool waits_for_answers; /* An open question has once stopped its progress. */
+    bool was_blocking;      /* See trp_congestion_take_blocking. */
 } trp_congestion_t;
 
 static size_t congestion_weight(const troupe_actor_t *cell)
@@ -198,13 +199,29 @@ static size_t congestion_count_shared(const trp_dispatcher_t *d, trp_congestion_
            before;
 }
 
+/* Whether the receiver may be collecting its mail until the senders have finished. Holding them would then free nothing.
+ * A reader that has a letter is at work, and so is a member of a group that has ever taken a job. */
+static bool congestion_is_collecting(const trp_congestion_t *congestion)
+{
+    const troupe_actor_t *cell = congestion->cell;
+    if (congestion->controller.pace.taken > 0) {
+        return false;
+    }
+    if (!congestion_is_inbox(cell)) {
+        return congestion_stashes_once(cell);
+    }
+    return congestion_backlog(cell).taken ==
+           (congestion->has_had_jobs ? 0 : (uint32_t)congestion->freed);
+}
+
 /* The limits of many receivers add up to more than the memory. So a backlog may take only what is left below the mark.
  * Waiting frees no memory that the program keeps, such as letters. Therefore all backlogs together may always take as
  * much as a single one. */
 static TRP_NOINLINE uint64_t congestion_share(const trp_dispatcher_t *d,
                                               trp_congestion_t *congestion)
 {
-    if ((congestion->cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) != 0) {
+    if ((congestion->cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) != 0 ||
+        congestion_is_collecting(congestion)) {
         return UINT64_MAX;
     }
     const size_t mark = trp_budget_mark(d->runtime, TRP_MARK_BACKLOGS);
@@ -424,6 +441,7 @@ static void congestion_stop_measuring(trp_dispatcher_t *d, trp_congestion_t *con
     (void)congestion_count_shared(d, congestion, 0);
     congestion->is_measured = false;
     congestion->was_blocking = false;
+    congestion->waits_for_answers = false;
     congestion->overdrawn_key = 0;
     congestion->is_stalled = false;
 }
@@ -750,6 +768,11 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
                           trp_wait_root_t root)
 {
     trp_congestion_t *congestion = congestion_of(cell);
+    /* A receiver that keeps its pace has asked without waiting. The probe is repeated. */
+    if (!congestion->waits_for_answers && !trp_controller_is_overdue(&congestion->controller)) {
+        return;
+    }
+    congestion->waits_for_answers = true;
     const bool is_due = congestion->renew_at == 0; /* Further probes must not put the sample off. */
     congestion_expire_question(congestion);
     if (!troupe_ref_equal(asked, congestion->question.asked) || root.depth <= TRP_REROOT_DEPTH) {

@@ -37,6 +37,16 @@ uint64_t trp_controller_delay_ns(const trp_controller_t *controller, uint32_t le
     return trp_min(each_ns, 3600 * TRP_NS_PER_S) * len;
 }
 
+bool trp_controller_is_overdue(const trp_controller_t *controller)
+{
+    const trp_controller_pace_t *pace = &controller->pace;
+    const uint64_t idle_ns =
+        controller->sampled_at - trp_min(controller->sampled_at, controller->progress_at);
+    const uint64_t usual_ns =
+        pace->taken > 0 ? (pace->ns - trp_min(pace->ns, idle_ns)) / pace->taken : 0;
+    return idle_ns >= trp_max(TRP_CONTROLLER_TICK_NS, 2 * usual_ns);
+}
+
 void trp_controller_set_limit(trp_controller_t *controller, const trp_controller_params_t *params,
                               uint64_t quick)
 {

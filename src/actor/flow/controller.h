@@ -109,6 +109,9 @@ uint64_t trp_controller_bound_tick(uint64_t tick_ns, bool is_limiting, uint32_t 
 /* The time that `len` messages will take. */
 uint64_t trp_controller_delay_ns(const trp_controller_t *controller, uint32_t len);
 
+/* Whether the receiver has gone without progress for a usual sample, and for twice its usual time for a message. */
+bool trp_controller_is_overdue(const trp_controller_t *controller);
+
 static inline bool trp_controller_is_idle(const trp_controller_t *controller)
 {
     return controller->sampled_at >= controller->progress_at + TRP_CONTROLLER_IDLE_NS;
