@@ -29,6 +29,7 @@ typedef enum way {
 static struct cycle {
     way_t way;
     bool feeds_itself;
+    size_t extra_size; /* Makes each event larger. */
     troupe_ref_t catalogue;
     troupe_ref_t asked;
     troupe_ref_t asker;      /* The front's. */
@@ -55,8 +56,8 @@ static troupe_err_t catalogue_receive(troupe_actor_t *self, void *state TRP_UNUS
     if (troupe_ref_is_ask(message->sender)) {
         return troupe_reply(self, TROUPE_TYPE_BYTES, "", 0);
     }
-    cycle.published +=
-        troupe_publish_name(self, "changed", 7, TROUPE_TYPE_BLOB, zeros, EVENT_SIZE) == TROUPE_OK;
+    cycle.published += troupe_publish_name(self, "changed", 7, TROUPE_TYPE_BLOB, zeros,
+                                           EVENT_SIZE + cycle.extra_size) == TROUPE_OK;
     return cycle.feeds_itself && !stage.is_over
                ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0)
                : TROUPE_OK;
@@ -341,6 +342,38 @@ static void a_question_that_nobody_waits_for_is_no_cycle(void)
     stage_end();
 }
 
+static void an_overdraft_leaves_the_receivers_node_reachable(void)
+{
+    begin(WAY_ASK, 2, false);
+    cycle.extra_size = 58000;
+    for (uint32_t i = 0; i < 4000; i++) {
+        CHECK_OK(stage_tell(0, cycle.catalogue, 0));
+    }
+    stage_sleep(5000);
+    CHECK(strstr(stage.warnings, "memory.") == NULL);
+    stage_end();
+}
+
+static void rival_thread(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
+{
+    while (!stage.is_over) {
+        (void)!stage_publish(0, "changed", EVENT_SIZE);
+    }
+}
+
+static void a_publisher_that_has_overdrawn_gets_mail_beside_a_rival(void)
+{
+    begin(WAY_ASK, 2, false);
+    feed();
+    REQUIRE_OK(troupe_sim_thread(stage.sim, 0, rival_thread, NULL));
+    stage_sleep(3000);
+    cycle.way = WAY_NONE;
+    const uint64_t published = cycle.published;
+    stage_sleep(5000);
+    CHECK_LT_U64(published + 20, cycle.published);
+    stage_end();
+}
+
 static void the_log_names_the_members_of_a_hidden_cycle(void)
 {
     begin(WAY_HIDDEN, 2, false);
@@ -422,6 +455,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_publisher_that_feeds_itself_runs_only_to_answer),
     CHECK_CASE(a_health_check_does_not_defeat_back_pressure),
     CHECK_CASE(a_question_that_nobody_waits_for_is_no_cycle),
+    CHECK_CASE(an_overdraft_leaves_the_receivers_node_reachable),
+    CHECK_CASE(a_publisher_that_has_overdrawn_gets_mail_beside_a_rival),
     CHECK_CASE(the_log_names_the_members_of_a_hidden_cycle),
     CHECK_CASE(a_ring_of_threads_slows_its_feeders),
 };

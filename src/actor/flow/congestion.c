@@ -60,6 +60,7 @@ typedef struct trp_congestion {
     uint64_t
         overdrawn_key; /* See trp_congestion_overdraw. Each is 0 if there is no such throttle. */
     uint64_t owed_key;
+    uint64_t owed_at; /* The time of the last overdraft for a question. */
     /* Its jobs were moved away, so it stays busy until then or until it takes one. */
     uint64_t stuck_until;
     bool has_had_jobs; /* Jobs may still wait after the actor has left their group. */
@@ -204,6 +205,9 @@ static size_t congestion_count_shared(const trp_dispatcher_t *d, trp_congestion_
 static bool congestion_is_collecting(const trp_congestion_t *congestion)
 {
     const troupe_actor_t *cell = congestion->cell;
+    if (cell->id == trp_core(cell->dispatcher)->flow.relay.actor) {
+        return true; /* It keeps publishes until its subscribers read. */
+    }
     if (congestion->controller.pace.taken > 0) {
         return false;
     }
@@ -254,6 +258,14 @@ static bool congestion_is_half_full(const troupe_actor_t *cell)
     const trp_mailbox_bounds_t *bounds = &cell->extra->bounds;
     return backlog.len >= bounds->len_max / 2 + TRP_INBOX_MARK_LEN / 2 ||
            backlog.size >= bounds->size_max / 4 * 3;
+}
+
+/* Whether more mail beyond the receiver's credit would endanger its whole node. */
+static bool congestion_lacks_memory(const trp_dispatcher_t *d, const trp_congestion_t *congestion)
+{
+    return congestion->controller.share != UINT64_MAX &&
+           trp_budget_is_above(d->runtime, TRP_MARK_PRODUCERS) &&
+           congestion_backlog(congestion->cell).size / 2 >= congestion->controller.size_max;
 }
 
 /* ---- outside clients ------------------------------------------------------------------------- */
@@ -317,7 +329,8 @@ static bool congestion_reader_waits(trp_dispatcher_t *d, troupe_actor_t *cell,
 }
 
 /* Half of the credit that an owing actor has beyond its backlog. Ends the debt if the throttle is gone. */
-static uint64_t congestion_pass_credit(trp_dispatcher_t *d, trp_congestion_t *congestion)
+static uint64_t congestion_pass_credit(trp_dispatcher_t *d, trp_congestion_t *congestion,
+                                       uint64_t taken)
 {
     const int64_t left =
         trp_throttle_peek(&trp_runtime_core(d->runtime)->throttles, congestion->owed_key);
@@ -326,7 +339,13 @@ static uint64_t congestion_pass_credit(trp_dispatcher_t *d, trp_congestion_t *co
         congestion->owed_key = 0;
         return 0;
     }
-    return left > len ? (uint64_t)(left - len + 1) / 2 : 0;
+    if (left > len) {
+        return (uint64_t)(left - len + 1) / 2;
+    }
+    /* Other senders may use all credit, so an actor that keeps up without an overdraft gets mail to compete for it. */
+    const bool keeps_up = len == 0 && (congestion->cell->flags & TRP_CELL_PAUSED) == 0 &&
+                          d->now >= congestion->owed_at + TRP_CONTROLLER_IDLE_NS;
+    return keeps_up ? taken + 1 : 0;
 }
 
 /* An actor that waits for another has not stalled. The other has its own deadline. Returns whether it waits. */
@@ -397,7 +416,8 @@ static void congestion_fill_notice(trp_dispatcher_t *d, trp_congestion_t *conges
         (uint32_t)trp_min(delay_ns / TRP_NS_PER_MS + CONGESTION_DELAY_MIN_MS, UINT32_MAX);
     notice->flags = (uint16_t)((congestion_is_half_full(cell) ? TRP_NOTICE_HARD : 0) |
                                (congestion_is_inbox(cell) ? TRP_NOTICE_INBOX : 0) |
-                               (root.is_asked ? TRP_NOTICE_ASKED : 0));
+                               (root.is_asked ? TRP_NOTICE_ASKED : 0) |
+                               (congestion_lacks_memory(d, congestion) ? TRP_NOTICE_FULL : 0));
 }
 
 static void congestion_serve_sources(trp_dispatcher_t *d, trp_congestion_t *congestion,
@@ -492,7 +512,7 @@ static trp_controller_decision_t congestion_sample(trp_dispatcher_t *d,
     trp_controller_decision_t decision =
         trp_controller_step(&congestion->controller, &params, &sample);
     if (congestion->owed_key != 0) {
-        decision.credits = congestion_pass_credit(d, congestion);
+        decision.credits = congestion_pass_credit(d, congestion, decision.taken);
     }
     return decision;
 }
@@ -627,6 +647,13 @@ static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
         congestion->controller.progress_at = trp_dispatcher_now(d);
         congestion->controller.high_at = d->now;
         congestion_set_busy(d, congestion, true);
+        congestion_arm(d, congestion, 0);
+    }
+    /* A sender that overdraws could fill the rest of the memory before the next sample. */
+    if ((congestion->sources.notice.flags & TRP_NOTICE_FULL) == 0 &&
+        congestion_lacks_memory(d, congestion)) {
+        congestion->sources.notice.flags |= TRP_NOTICE_FULL;
+        congestion->renew_at = 0;
         congestion_arm(d, congestion, 0);
     }
     return !is_free && (is_limited || congestion->sources.by_key.len != sources_len);
@@ -796,6 +823,7 @@ void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t
     congestion->overdrawn_key = key;
     if (verdict == TRP_CREDIT_OVERDRAW) {
         congestion->owed_key = key;
+        congestion->owed_at = d->now;
         congestion_set_congested(d, congestion, true);
     }
 }

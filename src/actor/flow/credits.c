@@ -191,6 +191,8 @@ trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t
                                        trp_wait_root_t *ret_root)
 {
     const credit_t *deepest[2] = {NULL, NULL}; /* By whether it is pooled. */
+    bool is_awaited = false;
+    bool is_full = false;
     bool is_pool_open = credits->pool > credits->spent;
     if (trp_credits_left(credits) > 0) {
         return TRP_CREDIT_GO;
@@ -201,15 +203,17 @@ trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t
         if (!is_pooled && credit->left > credits->spent) {
             continue;
         }
-        if (credit_awaits_answer(credit, payer)) {
-            return TRP_CREDIT_OVERDRAW;
-        }
+        is_awaited = credit_awaits_answer(credit, payer) || is_awaited;
+        is_full = is_full || (credit->notice.flags & TRP_NOTICE_FULL) != 0;
         if (credit_is_cycle(credit, payer)) {
             is_pool_open = is_pool_open || is_pooled;
         } else if (deepest[is_pooled] == NULL ||
                    credit->notice.depth > deepest[is_pooled]->notice.depth) {
             deepest[is_pooled] = credit;
         }
+    }
+    if (is_awaited && !is_full) {
+        return TRP_CREDIT_OVERDRAW;
     }
     const credit_t *cause = deepest[0] != NULL || is_pool_open ? deepest[0] : deepest[1];
     if (cause == NULL) {
