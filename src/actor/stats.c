@@ -197,14 +197,18 @@ static void work_add_round(trp_work_t *work, troupe_actor_t *cell)
         return;
     }
     if (work->begins_round) {
-        extra->round_end = extra->taken + cell->mail_len;
+        extra->round_end = has_mail ? extra->taken + cell->mail_len : 0;
+    }
+    if (extra->round_end == 0) {
+        return;
     }
     const int32_t left = (int32_t)(extra->round_end - extra->taken);
-    if (has_mail && extra->round_end != 0 && left > 0) {
+    if (!has_mail) {
+        extra->round_end = extra->taken; /* Some of its mail may have been dropped. */
+        work->has_emptied = true;
+    } else if (left > 0) {
         work->round_mail += (uint32_t)left;
         work->round_actors++;
-    } else {
-        extra->round_end = 0;
     }
 }
 

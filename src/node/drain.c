@@ -6,7 +6,8 @@
  *
  * A stage that multiplies messages makes the counts grow, so the drain also follows the mail in rounds. The first round
  * is the mail that is queued at the beginning, and each further round is what is queued when the last one has been taken.
- * Each round empties at least one stage of a pipeline. Endless work keeps as many actors busy as before. */
+ * Each round empties at least one stage of a pipeline. Endless work refills every mailbox, or moves in a circle and
+ * keeps as many actors busy as before. */
 
 #include "node/drain.h"
 
@@ -63,6 +64,12 @@ typedef struct drain_gather {
     drain_look_t look;
 } drain_gather_t;
 
+/* How often an actor was found running. */
+typedef struct drain_sample {
+    uint64_t id;
+    uint32_t times;
+} drain_sample_t;
+
 /* A count makes progress when it reaches a new low, overall or since its peak. */
 typedef struct drain_progress {
     uint64_t lows[DRAIN_COUNTS];
@@ -71,14 +78,18 @@ typedef struct drain_progress {
     uint64_t taken; /* This and the next count are from that time. */
     uint64_t received;
     uint64_t idle_since_ns; /* Later than `at_ns` if the offloads of that time ran on. */
-    uint64_t samples[DRAIN_SAMPLES_MAX]; /* Actors that were found running since `at_ns`. */
+    drain_sample_t samples[DRAIN_SAMPLES_MAX]; /* Since `at_ns`. */
     uint32_t samples_len;
+    uint32_t running_max;  /* The most actors that were found running at once. */
     uint64_t round_mail;   /* At the last look. */
-    uint64_t round_actors; /* At the beginning of the round. */
+    uint64_t round_actors; /* At the beginning of the round, */
+    uint64_t round_weight; /* and DRAIN_MAIL at that time. */
     uint32_t
-        rounds;    /* Since `at_ns`, rounds that began with no fewer actors than the one before. */
-    bool has_read; /* A thread has taken something from an inbox. */
-    bool has_flushed; /* Since `at_ns`, the drain has waited for the links' queues. */
+        rounds; /* Since `at_ns`, rounds that began with no fewer actors than the one before. */
+    bool was_refilled; /* The last round left all of its actors with new mail. */
+    bool is_endless;   /* The verdict of the last round. */
+    bool has_read;     /* A thread has taken something from an inbox. */
+    bool has_flushed;  /* Since `at_ns`, the drain has waited for the links' queues. */
 } drain_progress_t;
 
 /* ---- looking --------------------------------------------------------------------------------- */
@@ -209,7 +220,9 @@ static void drain_note(drain_progress_t *progress, const drain_look_t *look, uin
         progress->at_ns = now;
         progress->has_flushed = false;
         progress->rounds = 0;
-        progress->samples_len = 0;
+        if (!is_first) {
+            progress->samples_len = 0;
+        }
         progress->taken = look->taken;
         progress->received = look->received;
     }
@@ -218,34 +231,62 @@ static void drain_note(drain_progress_t *progress, const drain_look_t *look, uin
     }
 }
 
-static void drain_note_round(drain_progress_t *progress, const trp_work_t *work, uint64_t now)
+static bool drain_follows_rounds(const drain_progress_t *progress)
 {
+    return !progress->is_endless && progress->rounds <= DRAIN_TURNOVER;
+}
+
+static void drain_note_round(drain_progress_t *progress, const drain_look_t *look, uint64_t now)
+{
+    const trp_work_t *work = &look->work;
     if (work->begins_round && work->round_actors > 0) {
         progress->rounds += work->round_actors >= progress->round_actors;
         progress->round_actors = work->round_actors;
+        progress->round_weight = look->counts[DRAIN_MAIL];
+    } else if (!work->begins_round && work->round_mail == 0) {
+        /* A single refill may be mail that was on its way when the round began. */
+        const bool repeats =
+            progress->was_refilled || look->counts[DRAIN_MAIL] == progress->round_weight;
+        progress->was_refilled = !work->has_emptied;
+        progress->is_endless = progress->was_refilled && repeats;
     }
-    if (work->round_mail != progress->round_mail && progress->rounds <= DRAIN_TURNOVER) {
+    if (work->round_mail != progress->round_mail && drain_follows_rounds(progress)) {
         progress->idle_since_ns = now;
     }
     progress->round_mail = work->round_mail;
 }
 
-/* Counts do not show the progress of a few messages that slow stages pass on. But those messages reach new actors,
- * whereas endless work runs the same ones again and again. Returns whether such a new actor is running. */
-static bool drain_sample(const trp_runtime_t *runtime, drain_progress_t *progress)
+/* Returns how often the actor has been found running, or UINT32_MAX if the table is full. */
+static uint32_t drain_count_sample(drain_progress_t *progress, uint64_t id)
 {
-    for (uint32_t i = 0; i < runtime->len && progress->samples_len < DRAIN_SAMPLES_MAX; i++) {
-        const uint64_t id = trp_dispatcher_sample(runtime->dispatchers[i]);
-        uint32_t seen = 0;
-        for (uint32_t k = 0; k < progress->samples_len; k++) {
-            seen += progress->samples[k] == id;
-        }
-        if (id != 0 && seen < DRAIN_TURNOVER) {
-            progress->samples[progress->samples_len++] = id;
-            return true;
+    for (uint32_t i = 0; i < progress->samples_len; i++) {
+        if (progress->samples[i].id == id) {
+            return ++progress->samples[i].times;
         }
     }
-    return false;
+    if (progress->samples_len == DRAIN_SAMPLES_MAX) {
+        return UINT32_MAX;
+    }
+    progress->samples[progress->samples_len++] = (drain_sample_t){id, 1};
+    return 1;
+}
+
+/* Counts do not show the messages that slow stages are handling, one for each running actor. In a pipeline, each of
+ * those passes an actor once, so an actor that runs more often has other input. Returns whether an actor is
+ * running that has not done so. */
+static bool drain_sample(const trp_runtime_t *runtime, drain_progress_t *progress)
+{
+    uint32_t running = 0;
+    uint64_t times_min = UINT64_MAX;
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        const uint64_t id = trp_dispatcher_sample(runtime->dispatchers[i]);
+        if (id != 0 && i != trp_runtime_system_index(runtime)) {
+            running++;
+            times_min = trp_min(times_min, drain_count_sample(progress, id));
+        }
+    }
+    progress->running_max = (uint32_t)trp_max(progress->running_max, running);
+    return times_min <= progress->running_max;
 }
 
 static bool drain_is_fed(const drain_progress_t *progress, const drain_look_t *look)
@@ -253,11 +294,17 @@ static bool drain_is_fed(const drain_progress_t *progress, const drain_look_t *l
     return look->taken - progress->taken > DRAIN_TURNOVER * look->counts[DRAIN_MAIL];
 }
 
+/* Whether only mail is left, and the actors have taken more than that without shrinking it. */
+static bool drain_has_turned_over(const drain_progress_t *progress, const drain_look_t *look)
+{
+    return look->counts[DRAIN_UNDELIVERED] == 0 &&
+           look->taken - progress->taken > look->counts[DRAIN_MAIL];
+}
+
 /* Whether a sender waits for what is left. The backlog of an inbox counts only if a thread works on it. */
 static bool drain_is_owed(const drain_progress_t *progress, const drain_look_t *look)
 {
-    return look->work.owed > 0 ||
-           (progress->round_mail > 0 && progress->rounds <= DRAIN_TURNOVER) ||
+    return look->work.owed > 0 || (progress->round_mail > 0 && drain_follows_rounds(progress)) ||
            (look->work.unread > 0 && progress->has_read) ||
            (look->parked > 0 && look->counts[DRAIN_MAIL] > 0 && !drain_is_fed(progress, look));
 }
@@ -322,7 +369,7 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
             progress.idle_since_ns = now;
         }
         drain_note(&progress, &look, now);
-        drain_note_round(&progress, &look.work, now);
+        drain_note_round(&progress, &look, now);
         if (look.work.owed_until_ns >= deadline_ns &&
             drain_is_futile(&progress, &look, owed_patience_ns, now) &&
             !drain_flush(node, &progress, &look, deadline_ns)) {
@@ -331,6 +378,11 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
         bool looks_again = is_empty && node->link == NULL && !drain_is_empty(&last);
         last = look;
         err = looks_again ? TROUPE_OK : trp_node_rest(node, deadline_ns);
+    }
+    /* The phase "work" has reported on the mail that is owed. Too little time to prove once more that the rest is
+     * endless is no failure. */
+    if (err == TROUPE_ETIMEOUT && !wants_work && drain_has_turned_over(&progress, &last)) {
+        return TROUPE_OK;
     }
     return err;
 }

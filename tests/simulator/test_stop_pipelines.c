@@ -18,6 +18,7 @@ typedef struct pipeline {
     uint32_t rows_per_ms; /* The pace of the last stage. */
     uint32_t tick_ms;     /* A timer feeds the first stage. */
     bool is_ring;
+    bool is_scanner; /* The first stage tells itself to go on. */
 } pipeline_t;
 
 static struct {
@@ -50,6 +51,9 @@ static troupe_err_t stage_receive(troupe_actor_t *self, void *state,
             troupe_sim_sleep(world.sim, 1);
         }
         return TROUPE_OK;
+    }
+    if (index == 0 && plan->is_scanner) {
+        CHECK_OK(troupe_tell(self, world.refs[0], TROUPE_TYPE_BYTES, "", 0));
     }
     for (uint32_t i = 0; i < (index == 0 ? plan->rows : 1); i++) {
         CHECK_OK(
@@ -141,10 +145,36 @@ static void a_stop_waits_little_for_tickers_and_rings(void)
     }
 }
 
+static void a_stop_recognizes_slow_endless_work_early(void)
+{
+    static const struct {
+        pipeline_t plan;
+        uint64_t stop_ms_max;
+    } runs[] = {
+        {{.stages = 1, .tick_ms = 100, .stage_ms = 500, .rows_per_ms = 1}, 2500},
+        {{.stages = 2, .tick_ms = 100, .rows = 1, .stage_ms = 500, .rows_per_ms = 1}, 5000},
+        {{.stages = 2, .files = 1, .rows = 1, .rows_per_ms = 4, .is_scanner = true}, 6000},
+        {{.stages = 10, .files = 1, .rows = 1, .stage_ms = 50, .is_ring = true}, 1000},
+    };
+    for (size_t i = 0; i < sizeof(runs) / sizeof(runs[0]); i++) {
+        CHECK_OK(run_and_stop(runs[i].plan, 2, 10000));
+        CHECK_LT_U64(world.stop_ms, runs[i].stop_ms_max);
+    }
+}
+
+static void endless_work_need_not_be_proved_twice(void)
+{
+    const pipeline_t plan = {
+        .stages = 2, .tick_ms = 100, .rows = 1, .stage_ms = 500, .rows_per_ms = 1};
+    CHECK_OK(run_and_stop(plan, 1, 10000));
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_stop_finishes_a_pipeline),
     CHECK_CASE(a_stop_that_gives_a_pipeline_up_says_so),
     CHECK_CASE(a_stop_waits_little_for_tickers_and_rings),
+    CHECK_CASE(a_stop_recognizes_slow_endless_work_early),
+    CHECK_CASE(endless_work_need_not_be_proved_twice),
 };
 
 CHECK_MAIN("simulator.stop_pipelines", cases)

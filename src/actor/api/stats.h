@@ -35,6 +35,7 @@ typedef struct trp_work {
     bool begins_round;     /* Set by the caller. */
     uint64_t round_mail;   /* The part that is not taken yet, */
     uint64_t round_actors; /* and the actors that have some of it. */
+    bool has_emptied;      /* An actor of the round has no mail now. */
 } trp_work_t;
 
 /* Adds the work of the program's actors. Walks all actors of the dispatcher. */

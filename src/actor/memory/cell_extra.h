@@ -69,10 +69,9 @@ enum {
 struct trp_extra {
     trp_mailbox_bounds_t bounds; /* First: see trp_mailbox_is_plain. */
     troupe_actor_t *cell;
-    uint32_t pending; /* TRP_PENDING_*: steps to take in the next activation. */
-    uint32_t taken;   /* scheduler/activation.c: see trp_backlog_t. */
-    uint32_t
-        round_end; /* stats.c: `taken` at the end of the round of trp_work_t; 0: it has ended. */
+    uint32_t pending;   /* TRP_PENDING_*: steps to take in the next activation. */
+    uint32_t taken;     /* scheduler/activation.c: see trp_backlog_t. */
+    uint32_t round_end; /* stats.c: `taken` at the end of the round of trp_work_t; 0: not in it. */
     /* lifecycle/spawn.c */
     troupe_overflow_t overflow;
     troupe_supervision_t supervision;
