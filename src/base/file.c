@@ -16,6 +16,7 @@
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/cancel.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 
@@ -58,7 +59,8 @@ static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidde
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(path != NULL);
-    TRP_CLEANUP(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
+    TRP_CLEANUP(file_close)
+    int fd = open(trp_file_path_usable(path), O_RDONLY | O_CLOEXEC | O_NOCTTY);
     struct stat about;
     if (fd < 0 || fstat(fd, &about) != 0) {
         return TROUPE_ESYSTEM;
@@ -127,6 +129,7 @@ static bool file_sync_folder(char *path)
 troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
 {
     TRP_ASSERT(path != NULL);
+    path = trp_file_path_usable(path);
     size_t room = strlen(path) + sizeof(FILE_BESIDE);
     char *beside = trp_alloc(room);
     if (beside == NULL) {

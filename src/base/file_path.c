@@ -45,6 +45,17 @@ const char *trp_file_path_given(const char *path)
     return joint != NULL ? joint + strlen(FILE_PATH_JOINT) : path;
 }
 
+const char *trp_file_path_usable(const char *path)
+{
+    char folder[PATH_MAX];
+    const char *given = trp_file_path_given(path);
+    if (given == path) {
+        return path;
+    }
+    (void)trp_text_format(folder, sizeof(folder), "%.*s", (int)(given - path), path);
+    return access(folder, X_OK) == 0 ? path : given;
+}
+
 int trp_file_path_check_folder(const char *path)
 {
     char folder[PATH_MAX + sizeof(".")];

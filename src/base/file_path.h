@@ -20,6 +20,8 @@ bool trp_file_path_existing(char *out, size_t capacity, const char *folder, cons
 
 /* The path as the user wrote it, for messages. */
 const char *trp_file_path_given(const char *path);
+/* The path to open. That is the given one if its folder is out of reach, as after a rename, chroot or setuid. */
+const char *trp_file_path_usable(const char *path);
 
 /* 0 if the file can be written or created, otherwise errno. Changes nothing. */
 int trp_file_path_check_writable(const char *path);

@@ -14,6 +14,7 @@
 #include <troupe/config.h>
 
 #include "base/ascii.h"
+#include "base/file_path.h"
 #include "base/hash.h"
 #include "base/text.h"
 #include "base/text_file.h"
@@ -235,8 +236,8 @@ void trp_store_reread_url(troupe_store_t *store, const char *path, uint64_t *url
                           trp_log_t *log)
 {
     struct stat status;
-    if (path == NULL || TRP_STORE_OPTIONAL(store, set_url) == NULL || stat(path, &status) != 0 ||
-        !S_ISREG(status.st_mode)) {
+    if (path == NULL || TRP_STORE_OPTIONAL(store, set_url) == NULL ||
+        stat(trp_file_path_usable(path), &status) != 0 || !S_ISREG(status.st_mode)) {
         return;
     }
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;

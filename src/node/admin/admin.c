@@ -318,7 +318,7 @@ void trp_admin_close(trp_admin_t **admin_p)
     /* The lock is still held, so the socket is ours. The lock file stays, because removing it would let two nodes
      * lock different files with one name. */
     if (admin->listen_fd >= 0) {
-        unlink(admin->address.sun_path);
+        unlink(trp_file_path_usable(admin->address.sun_path));
     }
     admin_close_fd(admin->listen_fd);
     if (admin->lock_fd >= 0) {

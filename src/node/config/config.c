@@ -509,10 +509,11 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
         }
         if (config->values.node.bind == NULL && settings.has_links &&
             trp_node_address_is_loopback(&settings.bind) &&
-            !trp_node_address_is_loopback(&settings.advertise)) {
+            (!trp_node_address_is_loopback(&settings.advertise) || settings.has_keys ||
+             settings.values.node.insecure)) {
             trp_config_warn(config, &config_whole,
-                            "node.bind_port: without keys the node listens only on loopback; set "
-                            "security.secret_key_file");
+                            "node.bind_port: the node listens only on loopback; for other hosts, "
+                            "set both node.advertise and security.secret_key_file");
         }
         trp_settings_fini(&settings);
         return trp_config_verdict(config);

@@ -16,6 +16,7 @@
 
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "base/file_path.h"
 #include "base/text.h"
 
 #define LOG_LINE_SIZE 4096 /* A writable pipe takes this much without blocking. */
@@ -25,7 +26,8 @@ static trp_log_sink_t stderr_sink = {.fd = STDERR_FILENO, .mutex = PTHREAD_MUTEX
 
 static int sink_open_file(const char *path)
 {
-    return open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOCTTY, 0640);
+    return open(trp_file_path_usable(path), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOCTTY,
+                0640);
 }
 
 bool trp_log_sink_open(trp_log_sink_t *sink, const char *path, bool is_json)

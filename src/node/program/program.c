@@ -350,16 +350,22 @@ static troupe_err_t node_set_up(node_program_t *program)
         (void)trp_latch_wait(&program->is_watching, TRP_CLOCK_NEVER);
     }
     troupe_err_t err = program->hooks.setup(program->node, program->config, program->hooks.user);
+    sigset_t wake_up;
+    sigset_t blocked;
+    sigemptyset(&wake_up);
+    sigaddset(&wake_up, SIGPIPE);
+    pthread_sigmask(SIG_BLOCK, &wake_up, &blocked);
     if (has_thread) {
-        /* The setup may have changed the mask. */
-        sigset_t wake_up;
-        sigemptyset(&wake_up);
-        sigaddset(&wake_up, SIGPIPE);
-        pthread_sigmask(SIG_BLOCK, &wake_up, NULL);
         node_become_signal_reader();
         atomic_store(&program->is_step_done, true);
         (void)pthread_kill(thread, SIGPIPE);
         pthread_join(thread, NULL);
+    }
+    /* A setup that unblocks a signal wants to handle it itself. */
+    for (size_t i = 0; i < TRP_ARRAY_LEN(node_signals); i++) {
+        if (node_signals[i] != SIGPIPE && sigismember(&blocked, node_signals[i]) == 0) {
+            sigdelset(&program->signals, node_signals[i]);
+        }
     }
     return err;
 }

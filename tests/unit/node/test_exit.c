@@ -11,6 +11,7 @@
 
 #include <troupe/node.h>
 
+#include "base/attr.h"
 #include "support/check.h"
 
 static troupe_node_t *node;
@@ -27,6 +28,7 @@ static void destroy_node(void)
 {
     const bool works = node != NULL && has_tls();
     troupe_node_destroy(&node);
+    OPENSSL_cleanup();
     _exit(works ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 
@@ -45,11 +47,22 @@ static void openssl_outlives_a_node_that_ends_at_exit(void)
     CHECK_EQ_I64(status, 0);
 }
 
+/* An allocator with a header, which therefore cannot free the blocks of another. */
+static void *own_realloc(void *block, size_t size, const char *file TRP_UNUSED, int line TRP_UNUSED)
+{
+    max_align_t *header =
+        realloc(block != NULL ? (max_align_t *)block - 1 : NULL, sizeof(*header) + size);
+    return header != NULL ? header + 1 : NULL;
+}
+
 static void *own_alloc(size_t size, const char *file, int line)
 {
-    (void)file;
-    (void)line;
-    return malloc(size);
+    return own_realloc(NULL, size, file, line);
+}
+
+static void own_free(void *block, const char *file TRP_UNUSED, int line TRP_UNUSED)
+{
+    free(block != NULL ? (max_align_t *)block - 1 : NULL);
 }
 
 static void a_program_may_set_up_and_use_openssl_before_its_node(void)
@@ -58,8 +71,8 @@ static void a_program_may_set_up_and_use_openssl_before_its_node(void)
     const pid_t child = fork();
     if (child == 0) {
         const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-        if (atexit(destroy_node) == 0 && CRYPTO_set_mem_functions(own_alloc, NULL, NULL) == 1 &&
-            has_tls()) {
+        if (atexit(destroy_node) == 0 &&
+            CRYPTO_set_mem_functions(own_alloc, own_realloc, own_free) == 1 && has_tls()) {
             (void)!troupe_node_create(&options, &node);
         }
         exit(EXIT_FAILURE); /* NOLINT(concurrency-mt-unsafe): the node has no threads yet. */

@@ -4,6 +4,7 @@
 /* Tests of the ways from a configuration to a node, and of the files that its options name. */
 
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -151,7 +152,11 @@ static void relative_paths_outlive_a_change_of_the_working_directory(void)
     configure("node.bind: 127.0.0.1:0\nsecurity.secret_key_file: secret\nadmin.socket: admin");
     REQUIRE_OK(troupe_node_create_from_config(config, &node));
     CHECK_OK(troupe_node_start(node));
-    CHECK(chdir("/proc") == 0);
+    char renamed[sizeof(folder) + 1];
+    (void)snprintf(renamed, sizeof(renamed), "%s~", folder);
+    CHECK(rename(folder, renamed) == 0);
+    CHECK_OK(troupe_node_reload_keys(node));
+    CHECK(rename(renamed, folder) == 0 && chdir("/proc") == 0);
     CHECK_OK(troupe_node_reload_keys(node));
     REQUIRE_OK(troupe_node_recreate_from_config(config, &node));
     CHECK_OK(troupe_node_start(node));
@@ -163,7 +168,7 @@ static void relative_paths_outlive_a_change_of_the_working_directory(void)
 static void a_bare_port_is_exposed_only_with_an_advertised_address_and_permission(void)
 {
     static const char *const rows[][3] = {
-        {"{node.bind_port: 7001, security.insecure: true}", "127.0.0.1:7001", ""},
+        {"{node.bind_port: 7001, security.insecure: true}", "127.0.0.1:7001", "node.advertise"},
         {"{node.bind_port: 7001, node.advertise: '192.0.2.1:1'}", "127.0.0.1:7001",
          "only on loopback"},
         {"{node.bind_port: 7001, node.advertise: '192.0.2.1:1', security.insecure: true}",

@@ -553,7 +553,38 @@ static void under_troupe_main_a_signal_does_not_interrupt_a_job(void)
     run_in_child(run_main_with_a_sleeping_job);
 }
 
+static void terminate_on_hang_up(int number TRP_UNUSED)
+{
+    (void)kill(getpid(), SIGTERM);
+}
+
+static troupe_err_t take_over_sighup(troupe_node_t *own TRP_UNUSED,
+                                     troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+{
+    struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGHUP};
+    timer_t timer;
+    sigset_t mask;
+    (void)sigemptyset(&mask);
+    (void)sigaddset(&mask, SIGHUP);
+    CHECK(signal(SIGHUP, terminate_on_hang_up) != SIG_ERR &&
+          pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0);
+    CHECK(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0 &&
+          timer_settime(timer, 0, &(struct itimerspec){{10, 0}, {0, 200000000}}, NULL) == 0);
+    return TROUPE_OK;
+}
+
+static void run_main_with_an_own_handler(void)
+{
+    run_main_with(take_over_sighup);
+}
+
+static void a_setup_can_take_a_signal_over(void)
+{
+    run_in_child(run_main_with_an_own_handler);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_setup_can_take_a_signal_over),
     CHECK_CASE(under_troupe_main_a_signal_does_not_interrupt_a_job),
     CHECK_CASE(a_program_that_a_job_starts_ends_at_sigterm),
     CHECK_CASE(a_job_takes_no_signal_that_the_program_blocks),

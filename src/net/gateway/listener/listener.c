@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/counter.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -348,7 +349,7 @@ void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd)
         return;
     }
     if (listener->path[0] != '\0') {
-        (void)unlink(listener->path);
+        (void)unlink(trp_file_path_usable(listener->path));
     }
     (void)shutdown(fd, SHUT_RDWR); /* A forked child would keep the port. */
     (void)close(fd);

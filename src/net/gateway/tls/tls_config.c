@@ -180,7 +180,7 @@ troupe_err_t trp_tls_file_error(char ret_text[TRP_TLS_TEXT_SIZE], const char *wh
 /* OpenSSL's message for a missing file is unhelpful. */
 troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *path)
 {
-    if (access(path, R_OK) == 0) {
+    if (access(trp_file_path_usable(path), R_OK) == 0) {
         return TROUPE_OK;
     }
     int error = errno;
@@ -205,7 +205,7 @@ uint64_t trp_tls_stamp_add(uint64_t stamp, const char *path)
         return stamp;
     }
     memset(&facts, 0, sizeof(facts));
-    if (stat(path, &file) == 0) {
+    if (stat(trp_file_path_usable(path), &file) == 0) {
         facts.changed = file.st_mtim;
         facts.size = file.st_size;
         facts.inode = file.st_ino;
@@ -236,11 +236,13 @@ troupe_err_t trp_tls_load_identity(SSL_CTX *ssl, const trp_tls_config_identity_t
         return err;
     }
     SSL_CTX_set_default_passwd_cb(ssl, files_no_password);
-    if (SSL_CTX_use_certificate_chain_file(ssl, identity->certificate_file) != 1) {
+    if (SSL_CTX_use_certificate_chain_file(ssl, trp_file_path_usable(identity->certificate_file)) !=
+        1) {
         return trp_tls_file_error(ret_text, "no certificate can be read",
                                   identity->certificate_file);
     }
-    if (SSL_CTX_use_PrivateKey_file(ssl, identity->key_file, SSL_FILETYPE_PEM) != 1) {
+    if (SSL_CTX_use_PrivateKey_file(ssl, trp_file_path_usable(identity->key_file),
+                                    SSL_FILETYPE_PEM) != 1) {
         return trp_tls_file_error(ret_text, "no key of the certificate, unencrypted, can be read",
                                   identity->key_file);
     }
@@ -256,7 +258,7 @@ troupe_err_t trp_tls_load_authorities(SSL_CTX *ssl, const char *ca_file,
                                       char ret_text[TRP_TLS_TEXT_SIZE])
 {
     troupe_err_t err = trp_tls_check_file(ret_text, ca_file);
-    if (err == TROUPE_OK && SSL_CTX_load_verify_file(ssl, ca_file) != 1) {
+    if (err == TROUPE_OK && SSL_CTX_load_verify_file(ssl, trp_file_path_usable(ca_file)) != 1) {
         err = trp_tls_file_error(ret_text, "no authority can be read", ca_file);
     }
     return err;

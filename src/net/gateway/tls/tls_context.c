@@ -7,6 +7,7 @@
 #include <openssl/ssl.h>
 
 #include "base/ascii.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/tsan.h"
@@ -64,7 +65,7 @@ static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *
     if (err != TROUPE_OK) {
         return err;
     }
-    STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(config->ca_file);
+    STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(trp_file_path_usable(config->ca_file));
     if (names == NULL) {
         return trp_tls_file_error(ret_text, "no authority can be read", config->ca_file);
     }

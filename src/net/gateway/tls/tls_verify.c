@@ -10,6 +10,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 
@@ -249,7 +250,7 @@ static troupe_err_t verifier_load(const char *path, SSL_CTX *ssl, char *ret_text
     if (err != TROUPE_OK) {
         return err;
     }
-    BIO *file = BIO_new_file(path, "r");
+    BIO *file = BIO_new_file(trp_file_path_usable(path), "r");
     if (file == NULL) {
         return trp_tls_file_error(ret_text, "it can't be opened", path);
     }

@@ -87,30 +87,62 @@ static unsigned psk_on_server(SSL *ssl, const char *identity, unsigned char *ret
     return is_found ? TRP_LINK_DIRECT_KEY_SIZE : 0;
 }
 
-/* ---- life ------------------------------------------------------------------------------------ */
+/* ---- the process's exit ---------------------------------------------------------------------- */
 
-static void *psk_alloc(size_t size, const char *file, int line)
+/* OpenSSL 3 frees its state at exit, when a node may still use TLS. Only its first caller can prevent that, so the
+ * library does when it is loaded. `main` must still be able to give OpenSSL an allocator of its own:
+ *
+ * - Once OpenSSL's default allocator has run, CRYPTO_set_mem_functions fails. So a stand-in allocates the first blocks.
+ * - If the program calls OPENSSL_cleanup, these few blocks must not reach its function for freeing. */
+#if OPENSSL_VERSION_MAJOR < 4
+#define PSK_EARLY_BLOCKS_MAX 32u
+
+static struct {
+    void *blocks[PSK_EARLY_BLOCKS_MAX];
+    size_t len;
+    CRYPTO_free_fn program_free;
+} psk_early;
+
+static void *psk_early_alloc(size_t size, const char *file TRP_UNUSED, int line TRP_UNUSED)
 {
-    (void)file;
-    (void)line;
-    return trp_alloc_foreign(size);
+    void *block = trp_alloc_foreign(size);
+    psk_early.blocks[psk_early.len++ % PSK_EARLY_BLOCKS_MAX] = block;
+    return block;
 }
 
-/* Asks OpenSSL not to free its state at exit, when a node may still use TLS. Only OpenSSL's first caller can ask that.
- *
- * Once OpenSSL's default allocator has run, CRYPTO_set_mem_functions fails. A stand-in allocates meanwhile, so that
- * `main` can still call that function. */
+static void psk_free_unless_early(void *block, const char *file, int line)
+{
+    for (size_t i = 0; i < PSK_EARLY_BLOCKS_MAX; i++) {
+        if (psk_early.blocks[i] == block) {
+            return;
+        }
+    }
+    psk_early.program_free(block, file, line);
+}
+
+static void psk_on_cleanup(void)
+{
+    CRYPTO_get_mem_functions(NULL, NULL, &psk_early.program_free);
+    if (psk_early.program_free != CRYPTO_free) {
+        (void)CRYPTO_set_mem_functions(NULL, NULL, psk_free_unless_early);
+    }
+}
+
 static TRP_AT_LOAD void psk_disable_openssl_cleanup(void)
 {
     CRYPTO_malloc_fn before = NULL;
     CRYPTO_get_mem_functions(&before, NULL, NULL);
     const bool has_stand_in =
-        before == CRYPTO_malloc && CRYPTO_set_mem_functions(psk_alloc, NULL, NULL) == 1;
+        before == CRYPTO_malloc && CRYPTO_set_mem_functions(psk_early_alloc, NULL, NULL) == 1;
     (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
     if (has_stand_in) {
+        (void)OPENSSL_atexit(psk_on_cleanup);
         (void)CRYPTO_set_mem_functions(before, NULL, NULL);
     }
 }
+#endif
+
+/* ---- life ------------------------------------------------------------------------------------ */
 
 trp_psk_context_t *trp_psk_context_create(uint64_t uid, trp_psk_find_fn find, void *user)
 {

@@ -406,7 +406,8 @@ static const char *entity_check_sqlite(const char *path)
     if (fd < 0) {
         return NULL;
     }
-    const bool has_head = read(fd, head, sizeof(head)) == (ssize_t)sizeof(head);
+    const bool has_head =
+        read(fd, head, sizeof(head)) > 1; /* SQLite takes a single byte for an empty file. */
     (void)close(fd);
     return has_head && memcmp(head, magic, sizeof(magic)) != 0 ? "the file is not a SQLite database"
                                                                : NULL;
