@@ -393,6 +393,37 @@ static void a_callback_that_passes_its_message_on_is_not_refused(void)
     end();
 }
 
+static troupe_err_t repeater_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                  const void *args TRP_UNUSED)
+{
+    return stage_subscribe(self, "maps");
+}
+
+static troupe_err_t repeater_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                     const troupe_message_t *message)
+{
+    publish_tile(self, message->size);
+    return TROUPE_OK;
+}
+
+static void many_subscribers_that_pass_one_body_on_lose_nothing(void)
+{
+    static const troupe_behavior_t repeater = {
+        .size = sizeof(repeater), .init = repeater_init, .receive = repeater_receive};
+    begin(1, MEMORY);
+    troupe_inbox_t *inbox = stage_inbox(0, "tiles");
+    for (uint32_t i = 0; i < 3000; i++) {
+        (void)stage_spawn(0, &repeater, NULL);
+    }
+    stage_sleep(500);
+    CHECK_OK(stage_publish(0, "maps", 30000));
+    stage_sleep(500);
+    const uint64_t received = drain(inbox);
+    CHECK_LT_U64(1000, received);
+    CHECK_EQ_U64(received, seen.accepted);
+    end();
+}
+
 static troupe_err_t late_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                  const troupe_message_t *message TRP_UNUSED)
 {
@@ -455,6 +486,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_small_backlog_survives_beside_a_large_one),
     CHECK_CASE(a_burst_is_refused_just_before_it_stops_the_intake),
     CHECK_CASE(a_callback_that_passes_its_message_on_is_not_refused),
+    CHECK_CASE(many_subscribers_that_pass_one_body_on_lose_nothing),
     CHECK_CASE(an_accepted_publish_may_exceed_the_limit),
     CHECK_CASE(a_paused_intake_is_logged_and_resumes),
 };

@@ -92,7 +92,7 @@ troupe_err_t trp_budget_wait(trp_runtime_t *runtime, size_t size, uint64_t deadl
 /* Charges a send to the running actor, which may be parked after its callback. Call it only if trp_is_throttled. */
 void trp_budget_spend(trp_dispatcher_t *d, size_t size);
 /* The same for a send whose memory is allocated after it has returned OK. EOVERLOAD, which is counted as a drop. */
-troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size);
+troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, bool is_publish);
 
 /* Parks the running actor for a moment, after which it checks again. */
 void trp_budget_retry_later(trp_dispatcher_t *d);

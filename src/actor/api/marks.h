@@ -26,7 +26,7 @@
     X(INTAKE,      3,  4, "Links and ports wait, and take turns as memory is freed.") \
     X(RECOVERY,    4,  5, "If use has reached the limit, sends go on failing.") \
     X(PRIORITY,    7,  8, "Priority topics from other nodes wait, and so does every relay.") \
-    X(READERS,    31, 32, "A thread waits to send over 512 bytes even if it has just read from an inbox.") \
+    X(READERS,    31, 32, "Over 512 bytes, an actor's publish is refused, and even a reading thread waits.") \
     X(CEILING,     1,  1, "Every send that needs memory gets `TROUPE_EOVERLOAD`.") \
     X(ACCEPTED,   33, 32, "The copies of a publish that was already accepted are dropped.") \
     X(SYSTEM,     17, 16, "The node's own messages get no memory.")

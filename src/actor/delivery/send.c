@@ -59,8 +59,8 @@ static troupe_err_t send_remote(trp_dispatcher_t *d, const trp_outgoing_t *out)
         return TROUPE_ESTOPPED;
     }
     if (trp_is_throttled(d->runtime)) {
-        if (trp_budget_admit(d, out->shared != NULL ? trp_body_weight(out->shared) : out->size) !=
-            TROUPE_OK) {
+        if (trp_budget_admit(d, out->shared != NULL ? trp_body_weight(out->shared) : out->size,
+                             false) != TROUPE_OK) {
             return TROUPE_EOVERLOAD;
         }
         send_pace(d, out->to, out->sender.id);

@@ -305,16 +305,27 @@ static bool budget_is_overdrawn(trp_runtime_t *runtime, size_t sent, size_t size
                : used + size > trp_budget_mark(runtime, TRP_MARK_BURSTS);
 }
 
-TRP_NOINLINE troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size)
+/* The copies of a publish are made later, and are dropped if they find no memory then. */
+static bool budget_fits_publish(const trp_runtime_t *runtime, size_t sent, size_t size)
+{
+    if (size > BUDGET_SMALL_SIZE) {
+        return !trp_budget_is_above(runtime, TRP_MARK_READERS);
+    }
+    return sent > 0 || !trp_budget_is_above(runtime, TRP_MARK_CEILING);
+}
+
+TRP_NOINLINE troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, bool is_publish)
 {
     trp_runtime_t *runtime = d->runtime;
     if (!budget_is_short(runtime) || !budget_may_park(d, d->current)) {
         return TROUPE_OK;
     }
     const size_t sent = budget_spend(d, size);
-    /* A callback that passes its message on frees as much as it takes. */
+    /* A callback that passes its message on frees as much as it takes, unless other receivers share the body. */
     const size_t freed = d->message != NULL ? d->message->size : 0;
-    if (sent + size <= freed + BUDGET_SMALL_SIZE || !budget_is_overdrawn(runtime, sent, size)) {
+    const bool is_burst =
+        sent + size > freed + BUDGET_SMALL_SIZE && budget_is_overdrawn(runtime, sent, size);
+    if (!is_burst && (!is_publish || budget_fits_publish(runtime, sent, size))) {
         return TROUPE_OK;
     }
     if (!atomic_exchange(&budget_of(runtime)->has_refused, true)) {

@@ -172,7 +172,7 @@ static inline troupe_err_t trp_publish_admit(const trp_pubsub_shard_t *shard,
     if (trp_publish_is_closed(shard, topic)) {
         return TROUPE_ESTOPPED;
     }
-    return trp_is_throttled(shard->d->runtime) ? trp_budget_admit(shard->d, size) : TROUPE_OK;
+    return trp_is_throttled(shard->d->runtime) ? trp_budget_admit(shard->d, size, true) : TROUPE_OK;
 }
 
 /* The ceiling has refused a cell for an accepted publish. Takes it from the reserve, or counts a drop. */
