@@ -21,6 +21,7 @@
 #include "net/link/link.h"
 #include "node/admin/admin.h"
 #include "node/config/config_private.h"
+#include "node/config/paths.h"
 #include "node/drain.h"
 #include "node/lookup.h"
 #include "node/module.h"
@@ -55,6 +56,7 @@ static void node_complain(const troupe_node_options_t *options, const char *prob
         return;
     }
     trp_log_init(&log, options->log, options->log_user, TROUPE_LOG_INFO);
+    trp_node_options_log_ignored(options, &log);
     TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.options", "problem=%s", problem);
 }
 
@@ -280,6 +282,9 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
     }
     TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.start", "uid=%016llx cluster=%s",
             (unsigned long long)node->uid, node->settings.values.node.cluster_name);
+    if (node->settings.inherited_folder == NULL) {
+        trp_paths_follow(&node->settings.arena, &node->settings.folder);
+    }
     sigset_t *signals = &node->base.runtime->program_signals;
     trp_signals_block(signals);
     err = node_start_rooms(node);

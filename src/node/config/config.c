@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
@@ -214,7 +215,12 @@ static troupe_err_t config_read_url_file(troupe_config_t *config)
     if (err == TROUPE_OK) {
         mark->source = place.source;
         config->url_of_file = values->node.store_url;
-        values->node.store_url_file = values->store_url_file;
+        char path[2 * TROUPE_CONFIG_TEXT_SIZE_MAX];
+        trp_file_path_absolute(path, sizeof(path), NULL, values->store_url_file);
+        values->node.store_url_file = trp_arena_keep(&config->arena, path, strlen(path));
+        if (values->node.store_url_file == NULL) {
+            return TROUPE_ENOMEM;
+        }
         trp_node_options_tie_url(&values->node);
         config_warn_of_secret(config, &place, "store.url_file", values->node.store_url);
     }

@@ -75,3 +75,11 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
     }
     return has_memory ? TROUPE_OK : TROUPE_ENOMEM;
 }
+
+void trp_paths_follow(trp_arena_t *arena, const char **folder)
+{
+    char working[PATH_MAX];
+    if (getcwd(working, sizeof(working)) != NULL && (*folder == NULL || strcmp(*folder, working) != 0)) {
+        *folder = trp_arena_keep(arena, working, strlen(working));
+    }
+}

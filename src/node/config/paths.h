@@ -15,4 +15,7 @@
 troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
                                const char *inherited, const char **ret_folder);
 
+/* Sets `folder` to the working directory, in which a start creates files that the next incarnation must find. */
+void trp_paths_follow(trp_arena_t *arena, const char **folder);
+
 #endif

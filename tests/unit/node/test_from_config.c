@@ -130,8 +130,9 @@ static void a_node_follows_the_url_file_only_if_its_url_came_from_there(void)
     configure("store.url_file: secret");
     write_secret("postgresql://a:new@127.0.0.1/shared");
     troupe_node_options_t copy = *troupe_config_node_options(config);
+    CHECK(chdir("/proc") == 0);
     REQUIRE_OK(troupe_node_create(&copy, &node));
-    CHECK_NOT_NULL(in_force()->store_url_file);
+    CHECK(access(in_force()->store_url_file, R_OK) == 0);
     copy.store_url = "postgresql://127.0.0.1/tenant";
     REQUIRE_OK(troupe_node_recreate(&copy, &node));
     CHECK_NULL(in_force()->store_url_file);
@@ -163,6 +164,19 @@ static void relative_paths_outlive_a_change_of_the_working_directory(void)
     finish();
     CHECK(chdir(folder) == 0 && unlink("admin.lock") == 0);
     remove_folder();
+}
+
+static void a_rejoin_stays_in_the_folder_of_the_first_start(void)
+{
+    CHECK(chdir("/proc") == 0);
+    configure("admin.socket: admin");
+    REQUIRE_OK(troupe_node_create_from_config(config, &node));
+    enter_new_folder();
+    CHECK_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_node_recreate_from_config(config, &node));
+    CHECK_OK(troupe_node_start(node));
+    finish();
+    CHECK(unlink("admin.lock") == 0 && chdir("/") == 0 && rmdir(folder) == 0);
 }
 
 static void a_bare_port_is_exposed_only_with_an_advertised_address_and_permission(void)
@@ -206,6 +220,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_log_names_an_option_that_an_old_copy_lacks),
     CHECK_CASE(a_node_follows_the_url_file_only_if_its_url_came_from_there),
     CHECK_CASE(relative_paths_outlive_a_change_of_the_working_directory),
+    CHECK_CASE(a_rejoin_stays_in_the_folder_of_the_first_start),
     CHECK_CASE(a_bare_port_is_exposed_only_with_an_advertised_address_and_permission),
     CHECK_CASE(a_node_warns_before_its_members_need_more_descriptors_than_it_has),
 };
