@@ -7,10 +7,7 @@
 #include "actor/api/send.h"
 #include "actor/behavior/ask_probe.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/client_pacing.h"
-#include "actor/flow/controller.h"
 #include "actor/flow/pause.h"
-#include "actor/flow/sources.h"
 #include "actor/flow/throttle.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/letter_queue.h"
@@ -29,48 +26,6 @@
 /* A receiver that needs less time for a message lets up to this many bytes pass between two that it examines. */
 #define CONGESTION_SKIP_NS 10000u
 #define CONGESTION_SKIP_SIZE 65536u
-
-/* A wait for an answer. Unlike a wait for credit, it is no progress. */
-typedef struct congestion_question {
-    troupe_ref_t asked;
-    trp_wait_root_t root; /* Depth 0: there is none. */
-    uint32_t taken;       /* It ends when the count of taken messages changes. */
-} congestion_question_t;
-
-/* Stays until the actor ends, so that bursts allocate nothing. */
-typedef struct trp_congestion {
-    trp_node_link_t link; /* In the dispatcher's congestions. */
-    trp_alarm_t alarm;
-    troupe_actor_t *cell;
-    trp_sources_t sources;
-    size_t excluded; /* Its part of the dispatcher's `excluded`. */
-    size_t shared;   /* Its part of the budget's `backlogs`. */
-    uint64_t freed;  /* An inbox's count of freed letters at the latest sample. */
-    trp_controller_t controller;
-    uint64_t tick_ns;
-    uint32_t stash_balance;   /* When the measuring began. */
-    uint32_t skip_size;       /* Bytes that may still pass unexamined. */
-    bool are_skipped_limited; /* They count like the last examined message. */
-    bool is_quick;
-    trp_client_pacing_t client; /* With TRP_CELL_CLIENT. */
-    uint64_t renew_at;
-    trp_wait_root_t root; /* Depth 0: it waits for nobody. */
-    uint64_t root_at;
-    congestion_question_t question;
-    uint64_t
-        overdrawn_key; /* See trp_congestion_overdraw. Each is 0 if there is no such throttle. */
-    uint64_t owed_key;
-    uint64_t owed_at; /* The time of the last overdraft for a question. */
-    /* Its jobs were moved away, so it stays busy until then or until it takes one. */
-    uint64_t stuck_until;
-    bool has_had_jobs; /* Jobs may still wait after the actor has left their group. */
-    bool is_measured;
-    bool is_busy;
-    bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
-    bool is_stalled;
-    bool waits_for_answers; /* An open question has once stopped its progress. */
-    bool was_blocking;      /* See trp_congestion_take_blocking. */
-} trp_congestion_t;
 
 static size_t congestion_weight(const troupe_actor_t *cell)
 {
@@ -376,7 +331,7 @@ static void congestion_expire_question(trp_congestion_t *congestion)
 {
     if (congestion->question.root.depth > 0 &&
         congestion->question.taken != congestion_backlog(congestion->cell).taken) {
-        congestion->question = (congestion_question_t){0};
+        congestion->question = (trp_open_question_t){0};
     }
 }
 
@@ -806,7 +761,7 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
         root = (trp_wait_root_t){asked, .depth = TRP_REROOT_DEPTH};
     }
     root.is_asked = true;
-    congestion->question = (congestion_question_t){asked, root, congestion_backlog(cell).taken};
+    congestion->question = (trp_open_question_t){asked, root, congestion_backlog(cell).taken};
     congestion->renew_at = 0;
     if (!is_due) {
         congestion_arm(d, congestion, 0);

@@ -18,9 +18,55 @@
 #ifndef TROUPE_ACTOR_FLOW_CONGESTION_H
 #define TROUPE_ACTOR_FLOW_CONGESTION_H
 
+#include "actor/flow/client_pacing.h"
+#include "actor/flow/controller.h"
 #include "actor/flow/credits.h"
 #include "actor/flow/notice.h"
+#include "actor/flow/sources.h"
 #include "actor/scheduler/dispatcher.h"
+
+/* A wait for an answer. Unlike a wait for credit, it is no progress. */
+typedef struct trp_open_question {
+    troupe_ref_t asked;
+    trp_wait_root_t root; /* Depth 0: there is none. */
+    uint32_t taken;       /* It ends when the count of taken messages changes. */
+} trp_open_question_t;
+
+/* The state of a receiver whose backlog is measured, for congestion.c alone.
+ * It stays until the actor ends, so that bursts allocate nothing. */
+typedef struct trp_congestion {
+    trp_node_link_t link; /* In the dispatcher's congestions. */
+    trp_alarm_t alarm;
+    troupe_actor_t *cell;
+    trp_sources_t sources;
+    size_t excluded; /* Its part of the dispatcher's `excluded`. */
+    size_t shared;   /* Its part of the budget's `backlogs`. */
+    uint64_t freed;  /* An inbox's count of freed letters at the latest sample. */
+    trp_controller_t controller;
+    uint64_t tick_ns;
+    uint32_t stash_balance;   /* When the measuring began. */
+    uint32_t skip_size;       /* Bytes that may still pass unexamined. */
+    bool are_skipped_limited; /* They count like the last examined message. */
+    bool is_quick;
+    trp_client_pacing_t client; /* With TRP_CELL_CLIENT. */
+    uint64_t renew_at;
+    trp_wait_root_t root; /* Depth 0: it waits for nobody. */
+    uint64_t root_at;
+    trp_open_question_t question;
+    uint64_t
+        overdrawn_key; /* See trp_congestion_overdraw. Each is 0 if there is no such throttle. */
+    uint64_t owed_key;
+    uint64_t owed_at; /* The time of the last overdraft for a question. */
+    /* Its jobs were moved away, so it stays busy until then or until it takes one. */
+    uint64_t stuck_until;
+    bool has_had_jobs; /* Jobs may still wait after the actor has left their group. */
+    bool is_measured;
+    bool is_busy;
+    bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
+    bool is_stalled;
+    bool waits_for_answers; /* An open question has once stopped its progress. */
+    bool was_blocking;      /* See trp_congestion_take_blocking. */
+} trp_congestion_t;
 
 /* A user message is offered to a mailbox that is not plain. `arrival` is NULL for a tell. True if
  * it may exceed the bound. */
