@@ -28,6 +28,7 @@ PROMISES = {"lost": 0, "refused": 0, "duration": RUN_MS_MAX - 1, "wait": 1000, "
 EXCEPTIONS = [
     ("^(asked|checked)-publisher/", {"backlog": 30000}),
     ("^oversized-burst/.*/64M/", {"refused": ANY}),
+    ("^hung-subscriber/actors/1/large/64M/", {"refused": ANY}),  # Mail for the hung dispatcher fills the memory.
     ("/slow-link", {"gap": ANY}),
     ("(fetch|fill-then-read).*/slow-link", {"refused": 1}),  # Their timeouts are shorter than the trouble.
     ("-pool/threads/3/large/64M/stop", {"lost": 8}),  # Publishes that wait in another node's port.
