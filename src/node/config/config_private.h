@@ -55,8 +55,8 @@ static inline troupe_node_options_t trp_config_node_options(const troupe_config_
     troupe_node_options_t options = config->values.node;
     options.size = sizeof(options);
     if (options.admin_socket != NULL && strcmp(options.admin_socket, "none") == 0) {
- options.admin_socket = NULL;
-}
+        options.admin_socket = NULL;
+    }
     return options;
 }
 

@@ -79,7 +79,8 @@ troupe_err_t trp_paths_resolve(trp_option_values_t *values, trp_arena_t *arena,
 void trp_paths_follow(trp_arena_t *arena, const char **folder)
 {
     char working[PATH_MAX];
-    if (getcwd(working, sizeof(working)) != NULL && (*folder == NULL || strcmp(*folder, working) != 0)) {
+    if (getcwd(working, sizeof(working)) != NULL &&
+        (*folder == NULL || strcmp(*folder, working) != 0)) {
         *folder = trp_arena_keep(arena, working, strlen(working));
     }
 }
