@@ -36,7 +36,7 @@ export interface Options extends RequestPolicy {
     url: Source<string | URL>;
     /** Parameters of the upgrade, such as `token`. */
     query?: Source<Record<string, string | number | boolean | null | undefined>>;
-    /** Each socket is authenticated with it, if there is one, before any request is sent. */
+    /** Authenticates each socket before any request is sent, and renews a login that expires. */
     token?: Token;
     /** In the place of the global class, which Node has from version 22 on. */
     WebSocket?: new (url: string, protocols: string[]) => unknown;
@@ -136,8 +136,10 @@ export interface Events {
     state: State;
     /** A connection has ended, or an attempt has failed; not by `close` or `dispose`. */
     lost: HubError;
-    /** The token was refused on a new socket. The client is connected without it. */
+    /** The token was refused on a new socket, or at a renewal. The client stays connected. */
     sessionRestoreFailed: HubError;
+    /** The login ends in `ms`. The client is renewing it, if it has a token. */
+    expiring: { ms: number };
     /** Each that is not the hub's own. */
     broadcast: Broadcast;
     /** The answer to `presence()`, in order with the changes. */

@@ -133,10 +133,23 @@ export class HubClient {
         return promised(start);
     }
 
-    #changeSession(name, command, done) {
+    #changeSession(name, command, done, isRenewal) {
         const run = (connection) =>
             command(connection).finally(() => connection.isEnded || this.#groups.resume());
-        this.#outbox.command(name, run, done);
+        this.#outbox.command(name, run, done, isRenewal);
+    }
+
+    // If no token can be made, the hub closes at the expiry, and the next socket asks again.
+    async #renewSession() {
+        const connection = this.#connection;
+        const command = await this.#session.renew().catch((cause) => {
+            this.#events.emit("error", new HubError("callback", "no token was made", { cause }));
+        });
+        const done = (error) =>
+            error?.kind === "auth" && this.#events.emit("sessionRestoreFailed", error);
+        if (command && !connection.isEnded) {
+            this.#changeSession("auth", command, done, true);
+        }
     }
 
     #startIf(state) {
@@ -227,6 +240,9 @@ export class HubClient {
             this.#events.emit("gap", { group: group ?? null, missed: data?.missed ?? null });
         } else if (action === "@presence") {
             this.#events.emit("presence", data);
+        } else if (action === "@expiring") {
+            this.#renewSession();
+            this.#events.emit("expiring", data);
         } else if (action !== "@skip") {
             this.#subscribers.emit(action, data, broadcast);
             this.#events.emit("broadcast", broadcast);

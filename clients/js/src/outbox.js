@@ -14,6 +14,7 @@ import { HubError } from "./error.js";
 import { requestOptions } from "./options.js";
 
 const NO_RETRIES = { retriesOnClose: 0, retriesOnTimeout: 0 };
+const CLOSE_TRY_LATER = 1013;
 
 export class Outbox {
     #options;
@@ -54,9 +55,13 @@ export class Outbox {
     }
 
     // `run(connection)` changes the session. What was asked for before is not repeated behind it.
-    command(name, run, done) {
-        this.#counted.forEach((call) => Object.assign(call, NO_RETRIES));
-        this.#enqueue(this.#createCall(name, undefined, { run, done }));
+    // A renewal keeps the session, and ends with its connection, because each socket logs in anyway.
+    command(name, run, done, isRenewal) {
+        if (!isRenewal) {
+            this.#counted.forEach((call) => Object.assign(call, NO_RETRIES));
+        }
+        const dueMs = performance.now() + this.#options.waitMs;
+        this.#enqueue(this.#createCall(name, undefined, { run, done, isRenewal, dueMs }));
     }
 
     // Is done when a request in its place would be sent.
@@ -110,11 +115,23 @@ export class Outbox {
         this.#connection = undefined;
         this.#waiting = new Set();
         this.#sent.forEach((call) => this.#retry(call, "retriesOnClose", error));
+        if (this.#command && error.closeCode === CLOSE_TRY_LATER) {
+            this.#postponeCommand();
+        }
         younger.forEach((call) => this.#waiting.add(call));
+        this.#waiting.forEach((call) => call.isRenewal && this.#finish(call));
         this.#waiting.forEach((call) => call.detachError && this.#finish(call, call.detachError));
         if (this.#command) {
-            this.#endCommand(this.#command, error);
+            this.#endCommand(this.#command, this.#command.isRenewal ? undefined : error);
         }
+    }
+
+    // The hub could not check the token. The command waits again, for the rest of its `waitMs`.
+    #postponeCommand() {
+        const call = this.#command;
+        this.#command = undefined;
+        call.waitMs = Math.max(0, Math.round(call.dueMs - performance.now()));
+        this.#enqueue(call);
     }
 
     // The requests made so far need a session that no later connection will have.

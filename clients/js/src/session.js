@@ -60,6 +60,20 @@ export class Session {
         };
     }
 
+    // Makes the next token while requests go on. Resolves to the command, or to nothing if the
+    // client has no token. The command does nothing if the program has changed the session.
+    async renew() {
+        const credential = this.#credential;
+        const text = credential === LOGGED_OUT ? undefined : await commandOf(credential);
+        const command = async (connection) => {
+            const wanted = Promise.resolve(credential === this.#credential ? text : undefined);
+            if ((await connection.command(wanted)) === "auth:failed") {
+                throw refusal();
+            }
+        };
+        return text && command;
+    }
+
     // Forgets the token at once, and returns the command.
     logout() {
         this.#logouts++;

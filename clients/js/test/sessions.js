@@ -116,3 +116,79 @@ for (const [kind, token] of Object.entries({ callback: fail, timeout: never })) 
         ok(stage.peers.length > 1);
     });
 }
+
+const EXPIRING = { id: "@", action: "@expiring", data: { ms: 500 } };
+
+async function loggedIn({ accept }) {
+    const peer = await accept();
+    peer.take();
+    await peer.say("auth:success");
+    return peer;
+}
+
+scene("a login that is to be tried later is sent again", {}, async ({ client, accept }) => {
+    const auth = client.authenticate("t");
+    const request = client.request("a");
+    await (await accept()).drop(1013);
+    const peer = await accept();
+    peer.hear("auth:t");
+    await peer.say("auth:success");
+    await peer.answer("a");
+    await Promise.all([auth, request]);
+});
+
+scene("but only until its waitMs is over", { waitMs: 1200 }, async ({ client, clock, accept }) => {
+    const auth = held(client.authenticate("t"));
+    await (await accept()).drop(1013);
+    await (await accept()).drop(1013);
+    await clock.pass(700);
+    await rejects(auth, { kind: "timeout", phase: "wait" });
+});
+
+scene("a login is renewed while requests go on", { retriesOnClose: 1 }, async (stage) => {
+    const { client } = stage;
+    let give;
+    const made = ["old", new Promise((resolve) => (give = resolve)), "newest"];
+    const notices = [];
+    client.on("expiring", (notice) => notices.push(notice.ms));
+    client.authenticate(() => made.shift());
+    const peer = await loggedIn(stage);
+    await peer.say(EXPIRING);
+    const requests = [client.request("a")];
+    give("new");
+    await settle();
+    requests.push(client.request("b"));
+    peer.hear("a", "auth:new");
+    equal(notices.join(), "500");
+    await peer.drop(); // The renewal costs no request its retry, and fails none that waits.
+    const later = await loggedIn(stage);
+    await later.say(...later.hear("a", "b").map(({ id }) => ({ id })));
+    await Promise.all(requests);
+});
+
+scene("a refused renewal is reported", { token: "t" }, async (stage) => {
+    const peer = await loggedIn(stage);
+    await peer.say(EXPIRING);
+    const request = held(stage.client.request("a"));
+    await peer.say("auth:failed");
+    await rejects(request, { kind: "auth", sent: false });
+    equal(stage.events.sessionRestoreFailed.length, 1);
+});
+
+scene("no renewal undoes a logout", { token: "t" }, async (stage) => {
+    const peer = await loggedIn(stage);
+    peer.say(EXPIRING);
+    stage.client.logout();
+    await settle();
+    await peer.say("logout:success", EXPIRING);
+    peer.hear("logout");
+});
+
+scene("a token that cannot be renewed leaves the connection open", {}, async (stage) => {
+    const made = ["t"];
+    stage.client.authenticate(() => made.shift() ?? fail());
+    const peer = await loggedIn(stage);
+    await peer.say(EXPIRING);
+    equal(stage.events.error[0].kind, "callback");
+    equal(stage.client.state, "connected");
+});
