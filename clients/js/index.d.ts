@@ -54,7 +54,10 @@ export interface Options extends RequestPolicy {
     commandMs?: number;
     /** Between pings; 0: none. 30,000. */
     pingMs?: number;
-    /** If nothing comes for so long after a ping, the connection ends. 30,000. */
+    /**
+     * If nothing comes for so long after a ping, the connection ends. 30,000. If a request is open at
+     * the ping, the time is four times as long, because the pong may wait behind a large answer.
+     */
     pongMs?: number;
     /** false: the client is closed when its connection is lost, or can't be made. */
     reconnect?: boolean;

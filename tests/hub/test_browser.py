@@ -16,6 +16,7 @@ import threading
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from browser import chromium  # noqa: E402
 from fleet import FULL, free_ports, run  # noqa: E402
+from forwarder import Forwarder  # noqa: E402
 from gate import PATIENCE  # noqa: E402
 from hubgate import Client, Hubgate  # noqa: E402
 from rawsocket import check  # noqa: E402
@@ -115,6 +116,41 @@ def the_client_works_as_it_does_in_node():
             print(f"    {name}", flush=True)
             browser().call("async (name, url) => (await import('/test/live.js')).play(name, { url })", name, gate.url)
         gate.settled()
+
+
+# Pings and the back-off take an hour, so only the browser's events can make this client act.
+WATCH = """async (url) => {
+    const { HubClient } = await import("/src/index.js");
+    window.hub = new HubClient({ url, pingMs: 36e5, backoffMs: 36e5, backoffMaxMs: 36e5 });
+    window.times = {};
+    let losses = 0;
+    const show = () => { document.body.textContent = `${hub.state} ${losses}`; };
+    hub.on("state", (state) => { times[state] = performance.now(); show(); });
+    hub.on("lost", () => { losses++; show(); });
+    window.ononline = () => { times.online = performance.now(); };
+    Math.random = () => 0.5;
+    await hub.connect();
+}"""
+
+
+def the_client_follows_the_network_events_of_the_browser() -> None:
+    with Hubgate(origins=origin()) as gate, Forwarder(gate.address[1]) as network, contextlib.ExitStack() as stack:
+        page = browser()
+        page.set_offline(False)
+        page.call(WATCH, f"ws://{network.address}/")
+        stack.callback(page.visit, origin())
+        stack.callback(page.set_offline, False)
+        network.forget()
+        network.is_refusing = True
+        page.set_offline(True)
+        page.expect("body", "reconnecting 2")  # The connection, and the attempt that follows at once.
+        network.is_refusing = False
+        page.set_offline(False)
+        page.expect("body", "connected 2")
+        check(page.call("() => hub.request('test:echo', 7)"), 7)
+        elapsed_ms = page.call("() => times.connected - times.online")
+        print(f"    back after {elapsed_ms:.0f} ms")
+        assert elapsed_ms < 2000
 
 
 # ---- the examples ----------------------------------------------------------------------------------------
@@ -218,6 +254,7 @@ CASES = [
     either_side_closes_cleanly_with_its_code,
     a_page_of_another_origin_is_refused,
     the_client_works_as_it_does_in_node,
+    the_client_follows_the_network_events_of_the_browser,
     the_chat_has_rooms_presence_and_history_across_two_nodes,
     the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late,
 ]

@@ -100,6 +100,12 @@ class Browser:
         size = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False}
         command(f"{self.url}/goog/cdp/execute", {"cmd": "Emulation.setDeviceMetricsOverride", "params": size})
 
+    def set_offline(self, is_offline: bool) -> None:
+        """A change gives the page the event `offline` or `online`. Without a latency, Chromium would return to the
+        machine's state, which is offline if it has only loopback."""
+        conditions = {"offline": is_offline, "latency": 1, "downloadThroughput": -1, "uploadThroughput": -1}
+        command(f"{self.url}/goog/cdp/execute", {"cmd": "Network.emulateNetworkConditions", "params": conditions})
+
     def screenshot(self, path):
         with open(path, "wb") as file:
             file.write(base64.b64decode(command(f"{self.url}/screenshot")))

@@ -19,6 +19,7 @@ import { Session } from "./session.js";
 // Only a connection that has lasted so long resets the back-off: a hub may accept, and hang up.
 const STABLE_MS = 10_000;
 const CLOSE_REASON_SIZE_MAX = 123;
+const NETWORK_EVENTS = ["offline", "online"];
 
 function promised(start) {
     return new Promise((resolve, reject) => {
@@ -155,6 +156,7 @@ export class HubClient {
     #startIf(state) {
         if (this.#state === state) {
             this.#failures = 0;
+            NETWORK_EVENTS.forEach((type) => globalThis.addEventListener?.(type, this.#onNetwork));
             this.#dial(0);
             this.#setState("connecting");
         }
@@ -165,6 +167,7 @@ export class HubClient {
             onOpen: () => this.#session.restore(connection, (refusal) => this.#onReady(refusal)),
             onEnvelope: (envelope) => this.#onEnvelope(envelope),
             onEnd: (error) => connection === this.#connection && this.#onLost(error),
+            awaitsAnswer: () => this.#outbox.awaitsAnswer,
         });
         this.#connection = connection;
         connection.open(delayMs);
@@ -184,6 +187,18 @@ export class HubClient {
         }
     }
 
+    // The browser's events are only hints: a hub on this machine is reachable offline, too.
+    #onNetwork = () => {
+        const connection = this.#connection;
+        this.#failures = 0;
+        if (connection.isOpen) {
+            connection.probe();
+        } else {
+            this.#dial(0);
+            connection.end(new HubError("connection", "the network has changed"));
+        }
+    };
+
     #onLost(error) {
         if (this.#options.reconnect === false) {
             this.#stop("closed", error);
@@ -199,13 +214,14 @@ export class HubClient {
         }
         this.#groups.suspend();
         this.#outbox.detach(error);
-        this.#dial(backoffMs(this.#options, this.#failures++));
+        this.#dial(this.#connection.isProbed ? 0 : backoffMs(this.#options, this.#failures++));
         this.#setState("reconnecting");
     }
 
     #stop(state, error, code, reason) {
         const connection = this.#connection;
         this.#connection = undefined;
+        NETWORK_EVENTS.forEach((type) => globalThis.removeEventListener?.(type, this.#onNetwork));
         connection?.end(error, code, reason);
         this.#groups.suspend();
         this.#outbox.detach(error);

@@ -6,7 +6,7 @@
 
 import { decode } from "./envelope.js";
 import { HubError } from "./error.js";
-import { valueOf } from "./options.js";
+import { NUMBER_MAX, valueOf } from "./options.js";
 
 const MSGPACK = "troupe.msgpack";
 const COMMAND_ANSWERS = ["auth:success", "auth:failed", "logout:success"];
@@ -15,6 +15,11 @@ const COMMAND_ANSWERS = ["auth:success", "auth:failed", "logout:success"];
 const CLOSE_CODES = { timeout: 4001, protocol: 4002 };
 const CLOSE_NORMAL = 1000;
 const CLOSE_ABNORMAL = 1006; // Never sent: there was no close frame.
+
+// A WebSocket shows only whole messages, so a long answer before the pong looks like silence.
+// With the default pongMs, this factor allows 1 MiB at 70 kbit/s.
+const PONG_FACTOR_BEHIND_ANSWER = 4;
+const PROBE_MS = 1000;
 
 function createSocket({ WebSocket, codec }, url, query) {
     try {
@@ -33,11 +38,13 @@ function createSocket({ WebSocket, codec }, url, query) {
 }
 
 export class Connection {
+    isOpen = false;
     isEnded = false;
+    isProbed = false; // Nothing has come since `probe`.
     isDraining = false; // The hub reads nothing more.
     sentCount = 0;
     #options;
-    #owner; // onOpen(), onEnvelope(envelope), onEnd(error)
+    #owner; // onOpen(), onEnvelope(envelope), onEnd(error), awaitsAnswer()
     #socket;
     #timer; // In turn: of the next poll, the upgrade, the next ping, its pong.
     #isPinged = false;
@@ -75,6 +82,12 @@ export class Connection {
                 (cause) => this.#fail(cause),
             );
         });
+    }
+
+    // Ends the open connection unless the hub is heard at once.
+    probe() {
+        this.isProbed = true;
+        this.#ping(PROBE_MS);
     }
 
     // Whether the command under way is not among the first `readCount` messages.
@@ -128,6 +141,7 @@ export class Connection {
             this.end(new HubError("protocol", `the hub does not speak ${MSGPACK}`));
             return;
         }
+        this.isOpen = true;
         this.#schedulePing();
         this.#owner.onOpen();
     }
@@ -163,15 +177,19 @@ export class Connection {
     }
 
     #schedulePing() {
-        this.#isPinged = false;
+        this.#isPinged = this.isProbed = false;
         clearTimeout(this.#timer);
         if (this.#options.pingMs > 0) {
-            this.#setTimer(this.#options.pingMs, () => this.#ping());
+            this.#setTimer(this.#options.pingMs, () => this.#ping(this.#pongMs()));
         }
     }
 
-    #ping() {
-        const { pongMs } = this.#options;
+    #pongMs() {
+        const factor = this.#owner.awaitsAnswer() ? PONG_FACTOR_BEHIND_ANSWER : 1;
+        return Math.min(factor * this.#options.pongMs, NUMBER_MAX);
+    }
+
+    #ping(pongMs) {
         this.#isPinged = true;
         this.#setTimer(pongMs, () => this.#timeOut("pong", pongMs));
         this.send("ping");

@@ -4,7 +4,7 @@
 // Defaults and bounds of the options, and the back-off that they describe.
 
 // setTimeout takes anything larger, and NaN, for "at once".
-const NUMBER_MAX = 2 ** 31 - 1;
+export const NUMBER_MAX = 2 ** 31 - 1;
 const MAY_BE_ZERO = ["pingMs", "retriesOnClose", "retriesOnTimeout"];
 
 const REQUEST_DEFAULTS = {

@@ -33,6 +33,10 @@ export class Outbox {
         return this.#counted.size;
     }
 
+    get awaitsAnswer() {
+        return this.#sent.size > 0;
+    }
+
     request(action, data, options, done) {
         const call = this.#createCall(action, options, { data, done });
         if (call.signal?.aborted) {

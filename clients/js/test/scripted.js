@@ -6,5 +6,6 @@
 import "./connection.js";
 import "./events.js";
 import "./groups.js";
+import "./network.js";
 import "./requests.js";
 import "./sessions.js";
