@@ -116,7 +116,8 @@ static bool login_is_abandoned(const trp_nats_client_t *client)
 {
     const trp_input_t *input = &client->input;
     trp_nats_op_t op;
-    if (!client->session->is_ended || !client->session->is_duplex || input->size == 0) {
+    if (trp_session_takes_input(&client->session->state) || !client->session->is_duplex ||
+        input->size == 0) {
         return false;
     }
     for (size_t at = client->parsed_size;; at += op.size) {

@@ -151,7 +151,8 @@ static void move_shut(trp_nats_client_t *client)
     (void)!troupe_session_shut(client->self);
     trp_writer_push(session);
     trp_gateway_session_shut(session);
-    if (session->is_shut && client->transport == TRP_NATS_WEBSOCKET) {
+    if (session->state.output == TRP_SESSION_OUTPUT_SHUT &&
+        client->transport == TRP_NATS_WEBSOCKET) {
         (void)trp_transport_tcp.shut(session);
     }
 }

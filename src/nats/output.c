@@ -146,7 +146,7 @@ void trp_nats_watch(trp_nats_client_t *client)
 void trp_nats_send(trp_nats_client_t *client, trp_view_t text)
 {
     trp_gateway_session_t *session = client->session;
-    if (client->is_closed || session->is_send_closed) {
+    if (client->is_closed || !trp_session_takes_output(&session->state)) {
         return;
     }
     if (trp_writer_schedule(session, trp_writer_put(session, text)) != TROUPE_OK) {

@@ -521,8 +521,9 @@ static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, 
     subscription_t *subscription = TRP_CONTAINER_OF(sink, subscription_t, sink);
     trp_nats_client_t *client = (void *)cell->state;
     const trp_gateway_session_t *session = client->session;
-    if (subscription->delivered + 1 >= subscription->deliveries_max || session->is_ended ||
-        session->is_send_closed || session->output.size > TRP_NATS_BEHIND_SIZE ||
+    if (subscription->delivered + 1 >= subscription->deliveries_max ||
+        !trp_session_takes_input(&session->state) || !trp_session_takes_output(&session->state) ||
+        session->output.size > TRP_NATS_BEHIND_SIZE ||
         !subscribe_is_bytes((troupe_type_t){what->type})) {
         return false;
     }
@@ -548,7 +549,8 @@ void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message
     subscribe_end_ask(client, subject, message->sender.id);
     if (subscription != NULL &&
         (subscription->delivered >= subscription->deliveries_max || client->is_closed ||
-         session->is_send_closed || (session->is_ended && subscription->group.size > 0))) {
+         !trp_session_takes_output(&session->state) ||
+         (!trp_session_takes_input(&session->state) && subscription->group.size > 0))) {
         subscribe_give_back(client, subscription);
         return;
     }

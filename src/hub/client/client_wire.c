@@ -22,7 +22,8 @@ static troupe_err_t wire_put(troupe_hub_client_t *client, trp_ws_opcode_t opcode
                              const trp_buf_t *message)
 {
     trp_gateway_session_t *session = trp_gateway_session_of(client->socket.session);
-    if (session->is_ended || client->socket.is_draining) { /* No answer would be read. */
+    if (!trp_session_takes_input(&session->state) ||
+        client->socket.is_draining) { /* No answer would be read. */
         return TROUPE_ESTOPPED;
     }
     const troupe_err_t err = trp_writer_put_as(session, opcode, trp_buf_view(message));

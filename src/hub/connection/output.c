@@ -36,12 +36,12 @@ trp_view_t trp_hub_frame_take(trp_view_t *frames)
 void trp_hub_output_cut(trp_hub_connection_t *connection)
 {
     trp_gateway_session_t *socket = connection->socket;
-    if (socket != NULL && !socket->is_send_closed) {
+    if (socket != NULL && trp_session_takes_output(&socket->state)) {
         if (trp_gateway_session_lags(socket)) {
             trp_gateway_session_evict(socket);
         } else { /* The client is not to blame, and can be sent a close frame. */
             trp_gateway_session_end(socket, TROUPE_SESSION_OVERLOAD);
-            socket->is_send_closed = true;
+            trp_session_state_apply(&socket->state, TRP_SESSION_ON_END_OUTPUT);
         }
         trp_gateway_shard_flush_soon(socket);
     } else if (socket == NULL && !connection->is_closing) {
@@ -145,7 +145,8 @@ void trp_hub_output_pong(trp_hub_connection_t *connection)
 void trp_hub_output_tell_drain(trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
-    if (socket != NULL && socket->is_read_out && connection->is_open) {
+    if (socket != NULL && socket->state.drain == TRP_SESSION_DRAIN_READ_OUT &&
+        connection->is_open) {
         char text[80];
         const size_t size = trp_text_format(
             text, sizeof(text), "{\"id\":\"@\",\"action\":\"@drain\",\"data\":{\"read\":%llu}}",

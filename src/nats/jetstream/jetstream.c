@@ -350,8 +350,9 @@ static trp_nats_subscription_t *jetstream_receiver(trp_nats_client_t *client,
                                                    const jetstream_pull_t *pull)
 {
     trp_nats_subscription_t *found = trp_nats_subscription_for(client, pull->reply);
-    return found != NULL && !found->is_ending && !client->is_closed && !client->session->is_ended &&
-                   !client->session->is_send_closed &&
+    return found != NULL && !found->is_ending && !client->is_closed &&
+                   trp_session_takes_input(&client->session->state) &&
+                   trp_session_takes_output(&client->session->state) &&
                    trp_nats_may(client, TRP_NATS_SUBSCRIBE, pull->reply)
                ? found
                : NULL;

@@ -235,13 +235,13 @@ troupe_err_t troupe_session_shut(troupe_actor_t *self)
     if (session == NULL || session->transport->shut == NULL) {
         return TROUPE_EINVAL;
     }
-    if (session->is_send_closed) {
+    if (!trp_session_takes_output(&session->state)) {
         return TROUPE_ESTOPPED;
     }
     if (session->output_hooks != NULL) {
         session->output_hooks->settle(session); /* Earlier audience frames go first. */
     }
-    session->is_send_closed = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_END_OUTPUT);
     if (session->shard->current != session) {
         trp_gateway_shard_flush_soon(session);
     }

@@ -70,7 +70,7 @@ static bool session_is_busy(const trp_gateway_session_t *session)
 
 static void session_stop_reading(trp_gateway_session_t *session)
 {
-    session->is_read_out = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_READ_OUT);
     session->drain_limit = session->shard->d->now + trp_clock_from_ms(TRP_GATEWAY_LEAVE_MS);
     if (session_is_stream(session)) {
         session->is_paused = true; /* Permanently: neither the mailbox nor a timer resumes it. */
@@ -85,13 +85,13 @@ static void session_stop_reading(trp_gateway_session_t *session)
 
 bool trp_drain_check_session(trp_gateway_session_t *session)
 {
-    if ((session->is_ended && !session->is_half_closed) || session->cell == NULL) {
+    if (trp_session_is_ending(&session->state)) {
         return false; /* Already ending. */
     }
-    if (!session->is_read_out && session_has_more(session)) {
+    if (session->state.drain != TRP_SESSION_DRAIN_READ_OUT && session_has_more(session)) {
         return true;
     }
-    if (!session->is_read_out) {
+    if (session->state.drain != TRP_SESSION_DRAIN_READ_OUT) {
         session_stop_reading(session);
     }
     if (session_is_busy(session)) {
@@ -107,10 +107,10 @@ bool trp_drain_check_session(trp_gateway_session_t *session)
 void trp_drain_session(trp_gateway_session_t *session)
 {
     trp_gateway_shard_t *shard = session->shard;
-    if (session->is_leaving) {
+    if (session->state.drain != TRP_SESSION_DRAIN_NONE) {
         return;
     }
-    session->is_leaving = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_DRAIN);
     session->drain_limit = session->bytes_in + trp_bytes_readable(session->poll.fd);
     trp_list_remove(&session->link);
     trp_list_push_back(&shard->leaving, &session->link);
@@ -140,10 +140,11 @@ static void session_step(trp_gateway_session_t *session, void *context)
     if (!trp_session_origin_is_draining(session->source)) {
         return;
     }
-    if (session->is_handshaking && !trp_session_origin_has_handshake(session->source)) {
+    if (session->state.phase == TRP_SESSION_HANDSHAKE &&
+        !trp_session_origin_has_handshake(session->source)) {
         session->deadline.fn(session->shard->d,
                              &session->deadline); /* Stop waiting for its first bytes. */
-    } else if (session->is_handshaking) {
+    } else if (session->state.phase == TRP_SESSION_HANDSHAKE) {
         trp_counter_add_shared(&session->source->refused, 1);
         trp_gateway_session_free(session);
     } else if (drain_is_cut(session->source)) {

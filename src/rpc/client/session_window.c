@@ -261,7 +261,8 @@ void trp_session_windows_flush_orphans(trp_dispatcher_t *d, void *payload TRP_UN
 
 static bool window_is_draining(const session_window_t *window)
 {
-    return !window->is_orphan && trp_gateway_session_of(window->self)->is_leaving;
+    return !window->is_orphan &&
+           trp_gateway_session_of(window->self)->state.drain != TRP_SESSION_DRAIN_NONE;
 }
 
 static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,

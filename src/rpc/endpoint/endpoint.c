@@ -70,7 +70,7 @@ static void session_pace(troupe_actor_t *self, void *state)
         session->taken_ns = self->dispatcher->now;
     }
     guest->is_trusted = session->rules.is_trusted;
-    guest->is_unpaced = guest->is_trusted || connection->is_leaving;
+    guest->is_unpaced = guest->is_trusted || connection->state.drain != TRP_SESSION_DRAIN_NONE;
     connection->is_owing = guest->is_behind;
     if (TRP_UNLIKELY(trp_guest_is_full(guest) != connection->is_held)) {
         trp_gateway_session_hold(connection, !connection->is_held);
@@ -81,7 +81,7 @@ static troupe_err_t session_check_behind(troupe_actor_t *self, endpoint_session_
 {
     trp_gateway_session_t *connection = trp_gateway_session_of(self);
     const uint64_t taken_size = connection->bytes_out - trp_bytes_unsent(connection->poll.fd);
-    if (connection->is_ended) {
+    if (!trp_session_takes_input(&connection->state)) {
         return TROUPE_OK;
     }
     if (connection->output.size <= BEHIND_SIZE) {

@@ -181,7 +181,6 @@ static void peek_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static void peek_begin(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->shard->d;
-    session->is_handshaking = true;
     session->poll.fn = peek_on_event;
     session->deadline.fn = peek_on_deadline;
     trp_alarm_set(d, &session->deadline,
@@ -416,7 +415,6 @@ static void proxy_begin(trp_dispatcher_t *d, const acceptor_handoff_t *handoff)
         handoff_refuse(d, handoff, troupe_err_text(err));
         return;
     }
-    session->is_handshaking = true;
     session->poll.fn = proxy_on_event;
     session->deadline.fn = proxy_on_deadline;
     if (!proxy_try(d, session)) {

@@ -46,7 +46,7 @@ static void handshake_fail(trp_gateway_session_t *session, const char *text)
 void trp_gateway_handshake_wait(trp_gateway_session_t *session)
 {
     trp_gateway_session_watch(session);
-    if (session->is_broken) { /* epoll is out of memory. */
+    if (trp_session_is_broken(&session->state)) { /* epoll is out of memory. */
         trp_gateway_session_free(session);
     }
 }
@@ -225,7 +225,6 @@ troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
         struct iovec piece = {(void *)(uintptr_t)greeting, strlen(greeting)};
         (void)trp_transport_tcp.write(session, &piece, 1);
     }
-    session->is_handshaking = true;
     session->poll.fn = handshake_on_event;
     session->deadline.fn = handshake_on_deadline;
     trp_alarm_set(d, &session->deadline,
@@ -241,7 +240,7 @@ void trp_gateway_handshakes_end(trp_gateway_shard_t *shard, const trp_session_or
 {
     TRP_LIST_FOREACH_SAFE (at, &shard->sessions) {
         trp_gateway_session_t *session = TRP_CONTAINER_OF(at, trp_gateway_session_t, link);
-        if (session->is_handshaking && session->source == source) {
+        if (session->state.phase == TRP_SESSION_HANDSHAKE && session->source == source) {
             trp_gateway_session_free(session);
         }
     }

@@ -171,7 +171,7 @@ static void memberships_measure(trp_gateway_session_t *session)
 static void memberships_end(trp_gateway_session_t *session)
 {
     while (session->memberships != NULL) {
-        if (!session->is_broken) {
+        if (!trp_session_is_broken(&session->state)) {
             audience_settle(session->memberships->part);
         }
         membership_end(&session->memberships);
@@ -192,7 +192,7 @@ static troupe_err_t join_check(trp_gateway_session_t *session, const troupe_audi
         !trp_framer_is_same(&audience->framer, &session->source->framer)) {
         return TROUPE_EINVAL;
     }
-    if (session->is_broken) {
+    if (trp_session_is_broken(&session->state)) {
         return TROUPE_ESTOPPED;
     }
     const trp_websocket_t *ws = trp_websocket_of(session);

@@ -26,7 +26,7 @@ static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *sessio
 {
     const trp_session_rules_t *rules = &session->source->rules;
     trp_writer_push(session);
-    if (session->is_send_closed) {
+    if (!trp_session_takes_output(&session->state)) {
         return TROUPE_ESTOPPED;
     }
     const size_t waiting = trp_gateway_session_waiting(session);
@@ -53,7 +53,7 @@ static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *sessio
 
 static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t size)
 {
-    if (session->is_send_closed) {
+    if (!trp_session_takes_output(&session->state)) {
         return TROUPE_ESTOPPED;
     }
     if (TRP_LIKELY(session->output.size + size <= session->source->rules.send_size_max ||
@@ -208,7 +208,7 @@ static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_
     size_t size = trp_parts_size(parts);
     size_t before = trp_conflation_size(session->conflation, key);
     size_t more = size > before ? size - before : 0;
-    troupe_err_t err = session->is_send_closed ? TROUPE_ESTOPPED : TROUPE_OK;
+    troupe_err_t err = !trp_session_takes_output(&session->state) ? TROUPE_ESTOPPED : TROUPE_OK;
     if (err == TROUPE_OK && size == 0) { /* An empty unframed message. */
         session->output.frames_written++;
         return TROUPE_OK;
@@ -315,7 +315,7 @@ void trp_writer_flush(trp_gateway_session_t *session)
         trp_gateway_session_finish(session);
         return;
     }
-    if (TRP_UNLIKELY(session->is_send_closed)) {
+    if (TRP_UNLIKELY(!trp_session_takes_output(&session->state))) {
         trp_gateway_session_shut(session);
     }
     trp_gateway_session_watch(session);

@@ -23,7 +23,7 @@ static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *
 {
     const trp_piece_t *piece = session->output.last;
     return !TRP_UNLIKELY(session->output_hooks != NULL || session->conflation != NULL ||
-                         session->is_send_closed ||
+                         !trp_session_takes_output(&session->state) ||
                          session->output.size + size > session->source->rules.send_size_max ||
                          piece == NULL || piece->capacity - piece->end < size);
 }

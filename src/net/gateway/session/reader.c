@@ -26,7 +26,7 @@ static void reader_discard(trp_gateway_session_t *session);
 
 static bool reader_is_over(const trp_gateway_session_t *session)
 {
-    return session->cell == NULL || session->is_ended;
+    return !trp_session_takes_input(&session->state);
 }
 
 /* Takes the next frame from `bytes`. Returns READER_LATER on success. */
@@ -478,7 +478,7 @@ void trp_reader_run(trp_gateway_session_t *session)
         return;
     }
     /* Another read would report EOF again, which would end a half-closed session. */
-    if (TRP_LIKELY(!session->is_ended)) {
+    if (TRP_LIKELY(trp_session_takes_input(&session->state))) {
         __builtin_prefetch(session->cell); /* Overlaps with the system call. */
         __builtin_prefetch(&session->cell->urgent);
         __builtin_prefetch(session->cell->state);
@@ -500,7 +500,7 @@ static void reader_discard(trp_gateway_session_t *session)
         return;
     }
     if (got == 0 || (errno != EAGAIN && errno != EINTR)) {
-        session->is_ended = true;
+        trp_session_state_apply(&session->state, TRP_SESSION_ON_CLIENT_CLOSED);
         if (got < 0) {
             trp_gateway_session_break(session);
         }

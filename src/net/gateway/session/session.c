@@ -28,10 +28,11 @@ static void session_arm(trp_gateway_session_t *session);
 
 static uint32_t session_wants(const trp_gateway_session_t *session)
 {
-    bool reads = session->cell != NULL ? !session->is_paused && !session->is_ended
-                                       : (session->is_handshaking && !session->is_paused) ||
-                                             (session->is_shut && !session->is_ended);
-    bool writes = (session->output.size > 0 || session->wants_out) && !session->is_broken;
+    const trp_session_state_t *state = &session->state;
+    bool reads = state->phase == TRP_SESSION_LINGERING
+                     ? state->input != TRP_SESSION_INPUT_CLOSED
+                     : trp_session_takes_input(state) && !session->is_paused;
+    bool writes = (session->output.size > 0 || session->wants_out) && !trp_session_is_broken(state);
     return (reads ? (uint32_t)EPOLLIN : 0) | (writes ? (uint32_t)EPOLLOUT : 0);
 }
 
@@ -168,6 +169,7 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
         session->cell = trp_cell_find(session->shard->d, who.id);
         TRP_ASSERT(session->cell != NULL);
         session->actor = who.id;
+        trp_session_state_apply(&session->state, TRP_SESSION_ON_START);
         trp_cell_attach(session->cell);
         trp_cell_set_client(session->cell, session->source->host == NULL);
     }
@@ -177,7 +179,6 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
 /* Replaces the handshake's callbacks and timer. */
 static void session_take_over(trp_gateway_session_t *session)
 {
-    session->is_handshaking = false;
     session->poll.fn = session_on_event;
     session->deadline.fn = session_on_deadline;
     trp_alarm_cancel(session->shard->d, &session->deadline);
@@ -218,6 +219,7 @@ troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_or
 
 void trp_gateway_session_dismiss(trp_gateway_session_t *session)
 {
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_DISMISS);
     session_take_over(session);
     session_linger(session);
     trp_writer_flush(session);
@@ -274,7 +276,7 @@ static void session_verify(trp_gateway_session_t *session)
 /* The actor may keep sending for `half_closed_ms`. */
 static void session_half_close(trp_gateway_session_t *session)
 {
-    session->is_half_closed = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_HALF_CLOSE);
     session_tell(session, TRP_SYSTEM_CLIENT_ENDED);
     session_set_deadline(session, session_on_half_closed, session->source->rules.half_closed_ms);
     session_verify(session); /* Its alarm has just been replaced. */
@@ -282,19 +284,22 @@ static void session_half_close(trp_gateway_session_t *session)
 
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end)
 {
-    bool was_ended = session->is_ended && !session->is_half_closed;
-    if (session->is_broken && end == TROUPE_SESSION_BY_CLIENT) {
+    if (trp_session_is_broken(&session->state) && end == TROUPE_SESSION_BY_CLIENT) {
         end = TROUPE_SESSION_LOST; /* A failed write has taken the socket's error. */
     }
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = end;
     }
-    if (was_ended) {
+    if (trp_session_is_ending(&session->state)) {
         return;
     }
-    bool is_first = !session->is_ended;
-    session->is_ended = true;
-    session->is_half_closed = false;
+    if (end == TROUPE_SESSION_BY_CLIENT && session->source->rules.half_closed_ms > 0 &&
+        trp_session_state_allows(session->state, TRP_SESSION_ON_HALF_CLOSE) &&
+        session->deadline.fn != session_on_poison_due) {
+        session_half_close(session);
+        return;
+    }
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_END_INPUT);
     if (end == TROUPE_SESSION_LOST) {
         trp_gateway_session_break(session);
     }
@@ -305,18 +310,12 @@ void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_
         !session->is_duplex && session->deadline.fn != session_on_poison_due) {
         session_set_deadline(session, session_on_lost, TRP_GATEWAY_POISON_MS);
     }
-    if (is_first && end == TROUPE_SESSION_BY_CLIENT && session->source->rules.half_closed_ms > 0 &&
-        session->deadline.fn != session_on_poison_due) {
-        session_half_close(session);
-    } else {
-        session_tell(session, TRP_SYSTEM_POISON);
-    }
+    session_tell(session, TRP_SYSTEM_POISON);
 }
 
 void trp_gateway_session_break(trp_gateway_session_t *session)
 {
-    session->is_broken = true;
-    session->is_send_closed = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_BREAK);
     trp_gateway_session_discard(session, TROUPE_UNSENT_LOST);
     if (session->cell != NULL) {
         trp_gateway_session_end(session, TROUPE_SESSION_LOST);
@@ -325,12 +324,12 @@ void trp_gateway_session_break(trp_gateway_session_t *session)
 
 void trp_gateway_session_break_output(trp_gateway_session_t *session)
 {
-    if (session->cell == NULL || session->is_ended || !trp_reader_has_input(session)) {
+    if (session->cell == NULL || !trp_session_takes_input(&session->state) ||
+        !trp_reader_has_input(session)) {
         trp_gateway_session_break(session);
         return;
     }
-    session->is_broken = true;
-    session->is_send_closed = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_BREAK);
     trp_gateway_session_discard(session, TROUPE_UNSENT_LOST);
     (void)shutdown(session->poll.fd, SHUT_RDWR); /* Ends the input, whatever the error was. */
     session->frames_at_check = (uint32_t)session->frames_in;
@@ -347,10 +346,10 @@ void trp_gateway_session_evict(trp_gateway_session_t *session)
 
 void trp_gateway_session_abort(trp_gateway_session_t *session, troupe_session_end_t end)
 {
-    if (session->is_aborted) {
+    if (!trp_session_state_allows(session->state, TRP_SESSION_ON_ABORT)) {
         return;
     }
-    session->is_aborted = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_ABORT);
     trp_gateway_session_end(session, end); /* First, or the reason would be LOST. */
     if (session->transport->read != NULL) {
         /* Sends the close frame if the output is empty. */
@@ -364,23 +363,31 @@ void trp_gateway_session_abort(trp_gateway_session_t *session, troupe_session_en
     session_tell(session, TRP_SYSTEM_KILL);
 }
 
+static bool session_is_flushed(const trp_gateway_session_t *session)
+{
+    return session->state.output == TRP_SESSION_OUTPUT_FLUSHING && session->output.size == 0;
+}
+
 /* A completed shutdown must not be repeated, or OpenSSL would treat further input as an error. So a stale
  * `wants_out` is cleared first: it would look like an unsent close_notify. */
 static void session_shutdown(trp_gateway_session_t *session)
 {
     session->wants_out = false;
-    session->is_broken = !session->transport->shut(session);
-    session->is_shut = !session->wants_out;
+    if (!session->transport->shut(session)) {
+        trp_session_state_apply(&session->state, TRP_SESSION_ON_BREAK);
+    } else if (!session->wants_out) {
+        trp_session_state_apply(&session->state, TRP_SESSION_ON_SHUT);
+    }
 }
 
 void trp_gateway_session_shut(trp_gateway_session_t *session)
 {
-    session->is_send_closed = true;
-    if (session->output.size > 0 || session->is_broken || session->is_shut) {
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_END_OUTPUT);
+    if (!session_is_flushed(session)) {
         return;
     }
     session_shutdown(session);
-    if (session->is_broken) {
+    if (trp_session_is_broken(&session->state)) {
         trp_gateway_session_break(session);
     }
 }
@@ -390,12 +397,13 @@ void trp_gateway_session_finish(trp_gateway_session_t *session)
     TRP_ASSERT(session->cell == NULL);
     /* Linger until the client closes. Closing with unread input would reset the connection, and the client could
      * lose the last output. */
-    if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
+    if (session_is_flushed(session)) {
         session_shutdown(session);
         session_linger(session);
     }
-    bool is_read = session->is_shut && session->is_ended;
-    if (session->is_broken || is_read) {
+    const bool is_read = session->state.phase == TRP_SESSION_LINGERING &&
+                         session->state.input == TRP_SESSION_INPUT_CLOSED;
+    if (trp_session_is_broken(&session->state) || is_read) {
         trp_gateway_session_free(session);
         return;
     }
@@ -406,7 +414,7 @@ void trp_gateway_session_free(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->shard->d;
     trp_pool_t *pool = &d->pool;
-    TRP_ASSERT(session->cell == NULL);
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_FREE);
     if (session->events != 0) {
         trp_dispatcher_poll_remove(d, &session->poll);
     }
@@ -438,18 +446,17 @@ void trp_gateway_session_free(trp_gateway_session_t *session)
 static void session_cut_off(trp_gateway_session_t *session)
 {
     trp_writer_push(session);
-    if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
+    if (session_is_flushed(session)) {
         session_shutdown(session);
     }
     trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
-    session->is_broken = true;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_BREAK);
 }
 
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
 {
     trp_gateway_session_t *session = attachment;
     trp_attributes_end(&session->attributes, &d->pool);
-    bool was_ended = session->is_ended;
     if (session->output_hooks != NULL) {
         session->output_hooks->ended(session);
     }
@@ -463,6 +470,7 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     }
     const bool is_killed = (session->cell->flags & TRP_CELL_KILLED) != 0;
     session->cell = NULL;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_ACTOR_ENDED);
     if (session->shard->current != session) {
         trp_reader_drop_input(session);
     }
@@ -472,11 +480,10 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = TROUPE_SESSION_BY_ACTOR;
     }
-    /* From here on `is_ended` says that the client has closed its side, which a WebSocket's close
-     * frame does not: pongs and TLS's close_notify may follow. */
-    session->is_ended = was_ended && session->end == TROUPE_SESSION_BY_CLIENT &&
-                        session->source->framer.opcode == 0;
-    session->is_shut = false; /* A half-close by the actor still needs the full shutdown. */
+    /* A WebSocket's close frame does not close the client's side: pongs and TLS's close_notify may follow. */
+    if (session->end == TROUPE_SESSION_BY_CLIENT && session->source->framer.opcode == 0) {
+        trp_session_state_apply(&session->state, TRP_SESSION_ON_CLIENT_CLOSED);
+    }
     session_linger(session);
     if (session->shard->current != session) {
         trp_writer_flush(session);
@@ -507,7 +514,9 @@ trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)
 static trp_timeouts_limits_t session_limits(const trp_gateway_session_t *session)
 {
     trp_timeouts_limits_t limits = session->source->rules.timeouts;
-    limits.beat_ns = session->is_send_closed ? TRP_CLOCK_NEVER : limits.beat_ns;
+    if (!trp_session_takes_output(&session->state)) {
+        limits.beat_ns = TRP_CLOCK_NEVER;
+    }
     const bool has_output = session->frames_out > 0 || session->output_hooks != NULL;
     limits.idle_ns = trp_timeouts_silence(&limits, session->frames_in > 0, has_output);
     return limits;
@@ -523,8 +532,9 @@ static uint64_t session_broken_due(const trp_gateway_session_t *session)
 static void session_arm(trp_gateway_session_t *session)
 {
     const trp_timeouts_limits_t limits = session_limits(session);
-    uint64_t due = session->is_broken ? session_broken_due(session)
-                                      : trp_timeouts_due(&session->timeouts, &limits);
+    uint64_t due = trp_session_is_broken(&session->state)
+                       ? session_broken_due(session)
+                       : trp_timeouts_due(&session->timeouts, &limits);
     due = session->resume_ns < due ? session->resume_ns : due;
     if (due < session->alarm_ns && session->deadline.fn != session_on_poison_due &&
         session->deadline.fn != session_on_lost) {
@@ -607,7 +617,8 @@ static void session_check_broken(trp_gateway_session_t *session, uint64_t now)
 void trp_gateway_session_resume(trp_gateway_session_t *session)
 {
     session->resume_ns = TRP_CLOCK_NEVER;
-    if (!session->is_held && session->throttles == 0 && !session->is_read_out) {
+    if (!session->is_held && session->throttles == 0 &&
+        session->state.drain != TRP_SESSION_DRAIN_READ_OUT) {
         session->is_paused = false;
         trp_gateway_shard_resume_soon(session);
     }
@@ -651,17 +662,17 @@ static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
     session->alarm_ns = TRP_CLOCK_NEVER;
     session_verify(session);
-    if (session->is_ended) {
+    if (!trp_session_takes_input(&session->state)) {
         return; /* Its actor is about to end. */
     }
     /* A pause in reading is not the client's silence. */
-    if (session->is_paused && !session->is_broken) {
+    if (session->is_paused && !trp_session_is_broken(&session->state)) {
         trp_timeouts_restart(&session->timeouts, d->now);
     }
     if (session->resume_ns <= d->now) {
         trp_gateway_session_resume(session);
     }
-    if (session->is_broken) {
+    if (trp_session_is_broken(&session->state)) {
         session_check_broken(session, d->now);
     } else {
         session_check_timeouts(session, d->now);

@@ -3,14 +3,9 @@
 
 /* A session: a connection and its actor.
  *
- *     handshake, if encrypted: no actor yet
- *       v
- *     open ----------> closing ---------> lingering ---> gone
- *       |  actor ends     |  all is sent      |  the client closes, or a deadline passes
- *       |                 +-------------------+---> gone     the connection is broken
- *       +-- EOF, a reset or a bad frame: the actor is poisoned, and ends
+ * Its life cycle is in state.h. EOF, a reset or a bad frame poisons the actor, which then ends.
  *
- * It may outlive its actor, never the other way round: the actor's cell holds a pointer to it.
+ * A session may outlive its actor, never the other way round: the actor's cell holds a pointer to it.
  * Thread rule: the dispatcher of its shard. */
 
 #ifndef TROUPE_GATEWAY_SESSION_SESSION_H
@@ -31,6 +26,7 @@
 #include "net/gateway/output/output.h"
 #include "net/gateway/session/attributes.h"
 #include "net/gateway/session/input.h"
+#include "net/gateway/session/state.h"
 #include "net/gateway/session/timeouts.h"
 #include "net/gateway/session/transport.h"
 #include "net/gateway/sockaddr.h"
@@ -56,29 +52,21 @@ struct trp_gateway_session {
     uint64_t actor;       /* Stays set after the actor ends. */
     trp_gateway_shard_t *shard;
     trp_session_origin_t *source; /* Reference. */
-    uint8_t events;               /* Polled events; 0: not in the epoll set. */
-    bool is_handshaking;          /* No actor exists yet. */
-    bool wants_out;               /* The transport waits until it can write. */
-    bool is_paused;               /* Reading is paused. */
-    bool is_held;                 /* The actor has paused reading: see trp_gateway_session_hold. */
-    uint8_t throttles;            /* See trp_gateway_session_throttle. */
-    bool is_owing : 1;            /* The actor owes replies, which a drain waits for. */
-    bool has_failed : 1;          /* The actor has ended by a failure. */
-    bool is_ended;                /* Nothing is read for the actor any more. */
-    bool is_half_closed;          /* The client has half-closed, and the actor continues. */
-    bool is_send_closed;          /* Further sends are refused. */
-    bool is_counted : 1;          /* In a listener's address limit. */
-    bool is_upgrade_counted : 1;  /* In its limit for WebSockets. */
-    bool is_forwarded : 1;        /* `client` is from X-Forwarded-For. */
-    bool had_backlog : 1;         /* Output waited before the last heartbeat. */
-    bool is_duplex : 1;           /* Its frames overtake the mailbox: see trp_reader_overtake. */
-    bool is_aborted : 1;          /* The actor is being killed. */
-    bool must_verify : 1;         /* See trp_gateway_session_verify_at. */
+    trp_session_state_t state;
+    uint8_t events;              /* Polled events; 0: not in the epoll set. */
+    bool wants_out;              /* The transport waits until it can write. */
+    bool is_paused;              /* Reading is paused. */
+    bool is_held;                /* The actor has paused reading: see trp_gateway_session_hold. */
+    uint8_t throttles;           /* See trp_gateway_session_throttle. */
+    bool is_owing : 1;           /* The actor owes replies, which a drain waits for. */
+    bool has_failed : 1;         /* The actor has ended by a failure. */
+    bool is_counted : 1;         /* In a listener's address limit. */
+    bool is_upgrade_counted : 1; /* In its limit for WebSockets. */
+    bool is_forwarded : 1;       /* `client` is from X-Forwarded-For. */
+    bool had_backlog : 1;        /* Output waited before the last heartbeat. */
+    bool is_duplex : 1;          /* Its frames overtake the mailbox: see trp_reader_overtake. */
+    bool must_verify : 1;        /* See trp_gateway_session_verify_at. */
     bool tells_drain : 1;     /* The actor tells its client which frames a drain has left unread. */
-    bool is_broken;           /* Nothing can be sent any more. */
-    bool is_shut;             /* The end of the output was signalled to the client. */
-    bool is_leaving;          /* Draining: see drain.c. */
-    bool is_read_out;         /* The input from before the drain has been read. */
     uint8_t ahead;            /* The most actor turns left of a pause below the mark. */
     uint16_t starved;         /* Consecutive allocation failures for input. */
     uint8_t slow_client_rank; /* 0: none. */

@@ -24,7 +24,7 @@ static void client_on_refused(trp_datagram_socket_t *udp_socket)
                                    "nobody is at that port");
         trp_datagram_peer_close(trp_datagram_peer_of(session));
         session->end = TROUPE_SESSION_LOST;
-        session->is_ended = true;
+        trp_session_state_apply(&session->state, TRP_SESSION_ON_END_INPUT);
         trp_system_send(d, trp_dispatcher_ref(d, session->cell->id), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
 }

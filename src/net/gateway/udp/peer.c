@@ -192,6 +192,7 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
 static void peer_free(trp_datagram_peer_t *peer)
 {
     TRP_ASSERT(!peer->is_open && peer->runs_len == 0);
+    trp_session_state_apply(&peer->session.state, TRP_SESSION_ON_FREE);
     trp_list_unlink(&peer->session.link);
     trp_dispatcher_t *d = peer->session.shard->d;
     trp_session_origin_t *source = peer->session.source;
@@ -216,7 +217,7 @@ void trp_datagram_peer_detach(trp_datagram_peer_t *peer)
     trp_datagram_forget(peer);
     trp_list_remove(&peer->session.link);
     peer->udp_socket = NULL;
-    peer->session.is_broken = true;
+    trp_session_state_apply(&peer->session.state, TRP_SESSION_ON_BREAK);
     trp_datagram_peer_release(peer);
 }
 
@@ -227,6 +228,7 @@ static void peer_ended(trp_gateway_session_t *session)
         trp_datagram_forget(peer);
     }
     session->cell = NULL;
+    trp_session_state_apply(&session->state, TRP_SESSION_ON_ACTOR_ENDED);
     trp_alarm_cancel(session->shard->d, &session->deadline); /* A closed peer may be poisoned. */
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = TROUPE_SESSION_BY_ACTOR;

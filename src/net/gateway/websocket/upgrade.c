@@ -296,7 +296,8 @@ static trp_upgrade_step_t client_run(trp_gateway_session_t *session)
     }
     trp_writer_push(session);
     size_t size = 0;
-    troupe_err_t err = session->is_broken ? TROUPE_ESTOPPED : upgrade_read_head(session, &size);
+    troupe_err_t err = trp_session_is_broken(&session->state) ? TROUPE_ESTOPPED
+                                                              : upgrade_read_head(session, &size);
     switch (err == TROUPE_OK ? trp_http_parse((char *)ws->rest.data, size, true, &ws->upgrade->head)
                              : err) {
     case TROUPE_OK:
@@ -337,7 +338,9 @@ static troupe_err_t guard_find(const troupe_actor_t *self, trp_gateway_session_t
     if (ws->upgrade == NULL) {
         return TROUPE_EBUSY;
     }
-    return ws->state != TRP_WS_GUARDED || (*ret_session)->is_ended ? TROUPE_ESTOPPED : TROUPE_OK;
+    return ws->state != TRP_WS_GUARDED || !trp_session_takes_input(&(*ret_session)->state)
+               ? TROUPE_ESTOPPED
+               : TROUPE_OK;
 }
 
 const troupe_http_request_t *troupe_websocket_request(troupe_actor_t *self)
