@@ -313,6 +313,9 @@ static void listen_set_session(const trp_hub_connection_args_t *args,
     session->framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
     session->framing.frame_size_max = args->hub->options.limits.message_size_max;
     session->slow_client = TROUPE_SLOW_CLIENT_CLOSE;
+    if (session->send_size_max == 0) {
+        session->send_size_max = trp_hub_options_send_size(&args->hub->options.limits);
+    }
     if (session->heartbeat.after_ms == 0) {
         session->heartbeat.after_ms = LISTEN_PING_MS;
     }

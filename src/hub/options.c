@@ -5,9 +5,11 @@
 
 #include <troupe/backplane.h>
 
+#include "base/number.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "hub/codec/json.h"
+#include "net/gateway/limits.h"
 
 #define OPTIONS_NAME_SIZE_MAX 64u
 #define OPTIONS_NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
@@ -166,6 +168,12 @@ troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given,
         }
     }
     return TROUPE_OK;
+}
+
+size_t trp_hub_options_send_size(const troupe_hub_limits_t *limits)
+{
+    const uint64_t size = ((uint64_t)limits->actions_max + 2) * limits->message_size_max;
+    return (size_t)trp_min(trp_max(size, (uint64_t)TRP_GATEWAY_SEND_SIZE), (uint64_t)SIZE_MAX / 2);
 }
 
 const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *options,

@@ -20,4 +20,8 @@ troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given,
 const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *options,
                                                     troupe_text_t group);
 
+/* The default `send_size_max`. A running request cannot be told to wait, so the answers of all must fit. The two
+ * further messages are for the backlog at which they began, and for broadcasts. */
+size_t trp_hub_options_send_size(const troupe_hub_limits_t *limits);
+
 #endif

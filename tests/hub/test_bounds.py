@@ -213,6 +213,17 @@ def a_burst_of_large_answers_waits_for_its_client():
         check([client.answer()["id"] for _ in range(16)], [*map(str, range(16))])
 
 
+def the_answers_of_all_running_requests_fit_beside_a_broadcast() -> None:
+    for count in RUNNING, 24:
+        with Hubgate(actions_max=count, socket_buffer_size=BUFFER_SIZE, broadcast_ms=FOREVER_MS) as gate, \
+                gate.client(buffer_size=BUFFER_SIZE) as client:
+            client.write(requests(count, "test:delay", {"ms": 300, "pad": "a" * 1040000}))
+            wait(30, "all are answered", lambda: (info := gate.info())["succeeded"] == count or info["cut"])
+            gate.post(count=1, size=1040000)
+            check(sorted(int(client.answer()["id"]) for _ in range(count)), list(range(count)))
+            check(client.event()["data"]["n"], 0)
+
+
 def a_broadcast_may_wait_behind_answers_that_are_being_read():
     with Hubgate(broadcast_ms=int(700 * SLOWNESS), socket_buffer_size=BUFFER_SIZE) as gate, \
             gate.client(buffer_size=BUFFER_SIZE) as client:
@@ -328,6 +339,7 @@ CASES = [
     stalled_sockets_are_cut_together_and_delay_nobody,
     too_much_for_a_stalled_socket_cuts_it_sooner,
     a_burst_of_large_answers_waits_for_its_client,
+    the_answers_of_all_running_requests_fit_beside_a_broadcast,
     a_broadcast_may_wait_behind_answers_that_are_being_read,
     rights_that_are_taken_during_a_login_stay_taken,
     who_does_not_read_its_answers_is_cut,

@@ -51,13 +51,13 @@ static bool queue_fills(const trp_hub_connection_t *connection, uint32_t part)
            connection->waiting_size > limits->message_size_max / part;
 }
 
-/* Whether the output might have no space for one more answer. A full queue does not wait, because its client may be
- * writing all requests before it reads. */
+/* Whether the output might have no space for one more answer and a broadcast. A full queue does not wait, because its
+ * client may be writing all requests before it reads. */
 static bool output_is_behind(const trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
     return socket != NULL && TRP_UNLIKELY(socket->output.size > TRP_GATEWAY_BEHIND_SIZE) &&
-           socket->output.size + ((size_t)connection->running_len + 1) *
+           socket->output.size + ((size_t)connection->running_len + 2) *
                                      connection->hub->options.limits.message_size_max >
                socket->source->rules.send_size_max &&
            !socket->is_held && !queue_fills(connection, 1);
