@@ -74,10 +74,11 @@ export class Outbox {
     }
 
     // An answer that nobody waits for is that of a request which has timed out or was aborted.
-    answer({ id, error, data }) {
+    answer({ id, error, data, problem }) {
         const call = this.#sent.get(id);
         if (call && error) {
-            this.#finish(call, new HubError("response", error, { code: error, data }));
+            const message = problem ? `${error} (${problem})` : error;
+            this.#finish(call, new HubError("response", message, { code: error, data }));
         } else if (call) {
             this.#finish(call, undefined, data);
         }

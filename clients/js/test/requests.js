@@ -19,6 +19,12 @@ scene("requests leave in order, and are answered in any", {}, async ({ client, a
     await rejects(second, { kind: "response", code: "no", data: 7, sent: true, message: "b: no" });
 });
 
+scene("an error's message has the problem that the hub names", {}, async ({ client, accept }) => {
+    const request = held(client.request("a"));
+    await (await accept()).answer("a", { error: "invalid", problem: "x: missing" });
+    await rejects(request, { code: "invalid", message: "a: invalid (x: missing)" });
+});
+
 scene("what has waited too long is never sent", { waitMs: 50 }, async (stage) => {
     const request = held(stage.client.request("a", 1, { retriesOnTimeout: 1 }));
     await stage.clock.pass(50);

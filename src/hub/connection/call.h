@@ -23,6 +23,7 @@ struct trp_hub_call {
     troupe_text_t id;             /* Raw JSON; empty for the authenticator. */
     const trp_hub_route_t *route; /* NULL: it has none. */
     trp_hub_identity_t *admitted; /* Set during troupe_hub_admit. */
+    const char *problem;          /* Set while an invalid request is refused; may be NULL. */
     size_t filters_len;           /* Filters entered so far. */
     troupe_hub_ticket_t ticket;   /* 0: it is not deferred. */
     bool may_defer;
@@ -48,6 +49,7 @@ static inline trp_hub_call_t trp_hub_call_make(trp_hub_connection_t *connection,
         .id = {NULL, 0},
         .route = NULL,
         .admitted = NULL,
+        .problem = NULL,
         .filters_len = 0,
         .ticket = 0,
         .may_defer = false,

@@ -10,6 +10,7 @@
 
 #define BODY_STACK_SIZE 2048u /* Most bodies fit on the stack. */
 #define BODY_GROWTH_MAX 16u   /* The memory limit, as a multiple of `message_size_max`. */
+#define PROBLEM_MEMBER ",\"problem\":"
 
 static const troupe_hub_filter_t *call_filter(const trp_hub_call_t *call, size_t index)
 {
@@ -24,6 +25,7 @@ static const troupe_hub_filter_t *call_filter(const trp_hub_call_t *call, size_t
 typedef struct answer {
     trp_hub_pieces_t pieces;
     char error[TRP_HUB_QUOTED_SIZE];
+    char problem[sizeof(PROBLEM_MEMBER) + TRP_HUB_QUOTED_SIZE];
 } answer_t;
 
 /* Data that echoes the request was already validated. */
@@ -39,18 +41,32 @@ static troupe_err_t answer_json(const trp_hub_call_t *call, const troupe_hub_dat
                            ret_json);
 }
 
+static troupe_text_t answer_problem(const char *problem, answer_t *answer)
+{
+    const size_t size = sizeof(PROBLEM_MEMBER) - 1;
+    const troupe_text_t text = troupe_text_from(problem != NULL ? problem : "");
+    if (!trp_hub_is_name(text)) {
+        return TRP_HUB_TEXT("");
+    }
+    memcpy(answer->problem, PROBLEM_MEMBER, size);
+    return (troupe_text_t){answer->problem,
+                           size + trp_hub_json_quote_name(text, answer->problem + size).size};
+}
+
 static troupe_err_t answer_write(const trp_hub_call_t *call, const char *error, troupe_text_t json,
                                  answer_t *ret_answer)
 {
     trp_hub_envelope_t envelope = {.id = call->id, .data = json};
+    troupe_text_t more = TRP_HUB_TEXT("");
     if (error != NULL) {
         const troupe_text_t name = troupe_text_from(error);
         if (!trp_hub_is_name(name)) {
             return TROUPE_EINVAL;
         }
         envelope.error = trp_hub_text(trp_hub_json_quote_name(name, ret_answer->error));
+        more = answer_problem(call->problem, ret_answer);
     }
-    trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &ret_answer->pieces);
+    trp_hub_envelope_write(&envelope, more, &ret_answer->pieces);
     const size_t size_max = call->request.hub->options.limits.message_size_max;
     return json.size == 0 || ret_answer->pieces.size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
 }
@@ -152,22 +168,22 @@ static void request_act(trp_hub_call_t *call)
     }
 }
 
-static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory)
+static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory,
+                                   troupe_problem_t *problem)
 {
     const troupe_layout_t *layout = call->route->action->layout;
     troupe_text_t data = call->request.data;
-    troupe_problem_t problem = {""};
     void *message = NULL;
     if (data.size == 0 || troupe_text_equal(data, TRP_HUB_TEXT("null"))) {
         data = TRP_HUB_TEXT("{}");
     }
     troupe_err_t err = troupe_memory_take(memory, layout->size, &message);
     if (err == TROUPE_OK) {
-        err = troupe_layout_unpack_json(layout, data.data, data.size, memory, message, &problem);
+        err = troupe_layout_unpack_json(layout, data.data, data.size, memory, message, problem);
     }
     if (err != TROUPE_OK) {
         TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_DEBUG, "request.invalid",
-                    "action=%s text=%s", call->route->name, problem.text);
+                    "action=%s text=%s", call->route->name, problem->text);
         return err;
     }
     call->request.message = message;
@@ -180,13 +196,19 @@ static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
     troupe_memory_t memory = TROUPE_MEMORY_INIT(
         buffer, sizeof(buffer),
         (size_t)call->request.hub->options.limits.message_size_max * BODY_GROWTH_MAX);
-    troupe_err_t err = request_unpack(call, &memory);
+    troupe_problem_t problem = {""};
+    troupe_err_t err = request_unpack(call, &memory, &problem);
     if (err == TROUPE_OK) {
         request_act(call);
     } else if (err == TROUPE_ENOMEM) {
         (void)!trp_hub_call_fail(call, err);
     } else {
+        /* Exposing a service publishes its contract. The messages of a program's own handlers stay private. */
+        if (trp_hub_routes_find(&call->request.hub->routes, call->request.action) == NULL) {
+            call->problem = problem.text;
+        }
         request_refuse(call, TROUPE_HUB_INVALID_REQUEST);
+        call->problem = NULL;
     }
     troupe_memory_free(&memory);
 }
