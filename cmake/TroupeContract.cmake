@@ -58,3 +58,55 @@ function(troupe_contract target)
     endforeach()
     target_include_directories(${target} PUBLIC "$<BUILD_INTERFACE:${top}>")
 endfunction()
+
+# TypeScript for the clients of a hub:
+#
+#     troupe_typescript(NAME CONTRACT [OUT FOLDER] [PAGE FOLDER] [IMPORT FOLDER...] [EXPOSE FLAG...])
+#
+# adds the target NAME, which is built by default and writes "shop.troupe.d.ts" for shop.troupe. The file goes into OUT,
+# by default the folder NAME of the build. EXPOSE takes the flags of `troupec ts` that name services and topics.
+# PAGE is the folder of a troupe_page. OUT then also gets a tsconfig.json, with which `tsc -p OUT` checks that page.
+
+function(troupe_typescript name contract)
+    cmake_parse_arguments(PARSE_ARGV 2 arg "" "OUT;PAGE" "IMPORT;EXPOSE")
+    if(arg_UNPARSED_ARGUMENTS)
+        message(FATAL_ERROR "troupe_typescript: unknown arguments: ${arg_UNPARSED_ARGUMENTS}")
+    endif()
+    if(NOT arg_OUT)
+        set(arg_OUT "${name}")
+    endif()
+    get_filename_component(out "${arg_OUT}" ABSOLUTE BASE_DIR "${CMAKE_CURRENT_BINARY_DIR}")
+    get_filename_component(path "${contract}" ABSOLUTE)
+    get_filename_component(file "${contract}" NAME)
+    file(MAKE_DIRECTORY "${out}")
+    set(flags "")
+    foreach(folder IN LISTS arg_IMPORT)
+        get_filename_component(folder "${folder}" ABSOLUTE)
+        list(APPEND flags --import "${folder}")
+    endforeach()
+    set(dependencies "${CMAKE_CURRENT_BINARY_DIR}/${name}.d")
+    set(depfile "")
+    if(CMAKE_GENERATOR MATCHES "Ninja" OR NOT CMAKE_VERSION VERSION_LESS 3.20)
+        set(depfile DEPFILE "${dependencies}")
+    endif()
+    add_custom_command(
+        OUTPUT "${out}/${file}.d.ts"
+        COMMAND troupe::troupec ts --out "${out}" --depfile "${dependencies}" ${flags} "${path}" ${arg_EXPOSE}
+        DEPENDS "${path}" troupe::troupec ${depfile}
+        COMMENT "Compiling contract ${contract} to TypeScript"
+        VERBATIM)
+    add_custom_target(${name} ALL DEPENDS "${out}/${file}.d.ts")
+    if(arg_PAGE)
+        get_filename_component(page "${arg_PAGE}" ABSOLUTE)
+        configure_file("${troupe_JS_DIR}/index.d.ts" "${out}/troupe/index.d.ts" COPYONLY)
+        # With rootDirs, the page finds "./troupe/index.js" and the contract's types as if they lay beside it.
+        file(WRITE "${out}/tsconfig.json" "{
+    \"compilerOptions\": {
+        \"allowJs\": true, \"checkJs\": true, \"strict\": true, \"noEmit\": true, \"skipDefaultLibCheck\": true,
+        \"target\": \"es2022\", \"module\": \"es2022\", \"types\": [], \"rootDirs\": [\"${page}\", \".\"]
+    },
+    \"include\": [\"${page}\"]
+}
+")
+    endif()
+endfunction()

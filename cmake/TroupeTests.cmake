@@ -75,7 +75,7 @@ set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|st
                "compat.leases" "unit[.].*[.].*[.]direct")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
-set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers)" "nats.(clients|conversations|jetstream)"
+set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|jetstream)"
                     "monitor.(dashboard|trouble)" "interop.tls" "cluster.netns")
 
 function(troupe_describe_test name label)
@@ -345,6 +345,11 @@ endif()
 if(TROUPE_TOOLS)
     add_dependencies(troupe-edges-callers troupe-edges-front troupe-edges-service)
 endif()
+
+# A node that returns each type of a contract, and its clients, for hub.typescript and hub.proxies.
+troupe_add_driven_program(troupe-mirror "${contracts}/mirror/mirror.c")
+troupe_contract(troupe-mirror "${contracts}/mirror/mirror.troupe" "${contracts}/kinds.troupe"
+                IMPORT "${contracts}")
 
 # Two programs that have different versions of a contract.
 foreach(version old new)

@@ -25,6 +25,25 @@ has ERR "--out can't be given"
 run 2 "$T" c a --out
 has ERR "--out wants a value"
 
+# ---- TypeScript
+run 2 "$T" ts a --methods open
+has ERR "--methods can't be given here"
+run 2 "$T" ts a --topic news --methods open
+run 2 "$T" ts a --service teller --name a --name b
+run 2 "$T" c a --service teller
+mkdir types
+run 3 "$T" ts --out types "$here/bank.troupe" --service entry --service teller --methods "open shut" \
+    --service teller --topic news --message quote
+has ERR "there is no service \`entry\`"
+has ERR "\`teller\` has no method \`shut\`"
+has ERR "\`teller.quotes\` is a stream"
+has ERR "there is no message \`quote\`"
+run 1 test -e types/bank.troupe.d.ts
+run 0 "$T" ts --out types --depfile types/bank.d "$here/bank.troupe"
+run 0 cat types/bank.d
+has OUT "types/bank.troupe.d.ts:"
+has OUT "market.troupe"
+
 # ---- files
 run 3 "$T" check none.troupe
 has ERR "none.troupe can't be read: No such file or directory"

@@ -22,6 +22,12 @@ for contract in *.troupe; do
     done
 done
 
+run 0 "$TROUPEC" ts --out "$WORK" bank.troupe --service teller --methods "open ping1 ping2 note" \
+    --service bank.teller --methods "open ping2" --name desk --key-member id \
+    --topic 'quotes.*.>' --message market.quote --topic news --topic 'accounts.>' --action changed --message account
+[ "${1:-}" = --renew ] && cp "$WORK/bank.troupe.d.ts" golden/
+run 0 diff -u golden/bank.troupe.d.ts "$WORK/bank.troupe.d.ts"
+
 # As strictly as the library itself is compiled, by whatever compiler there is.
 flags="-I../../include -Igolden -fsyntax-only ${TROUPE_TEST_WERROR:-} -Wall -Wextra -Wpedantic -Wshadow -Wconversion
     -Wsign-conversion -Wundef -Wcast-qual -Wpointer-arith -Wwrite-strings -Wformat=2 -Wvla"

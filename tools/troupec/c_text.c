@@ -80,12 +80,8 @@ static void c_comment_text(trc_out_t *out, const char *text, size_t size)
     }
 }
 
-void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note)
+void trc_c_comment_lines(trc_out_t *out, size_t indent, const char *text)
 {
-    if (text == NULL && note == NULL) {
-        return;
-    }
-    trc_out_format(out, "%*s/* ", (int)indent, "");
     while (text != NULL) {
         const char *end = strchr(text, '\n');
         c_comment_text(out, text, end != NULL ? (size_t)(end - text) : strlen(text));
@@ -93,11 +89,19 @@ void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *
         if (text != NULL) {
             trc_out_format(out, "\n%*s *%s", (int)indent, "",
                            *text != '\n' && *text != '\0' ? " " : "");
-        } else if (note != NULL) {
-            trc_out_put(out, " ");
         }
     }
-    trc_out_format(out, "%s */\n", note != NULL ? note : "");
+}
+
+void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note)
+{
+    if (text == NULL && note == NULL) {
+        return;
+    }
+    trc_out_format(out, "%*s/* ", (int)indent, "");
+    trc_c_comment_lines(out, indent, text);
+    trc_out_format(out, "%s%s */\n", text != NULL && note != NULL ? " " : "",
+                   note != NULL ? note : "");
 }
 
 void trc_c_section(trc_out_t *out, const char *name)

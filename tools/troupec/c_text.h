@@ -23,6 +23,8 @@ const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type);
 
 /* A comment of these lines at an indentation; nothing for NULL. `note` (NULL: none) is added to it. */
 void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note);
+/* Only the lines, without the marks that open and close the comment. */
+void trc_c_comment_lines(trc_out_t *out, size_t indent, const char *text);
 
 /* Whether the path can stand between the quotes of an #include, which has no escapes. */
 bool trc_c_can_include(const char *path);

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "session.h"
+#include "generate_ts.h"
 
 /* Documented in docs/guide/contracts.md; scripts rely on them. */
 typedef enum trc_exit {
@@ -26,6 +26,8 @@ typedef struct trc_arguments {
     size_t files_len;
     const char *folders[TRC_FOLDERS_MAX]; /* --import */
     size_t folders_len;
+    trc_exposed_t exposed[TRC_ARGUMENTS_MAX]; /* --service, --topic */
+    size_t exposed_len;
     const char *out;     /* --out; NULL: not given. */
     const char *depfile; /* --depfile */
     bool is_check;       /* --check */
@@ -51,5 +53,6 @@ trc_exit_t trc_command_fmt(const trc_arguments_t *arguments);
 trc_exit_t trc_command_check(const trc_arguments_t *arguments);
 trc_exit_t trc_command_json(const trc_arguments_t *arguments);
 trc_exit_t trc_command_c(const trc_arguments_t *arguments);
+trc_exit_t trc_command_ts(const trc_arguments_t *arguments);
 
 #endif

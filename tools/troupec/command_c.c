@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* `troupec c`: the generated files, and what they were made from. */
+/* `troupec c` and `troupec ts`: the generated files, and what they were made from. */
 
 #include <string.h>
 
@@ -64,13 +64,8 @@ static bool command_c_generate_cpp(trc_session_t *session, const trc_contract_t 
 }
 
 /* For make and ninja: the source depends on all files that were read. Spaces in names are escaped. */
-static void command_c_depend(const trc_session_t *session, const char *base, bool is_cpp,
-                             trc_out_t *depfile)
+static void command_c_depend(const trc_session_t *session, trc_out_t *depfile)
 {
-    trc_out_format(depfile, "%s.h %s.c", base, base);
-    if (is_cpp) {
-        trc_out_format(depfile, " %s.hpp", base);
-    }
     trc_out_put(depfile, ":");
     for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
         trc_out_put(depfile, " \\\n  ");
@@ -83,29 +78,56 @@ static void command_c_depend(const trc_session_t *session, const char *base, boo
     trc_out_put(depfile, "\n");
 }
 
+/* Writes a contract's files, and adds their names to `depfile`. */
+typedef bool (*command_c_write_fn)(trc_session_t *session, const trc_arguments_t *arguments,
+                                   const trc_contract_t *contract, trc_out_t *depfile);
+
+static bool command_c_write(trc_session_t *session, const trc_arguments_t *arguments,
+                            const trc_contract_t *contract, trc_out_t *depfile)
+{
+    const char *base = command_c_base(session, arguments, contract);
+    trc_out_format(depfile, "%s.h %s.c", base, base);
+    if (arguments->is_cpp) {
+        trc_out_format(depfile, " %s.hpp", base);
+    }
+    return command_c_generate(session, contract, base) &&
+           (!arguments->is_cpp || command_c_generate_cpp(session, contract, base));
+}
+
+static bool command_c_write_ts(trc_session_t *session, const trc_arguments_t *arguments,
+                               const trc_contract_t *contract, trc_out_t *depfile)
+{
+    const char *path =
+        trc_arena_format(&session->arena, "%s.d.ts", command_c_base(session, arguments, contract));
+    trc_out_t out;
+    trc_out_init(&out);
+    trc_generate_ts(&(trc_generator_t){session, contract, &out}, arguments->exposed,
+                    arguments->exposed_len);
+    trc_out_put(depfile, path);
+    const bool is_good = session->report.len == 0 && command_c_save(session, &out, path);
+    trc_out_fini(&out);
+    return is_good;
+}
+
 static trc_exit_t command_c_file(const trc_arguments_t *arguments, const char *path,
-                                 trc_out_t *depfile)
+                                 command_c_write_fn write, trc_out_t *depfile)
 {
     trc_session_t session;
     trc_command_begin(arguments, &session);
     const trc_contract_t *contract = trc_load_file(&session, path);
-    if (contract != NULL) {
-        const char *base = command_c_base(&session, arguments, contract);
-        if (command_c_generate(&session, contract, base) &&
-            (!arguments->is_cpp || command_c_generate_cpp(&session, contract, base))) {
-            command_c_depend(&session, base, arguments->is_cpp, depfile);
-        }
+    if (contract != NULL && write(&session, arguments, contract, depfile)) {
+        command_c_depend(&session, depfile);
     }
     return trc_command_end(&session, TRC_EXIT_OK);
 }
 
-trc_exit_t trc_command_c(const trc_arguments_t *arguments)
+static trc_exit_t command_c_run(const trc_arguments_t *arguments, command_c_write_fn write)
 {
     trc_out_t depfile;
     trc_exit_t worst = TRC_EXIT_OK;
     trc_out_init(&depfile);
     for (size_t i = 0; i < arguments->files_len; i++) {
-        trc_exit_t code = command_c_file(arguments, arguments->files[i], &depfile);
+        trc_exit_t code = command_c_file(arguments, arguments->files[i], write, &depfile);
         worst = code > worst ? code : worst;
     }
     if (arguments->depfile != NULL && worst == TRC_EXIT_OK) {
@@ -117,4 +139,14 @@ trc_exit_t trc_command_c(const trc_arguments_t *arguments)
     }
     trc_out_fini(&depfile);
     return worst;
+}
+
+trc_exit_t trc_command_c(const trc_arguments_t *arguments)
+{
+    return command_c_run(arguments, command_c_write);
+}
+
+trc_exit_t trc_command_ts(const trc_arguments_t *arguments)
+{
+    return command_c_run(arguments, command_c_write_ts);
 }

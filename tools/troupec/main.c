@@ -18,6 +18,12 @@ static const trc_command_t main_commands[] = {
      "writes CONTRACT.h and CONTRACT.c beside the contract, or into DIR;\n"
      "           with --cpp also CONTRACT.hpp, for C++20",
      "cpp out import depfile ", 1, TRC_ARGUMENTS_MAX, trc_command_c},
+    {"ts", "[--out DIR] [--import DIR] [--depfile FILE] CONTRACT [EXPOSED...]",
+     "writes CONTRACT.d.ts, the types of a hub's JavaScript client. EXPOSED is\n"
+     "           --service SERVICE [--methods \"A B\"] [--name NAME] [--key-member MEMBER]\n"
+     "           or --topic PATTERN [--message MESSAGE] [--action ACTION]",
+     "out import depfile service methods name key-member topic message action ", 1, 1,
+     trc_command_ts},
     {"check", "[--import DIR] CONTRACT [NEW]",
      "says whether the contract is right; with NEW, whether programs with either version\n"
      "           work together, so that one can be rolled over to the other",
@@ -60,6 +66,37 @@ static const trc_command_t *main_find(const char *name)
     return NULL;
 }
 
+/* --service and --topic begin an entry, and the other flags describe the last entry. */
+static const char **main_find_exposed(const char *flag, trc_arguments_t *arguments)
+{
+    const bool is_service = strcmp(flag, "service") == 0;
+    const bool is_first = is_service || strcmp(flag, "topic") == 0;
+    if (arguments->exposed_len == (is_first ? TRC_ARGUMENTS_MAX : 0)) {
+        return NULL;
+    }
+    arguments->exposed_len += is_first;
+    trc_exposed_t *last = &arguments->exposed[arguments->exposed_len - 1];
+    const struct {
+        const char *flag;
+        const char **value;
+        bool applies;
+    } options[] = {
+        {"service", &last->service, true},
+        {"methods", &last->methods, last->service != NULL},
+        {"name", &last->name, last->service != NULL},
+        {"key-member", &last->key_member, last->service != NULL},
+        {"topic", &last->topic, true},
+        {"message", &last->message, last->topic != NULL},
+        {"action", &last->name, last->topic != NULL},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
+        if (options[i].applies && *options[i].value == NULL && strcmp(flag, options[i].flag) == 0) {
+            return options[i].value;
+        }
+    }
+    return NULL;
+}
+
 /* Where the flag's value goes; NULL when the command has no such flag, or enough of them. */
 static const char **main_find_value(const trc_command_t *command, const char *flag,
                                     trc_arguments_t *arguments)
@@ -78,7 +115,7 @@ static const char **main_find_value(const trc_command_t *command, const char *fl
     if (strcmp(flag, "import") == 0 && arguments->folders_len < TRC_FOLDERS_MAX) {
         return &arguments->folders[arguments->folders_len++];
     }
-    return NULL;
+    return main_find_exposed(flag, arguments);
 }
 
 static bool main_take_flag(const trc_command_t *command, char **argv, int *at,
@@ -96,7 +133,7 @@ static bool main_take_flag(const trc_command_t *command, char **argv, int *at,
     const char **value = main_find_value(command, flag, arguments);
     if (value == NULL || argv[*at + 1] == NULL) {
         (void)fprintf(stderr, "troupec %s: %s %s; see `troupec --help`\n", command->name, argv[*at],
-                      value == NULL ? "can't be given" : "wants a value");
+                      value == NULL ? "can't be given here" : "wants a value");
         return false;
     }
     *at += 1;
