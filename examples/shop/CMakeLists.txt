@@ -11,6 +11,14 @@ troupe_page(shop page)
 target_compile_definitions(shop PRIVATE "SHOP_VERSION=\"${PROJECT_VERSION}\"")
 target_link_libraries(shop PRIVATE troupe::troupe)
 
+# The page's types, for what main.cpp exposes. `tsc -p build/page_types` checks the page with them.
+troupe_typescript(page_types shop.troupe PAGE page EXPOSE
+                  --service catalog --methods list
+                  --service carts --methods "show add checkout"
+                  --service books --methods show
+                  --topic "carts.>" --message cart
+                  --topic totals --message totals)
+
 add_executable(test_shop test_shop.cpp)
 troupe_contract(test_shop shop.troupe CPP)
 target_link_libraries(test_shop PRIVATE troupe::sim)

@@ -61,7 +61,8 @@ lint_javascript() {
     done
     linted_files '\.[cm]?js$' |
         xargs -r "$tools/.bin/eslint" --config scripts/lint/eslint.config.js --max-warnings 0 || status=1
-    mapfile -t files < <(linted_files '\.[cm]?[jt]s$' | sed -E "\\#$test_files#d")
+    # The shop's page needs generated types, so the test examples.shop checks it.
+    mapfile -t files < <(linted_files '\.[cm]?[jt]s$' | sed -E "\\#$test_files|^examples/shop/page/#d")
     # tsc also reports on the exempt files that a new file imports. Those reports are dropped.
     errors=$("$tools/.bin/tsc" --noEmit --pretty false --allowJs --checkJs --strict --skipLibCheck --target es2022 \
         --module nodenext --typeRoots "$tools/@types" --types node "${files[@]}" 2>&1 |

@@ -90,6 +90,25 @@ def the_program_describes_and_checks_its_settings():
     assert wrong.returncode == 2 and "shop.abandon_ms" in wrong.stderr, wrong
 
 
+def tsc_accepts_the_page_and_finds_each_mistake() -> None:
+    """One run checks the page, and a copy of it for each mistake."""
+    mistakes = {"sent_field": ("{ sku }))", "{ sku, amount: 2 }))"), "field_type": ('$("#card").value', "7"),
+                "received_field": ("order.is_shipped", "order.shipped"), "method": ("carts:show", "carts:list"),
+                "hidden_method": ('books:show"', 'books:record", { seq: 1, cents: 1 }'),
+                "topic": ("`carts.", "`cart."), "topic_type": ('"totals", showTotals', '"totals", showCart'),
+                "error": ("shop.declined", "shop.denied")}
+    with tempfile.TemporaryDirectory() as scratch:
+        folder = Path(scratch, "shop")
+        shutil.copytree(EXAMPLE, folder, ignore=shutil.ignore_patterns("build", "node_modules"))
+        for name, (old, new) in mistakes.items():
+            replace(shutil.copy(folder / "page" / "shop.js", folder / "page" / f"{name}.js"), old, new)
+        output("cmake", "-S", folder, "-B", folder / "build", f"-DCMAKE_PREFIX_PATH={BIN.parent}")
+        output("cmake", "--build", folder / "build", "--target", "page_types")
+        report = subprocess.run([need("tsc"), "-p", "build/page_types"], cwd=folder, stdout=subprocess.PIPE,
+                                text=True).stdout
+        assert set(re.findall(r"^(\S[^(:]*)", report, re.M)) == {f"page/{name}.js" for name in mistakes}, report
+
+
 def buy_in(browser):
     browser.expect("#totals", "All customers: 0 orders, €0.00")
     browser.click("#products button")
@@ -199,6 +218,7 @@ def a_deploy_and_its_roll_back_fail_no_request():
 if __name__ == "__main__":
     sys.exit(run([
         the_program_describes_and_checks_its_settings,
+        tsc_accepts_the_page_and_finds_each_mistake,
         one_command_runs_a_shop_that_a_browser_buys_from,
         a_deploy_and_its_roll_back_fail_no_request,
     ]))

@@ -3,25 +3,27 @@
 
 // The shop's page. It calls the services of shop.troupe, and hears of changes through two topics.
 
-// @ts-expect-error The node serves the hub's client at this path.
 import { HubClient } from "./troupe/index.js";
 
 /**
- * @typedef {{sku: string, name: string, cents: number}} Product
- * @typedef {{item: {sku: string, count: number}, cents: number}} Line
- * @typedef {{number: number, cents: number, is_shipped: boolean}} Order
+ * troupec generates these types: see CMakeLists.txt.
+ * @typedef {import("./shop.troupe.js").Actions} Actions
+ * @typedef {import("./shop.troupe.js").Broadcasts} Broadcasts
+ * @typedef {import("./shop.troupe.js").Errors} Errors
  */
 
+/** @type {Map<keyof Errors, string>} */
 const problems = new Map([["shop.declined", "The bank has declined this card."], ["shop.cart_full", "Your cart is full."]]);
 const user = new URLSearchParams(location.search).get("user") ?? "guest";
+/** @type {HubClient<Actions, Broadcasts>} */
 const hub = new HubClient({ url: "/hub", token: user, backoffMaxMs: 2000 });
 /** @type {Map<string, string>} */
 const names = new Map();
 
 /** @param {string} selector @param {ParentNode} parent */
 const $ = (selector, parent = document) => /** @type {HTMLInputElement} */ (parent.querySelector(selector));
-/** @param {number} cents */
-const money = (cents) => (cents / 100).toLocaleString("en", { style: "currency", currency: "EUR" });
+/** @param {import("./shop.troupe.js").Int64} cents */
+const money = (cents) => (Number(cents) / 100).toLocaleString("en", { style: "currency", currency: "EUR" });
 
 /** @param {string[]} texts */
 function row(texts, className = "") {
@@ -30,22 +32,22 @@ function row(texts, className = "") {
     return item;
 }
 
-/** @param {Product} product @param {number} index */
+/** @param {import("./shop.troupe.js").Shop.Product} product @param {number} index */
 function tile({ sku, name, cents }, index) {
     const template = /** @type {HTMLTemplateElement} */ (document.getElementById("product"));
     const item = $("li", document.importNode(template.content, true));
     item.style.setProperty("--hue", `${130 + 247 * index - 35 * Math.floor(index / 3)}`);
     $("h3", item).textContent = name;
     $("span", item).textContent = money(cents);
-    $("button", item).onclick = () => send("shop.carts:add", { sku });
+    $("button", item).onclick = () => report(hub.request("shop.carts:add", { sku }));
     names.set(sku, name);
     return item;
 }
 
-/** @param {{lines?: Line[], orders?: Order[]}} cart */
+/** @param {import("./shop.troupe.js").Shop.Cart} cart */
 function showCart({ lines = [], orders = [] }) {
     $("#lines").replaceChildren(...lines.map(({ item, cents }) => row([`${item.count} × ${names.get(item.sku)}`, money(cents)])));
-    $("#pay").textContent = `Pay ${money(lines.reduce((sum, line) => sum + line.cents, 0))}`;
+    $("#pay").textContent = `Pay ${money(lines.reduce((sum, line) => sum + Number(line.cents), 0))}`;
     $("#pay").disabled = lines.length === 0;
     $("#orders").replaceChildren(...orders.map((order) => {
         const state = order.is_shipped ? "shipped" : "paid";
@@ -53,25 +55,25 @@ function showCart({ lines = [], orders = [] }) {
     }));
 }
 
-/** @param {{orders: number, cents: number}} totals */
+/** @param {import("./shop.troupe.js").Shop.Totals} totals */
 function showTotals({ orders, cents }) {
     $("#totals").textContent = `All customers: ${orders} ${orders === 1 ? "order" : "orders"}, ${money(cents)}`;
 }
 
-/** @param {{code: string, message: string}} error */
+/** @param {{code: keyof Errors, message: string}} error */
 function showProblem({ code, message }) {
     $("#problem").textContent = problems.get(code) ?? message;
 }
 
-/** @param {string} action @param {object} data */
-function send(action, data) {
+/** @param {Promise<unknown>} request */
+function report(request) {
     $("#problem").textContent = "";
-    hub.request(action, data).catch(showProblem);
+    request.catch(showProblem);
 }
 
 async function load() {
     const { all } = await hub.request("shop.catalog:list");
-    $("#products").replaceChildren(...all.map(tile));
+    $("#products").replaceChildren(...(all ?? []).map(tile));
     showCart(await hub.request("shop.carts:show"));
     showTotals(await hub.request("shop.books:show"));
 }
@@ -79,9 +81,9 @@ async function load() {
 $("#user").value = user;
 $("#checkout").onsubmit = (event) => {
     event.preventDefault();
-    send("shop.carts:checkout", { number: $("#card").value });
+    report(hub.request("shop.carts:checkout", { number: $("#card").value }));
 };
-hub.on("state", (/** @type {string} */ state) => {
+hub.on("state", (state) => {
     $("#state").textContent = $("#state").className = state;
     if (state === "connected") {
         load().catch(showProblem); // The page has missed the changes while it had no connection.
