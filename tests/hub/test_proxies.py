@@ -15,11 +15,13 @@ import struct
 import subprocess
 import sys
 import tempfile
+from typing import Iterator
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import TOOL, free_port, run, wait  # noqa: E402
+from fleet import TOOL, free_port, free_ports, run, wait  # noqa: E402
 from gate import certificate  # noqa: E402
 from hubgate import Client, Hubgate  # noqa: E402
+from mirror import MIRROR, mirror  # noqa: E402
 from rawsocket import RawSocket, check, upgrade  # noqa: E402
 from skips import Skip, need  # noqa: E402
 
@@ -66,14 +68,14 @@ def shown_as(gate, sent, **options):
 # ---- real proxies ----
 
 @contextlib.contextmanager
-def proxy(gate, kind, is_tcp):
+def proxy(folder, ports, kind, is_tcp, check_flags=""):
     port = free_port()
+    addresses = {"8000": port, "8080": ports[0], "8081": ports[1]}
     text = re.findall(rf"```{kind}\n(.*?)```", PAGE, re.S)[is_tcp]
-    text = re.sub(r":?8000|:8080", lambda old: f":{gate.address[1]}" if old[0] == ":8080" else f"127.0.0.1:{port}",
-                  text)
-    path = pathlib.Path(gate.folder, "proxy.conf")
+    text = re.sub(r"[\d.]*:?(8000|808[01])", lambda old: f"127.0.0.1:{addresses[old[1]]}", text)
+    path = pathlib.Path(folder, "proxy.conf")
     if kind == "haproxy":
-        path.write_text(text.replace(" check", " check inter 50ms"))
+        path.write_text(text.replace(" check", f" check{check_flags}"))
         command = [need(kind), "-f", path]
     else:
         if is_tcp and not os.path.exists(STREAM_MODULE):
@@ -82,7 +84,7 @@ def proxy(gate, kind, is_tcp):
         body = f"stream {{{text}}}" if is_tcp else f"http {{access_log off; {folders} {text}}}"
         module = f"load_module {STREAM_MODULE};" if is_tcp else ""
         path.write_text(f"{module} daemon off; master_process off; pid pid; events {{}} {body}")
-        command = [need(kind), "-p", gate.folder, "-e", "stderr", "-c", path]
+        command = [need(kind), "-p", folder, "-e", "stderr", "-c", path]
 
     def listens():
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
@@ -101,7 +103,8 @@ def clients_are_told_apart(kind, is_tcp, **papers):
     secure = {"is_encrypted": bool(papers)}
     forged = {"X-Forwarded-For": "192.0.2.66", "Host": "a.example:81", "Origin": "http://a.example:81"}
     with node(proxy_protocol=int(is_tcp), per_address=1, banned="127.0.0.9", **papers) as gate:
-        with proxy(gate, kind, is_tcp) as front, Client(front, source="127.0.0.2", **secure).open("/", forged) as ann:
+        with proxy(gate.folder, [gate.address[1]] * 2, kind, is_tcp, " inter 50ms") as front, \
+                Client(front, source="127.0.0.2", **secure).open("/", forged) as ann:
             with Client(front, source="127.0.0.3", **secure).open() as ben:
                 check([ann.call("test:echo", 1), ben.call("test:echo", 2)], [1, 2])
                 # A health check is a short session from the proxy's own address.
@@ -137,6 +140,89 @@ def haproxy_with_version_2():
 def haproxy_with_version_2_and_tls():
     with certificate() as papers:
         clients_are_told_apart("haproxy", True, **papers)
+
+
+# ---- rolling restarts ----
+
+class Callers:
+    """Troupe's own clients, which call without a pause and without retries."""
+
+    LEN = 6
+
+    def __init__(self, url: str, log: pathlib.Path) -> None:
+        self.log = log
+        with open(log, "w") as file:
+            self.process = subprocess.Popen([MIRROR, url], stdin=subprocess.PIPE, stdout=file)
+
+    def places(self) -> list[str]:
+        """The node that has last answered each client."""
+        assert self.process.poll() is None, "a call has failed"
+        return list(dict(line.split() for line in self.log.read_text().split("\n")[:-1]).values())
+
+
+@contextlib.contextmanager
+def callers(url: str) -> Iterator[Callers]:
+    """Each client has had an answer when the block begins."""
+    with tempfile.TemporaryDirectory() as folder:
+        clients = Callers(url, pathlib.Path(folder, "log"))
+        with clients.process as process:
+            try:
+                wait(30, "all clients are served", lambda: len(clients.places()) == clients.LEN)
+                yield clients
+                process.stdin.close()
+                check(process.wait(30), 0, "the exit code of the clients")
+            finally:
+                process.kill()
+
+
+def a_rolling_restart_fails_no_call(kind: str, is_tcp: bool) -> None:
+    """With HTTP the clients use the hubs, and with TCP the endpoints."""
+    ports = free_ports(4)
+    hubs, endpoints = [f"127.0.0.1:{port}" for port in ports[:2]], ports[2:]
+
+    def start(index: int) -> None:
+        nodes[index].enter_context(mirror(hubs[index], f"--endpoint.address=127.0.0.1:{endpoints[index]}",
+                                          "--endpoint.proxy_protocol=true", "--gateway.trusted_proxies=127.0.0.1"))
+
+    def places_of_new_clients() -> list[str]:
+        with callers(url) as clients:
+            return clients.places()
+
+    with contextlib.ExitStack() as stack:
+        nodes = [stack.enter_context(contextlib.ExitStack()) for _ in hubs]
+        start(0)
+        start(1)
+        folder = stack.enter_context(tempfile.TemporaryDirectory())
+        _, port = stack.enter_context(proxy(folder, endpoints if is_tcp else ports, kind, is_tcp))
+        url = f"troupe+tcp://127.0.0.1:{port}" if is_tcp else f"ws://127.0.0.1:{port}/"
+        clients = stack.enter_context(callers(url))
+        check(sorted(set(clients.places())), sorted(hubs))
+        for index in 0, 1:
+            nodes[index].close()
+            elsewhere = [hubs[1 - index]] * clients.LEN
+            wait(30, "the clients have moved", lambda: clients.places() == elsewhere)
+            check(places_of_new_clients(), elsewhere)
+            start(index)
+            if kind == "haproxy":
+                wait(30, "HAProxy uses the node", lambda: hubs[index] in places_of_new_clients())
+            else:
+                assert hubs[index] in places_of_new_clients(), "nginx avoids the node"
+
+
+def a_rolling_restart_behind_nginx_with_http() -> None:
+    a_rolling_restart_fails_no_call("nginx", False)
+
+
+def a_rolling_restart_behind_nginx_with_tcp() -> None:
+    a_rolling_restart_fails_no_call("nginx", True)
+
+
+def a_rolling_restart_behind_haproxy_with_http() -> None:
+    a_rolling_restart_fails_no_call("haproxy", False)
+
+
+def a_rolling_restart_behind_haproxy_with_tcp() -> None:
+    a_rolling_restart_fails_no_call("haproxy", True)
 
 
 # ---- headers ----
@@ -225,7 +311,9 @@ def troupe_stats_shows_the_hub():
 if __name__ == "__main__":
     sys.exit(run([
         nginx_with_http, nginx_with_version_1, haproxy_with_http, haproxy_with_version_2,
-        haproxy_with_version_2_and_tls, each_form_of_the_proxy_header_is_read,
+        haproxy_with_version_2_and_tls, a_rolling_restart_behind_nginx_with_http,
+        a_rolling_restart_behind_nginx_with_tcp, a_rolling_restart_behind_haproxy_with_http,
+        a_rolling_restart_behind_haproxy_with_tcp, each_form_of_the_proxy_header_is_read,
         a_trusted_proxy_must_send_a_good_header_and_nobody_else_may,
         the_client_is_the_last_forwarded_address_that_is_no_proxy,
         an_address_at_its_limit_still_gets_health_checks_within_a_bound, a_wrong_list_is_refused_and_named,
