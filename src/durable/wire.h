@@ -37,6 +37,7 @@
 #define TRP_DURABLE_BATCH_PART 4u
 /* A topic remembers a producer for this long. A producer retries for half as long. */
 #define TRP_DURABLE_MARK_MS 3600000u
+#define TRP_DURABLE_ID_AGE_MS 3600000u /* A topic remembers an entry's id for this long. */
 
 typedef enum trp_durable_op {
     TRP_DURABLE_PUBLISH = 1,

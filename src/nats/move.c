@@ -140,7 +140,8 @@ static bool move_phase_is_over(trp_nats_client_t *client, uint64_t now)
     default:
         return spent_ns >= TRP_NATS_MOVE_NS + MOVE_AWAIT_NS ||
                (!client->is_waiting && !is_asking &&
-                (client->is_ended || spent_ns >= MOVE_AWAIT_NS));
+                ((client->is_ended && !trp_nats_jetstream_has_pulls(client)) ||
+                 spent_ns >= MOVE_AWAIT_NS));
     }
 }
 

@@ -189,6 +189,21 @@ void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t e
                                         .is_first_reply = true});
 }
 
+bool trp_nats_answer_elsewhere(trp_nats_client_t *client, trp_view_t reply, const char *status)
+{
+    uint8_t room[PUBLISH_TEXT_SIZE];
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+    const trp_snapshot_t *targets = trp_nats_subscribers(client, reply);
+    if (targets == NULL || targets->node_len == 0) {
+        return false;
+    }
+    (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT(":status"), trp_view_from_string(status));
+    publish_answer(client, &(publish_t){.subject = reply,
+                                        .headers = trp_buf_view(&headers),
+                                        .body = TRP_NATS_TEXT("")});
+    return true;
+}
+
 static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
                                const troupe_message_t *message)
 {

@@ -12,6 +12,7 @@
 #include "base/multimap.h"
 #include "base/text.h"
 #include "contract/value.h"
+#include "durable/client.h"
 #include "durable/producer.h"
 #include "nats/jetstream/jetstream.h"
 #include "nats/jetstream/js_reply.h"
@@ -597,10 +598,11 @@ static troupe_err_t reserved_on_stored(troupe_actor_t *self, void *state,
         trp_js_reply_stored(state, pending->reply, pending->target->topic,
                             troupe_producer_seq(reply), trp_producer_is_duplicate(reply));
     } else {
-        trp_js_reply_error(state, pending->reply, reply->error,
-                           reply->error == TROUPE_ETIMEOUT
+        const char *late = trp_nats_knows_store(state)
                                ? "no store has confirmed the entry, which may still be stored"
-                               : NULL);
+                               : TRP_NATS_NO_STORE "; the entry may still be stored if one joins";
+        trp_js_reply_error(state, pending->reply, TRP_JS_UNKNOWN, reply->error,
+                           reply->error == TROUPE_ETIMEOUT ? late : NULL);
     }
     reserved_end(state, pending);
     return TROUPE_OK;
@@ -652,6 +654,17 @@ static troupe_err_t reserved_append(trp_nats_client_t *client, reserved_request_
     }
     if (refusal != TROUPE_OK) {
         return refusal;
+    }
+    if (trp_nats_lacks_store(client)) {
+        (void)trp_text_copy(request->end.text, sizeof(request->end.text), TRP_NATS_NO_STORE);
+        return TROUPE_ECONFIG;
+    }
+    if (request->key.size > TROUPE_ENTRY_ID_SIZE_MAX ||
+        trp_durable_check_name(request->name) != TROUPE_OK) {
+        trp_text_format(request->end.text, sizeof(request->end.text), "%s has more than 255 bytes",
+                        request->key.size > TROUPE_ENTRY_ID_SIZE_MAX ? "Nats-Msg-Id"
+                                                                     : "the name of the topic");
+        return TROUPE_ETOOBIG;
     }
     const troupe_entry_options_t options = {sizeof(options), request->key, request->headers,
                                             request->headers_len};
@@ -747,10 +760,14 @@ bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message
         return trp_nats_publish_jetstream(client, message);
     }
     const bool is_call = trp_nats_has_prefix(subject, RESERVED_CALL);
-    if (!(is_call || trp_nats_has_prefix(subject, RESERVED_APPEND)) || message->reply.size == 0 ||
+    if (!(is_call || trp_nats_has_prefix(subject, RESERVED_APPEND)) ||
         trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL ||
         (client->user != NULL && !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, subject);
+        return true;
+    }
+    if (message->reply.size == 0) {
+        trp_nats_refuse_with(client, TRP_NATS_ERROR_PUBLISH, subject, ": " TRP_NATS_NO_REPLY);
         return true;
     }
     if (!trp_nats_check_reply(client, message->reply)) {
@@ -763,7 +780,7 @@ bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message
     if (err == TROUPE_ENOSUBSCRIBER) {
         trp_nats_deliver_no_responders(client, message->reply);
     } else if (err != TROUPE_OK && err != TROUPE_EAGAIN && !is_call) {
-        trp_js_reply_error(client, message->reply, err, request.end.text);
+        trp_js_reply_error(client, message->reply, TRP_JS_UNKNOWN, err, request.end.text);
     } else if (err != TROUPE_OK && err != TROUPE_EAGAIN) {
         trp_nats_answer(client, message->reply, err, request.end.text, TRP_NATS_TEXT(""));
     }

@@ -29,6 +29,8 @@
 #define TRP_NATS_RETRY_MS 10u
 /* A client has this long to subscribe on its next node. Libraries may pause for 2 s before they connect. */
 #define TRP_NATS_MOVE_NS (3 * TRP_NS_PER_S)
+#define TRP_NATS_NO_STORE "durable topics need a node with store.url, and there is none"
+#define TRP_NATS_NO_REPLY "this request needs a reply subject"
 #define TRP_NATS_BEHIND_SIZE (1u << 20) /* Output beyond which a client slows its publishers. */
 
 typedef enum trp_nats_transport {
@@ -66,6 +68,7 @@ struct trp_nats {
     _Atomic uint32_t moves;         /* Clients that have been given their time to move. */
     _Atomic uint32_t early_workers; /* Clients of TRP_NATS_WAVE_EARLY that are still here. */
     _Atomic uint32_t logins;        /* Passwords that are being hashed. */
+    _Atomic uint64_t lister; /* The number of the client whose list of streams runs; 0: none. */
     _Atomic uint64_t last_client;
     _Atomic uint32_t info_version; /* Grows with each change of INFO. */
 
@@ -185,12 +188,23 @@ static inline void trp_nats_count(trp_nats_client_t *client, size_t counter, int
     trp_counter_add(&client->shard->counters[counter], (uint64_t)amount);
 }
 
+/* Whether this node has a store, or has ever known a member with one. */
+static inline bool trp_nats_knows_store(const trp_nats_client_t *client)
+{
+    return client->nats->options.settings->store_url != NULL ||
+           trp_durable_was_offered(client->nats->options.node);
+}
+
+/* Whether waiting for a store is in vain. In a cluster, a member with a store may still join. */
+static inline bool trp_nats_lacks_store(const trp_nats_client_t *client)
+{
+    return client->nats->options.link == NULL && !trp_nats_knows_store(client);
+}
+
 /* A cluster without a store cannot serve JetStream, so its clients may, for example as a relay to a NATS server. */
 static inline bool trp_nats_is_left_to_clients(const trp_nats_client_t *client, trp_view_t subject)
 {
-    return trp_nats_subject_is_jetstream(subject) &&
-           client->nats->options.settings->store_url == NULL &&
-           !trp_durable_was_offered(client->nats->options.node);
+    return trp_nats_subject_is_jetstream(subject) && !trp_nats_knows_store(client);
 }
 
 static inline bool trp_nats_may(const trp_nats_client_t *client, trp_nats_action_t action,
@@ -300,6 +314,8 @@ const char *trp_nats_status_of(troupe_err_t error);
 /* Publishes the answer to a request of the client. An error and its text, which may be NULL, go into headers. */
 void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
                      const char *text, trp_view_t body);
+/* Publishes a status to a client that has moved. False: no other node has a subscriber for `reply` yet. */
+bool trp_nats_answer_elsewhere(trp_nats_client_t *client, trp_view_t reply, const char *status);
 
 /* session.c. The args are a pointer to the trp_nats_t. */
 extern const troupe_behavior_t trp_nats_session_behavior;

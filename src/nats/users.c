@@ -362,7 +362,7 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
             return "expected subjects or patterns such as orders.* or orders.>, with blanks "
                    "between them";
         }
-        if (action == TRP_NATS_CONSUME &&
+        if ((action == TRP_NATS_CONSUME || action == TRP_NATS_DELETE) &&
             (strchr(word, '~') != NULL ||
              trp_nats_subject_is_reserved(trp_view_from_string(word)) ||
              (!is_denial && strpbrk(word, ".>") == NULL))) {
@@ -390,9 +390,9 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
 static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t line)
 {
     static const char *const credentials[] = {"password", "token", "certificate"};
-    static const char *const rules[] = {"publish",    "subscribe",    "allow-queue",
-                                        "consume",    "deny-publish", "deny-subscribe",
-                                        "deny-queue", "deny-consume"};
+    static const char *const rules[] = {"publish",        "subscribe",    "allow-queue",
+                                        "consume",        "allow-delete", "deny-publish",
+                                        "deny-subscribe", "deny-queue",   "deny-consume"};
     const char *key = strsep(&rest, USERS_BLANKS);
     if (key[0] == '#') {
         return NULL;
@@ -415,7 +415,7 @@ static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t
         }
     }
     return "expected user, password, token, certificate, publish, subscribe, allow-queue, "
-           "consume, deny-publish, deny-subscribe, deny-queue or deny-consume";
+           "consume, allow-delete, deny-publish, deny-subscribe, deny-queue or deny-consume";
 }
 
 static const char *users_take_file(trp_nats_users_t *users, trp_text_file_t *file,

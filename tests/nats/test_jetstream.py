@@ -3,8 +3,10 @@
 
 """JetStream's pull consumers on a bare socket. test_clients.py has the real libraries."""
 
+import datetime
 import json
 import os
+import re
 import signal
 import time
 
@@ -83,9 +85,166 @@ def test_a_conversation_is_as_with_jetstream(_, edge):
         equal(until(lambda: (entry := worker.read()).body and entry).headers, headers)
 
 
+def members(value, path=""):
+    """Each member's path and type. A time is a type of its own."""
+    if isinstance(value, dict):
+        return {(path, "object")}.union(*(members(item, f"{path}.{key}") for key, item in value.items()))
+    if isinstance(value, list):
+        return {(path, "array")}.union(*(members(item, path + "[]") for item in value))
+    if isinstance(value, str) and re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", value):
+        return {(path, "time")}
+    return {(path, value if path == ".type" else type(value).__name__)}
+
+
+def test_replies_have_the_members_of_nats_servers(owner, _):
+    def replies(server):
+        worker = Worker(server, "form")
+        stream = {"name": "form", "subjects": [worker.subject()]}
+        got = {"create": worker.api("STREAM.CREATE.form", **stream), "empty": worker.api("STREAM.INFO.form")}
+        for name in "append", "duplicate":
+            got[name] = json.loads(worker.request(worker.subject(), "a", block("Nats-Msg-Id: 1")).body)
+        got["add"] = worker.add_consumer("form", "c")
+        got["add all"] = worker.api("CONSUMER.CREATE.form.d", stream_name="form", config={
+            "durable_name": "d", "ack_policy": "explicit", "deliver_policy": "by_start_sequence", "opt_start_seq": 1,
+            "description": "all settings", "ack_wait": 900 * MS, "max_deliver": 3, "max_waiting": 4})
+        worker.settle(worker.next())
+        got["update"] = worker.api("STREAM.UPDATE.form", **stream)
+        for call in "STREAM.NAMES", "STREAM.LIST":
+            got[call + " of a subject"] = worker.api(call, subject=worker.subject())
+        for call in ("INFO", "STREAM.INFO.form", "STREAM.NAMES", "STREAM.LIST", "CONSUMER.INFO.form.c",
+                     "CONSUMER.DELETE.form.c", "CONSUMER.DELETE.form.none", "CONSUMER.INFO.form.none"):
+            got[call] = worker.api(call)
+        return {(call, *member) for call, reply in got.items() for member in members(reply)}
+    # docs/reference/wire/jetstream.md says why these are left out.
+    absent = r"\.(last_active|cluster|config\.(compression|consumer_limits|metadata))\b"
+    missing = replies(jetstream_server()) - replies(owner)
+    equal(sorted(member for member in missing if not re.search(absent, member[1])), [])
+
+
+def is_recent(text):
+    return abs(datetime.datetime.strptime(text, "%Y-%m-%dT%H:%M:%S.%f%z").timestamp() - time.time()) < 3600
+
+
+def test_a_stream_shows_its_topic(owner, edge):
+    worker = Worker(edge, "seen~topic")
+    equal(worker.api("STREAM.INFO.seen~topic")["state"]["messages"], 0)
+    worker.create("a", "bb", "ccc")
+    owner.tool("durable", "seen.topic", "purge", "--seq", "1", "--yes")
+    owner.tool("durable", "seen.topic", "retain", "--age", "100d", "--size", "1MiB", "--yes")
+    info = worker.api("STREAM.INFO.seen~topic")
+    equal([info["state"][key] for key in ("messages", "first_seq", "last_seq", "consumer_count")], [2, 2, 3, 1])
+    equal([info["config"][key] for key in ("max_age", "max_bytes")], [100 * 86400000 * MS, 1 << 20])
+    assert is_recent(info["state"]["last_ts"]) and is_recent(worker.state()["created"])
+    for config in info["config"], {"name": "seen~topic", "max_bytes": -1}:
+        equal(worker.api("STREAM.UPDATE.seen~topic", **config)["config"], info["config"])
+    for name, value in {"max_age": 5, "max_bytes": 5, "max_msgs": 5, "duplicate_window": 5, "subjects": ["a"]}.items():
+        assert name in worker.api("STREAM.UPDATE.seen~topic", **{name: value})["error"]["description"]
+    equal(worker.api("STREAM.INFO.seen~topic")["config"], info["config"])
+
+
+def test_streams_are_listed_in_pages(_, edge):
+    node = Node(f"--store.url={scratch_file()}.db")
+    worker = Worker(node, "page")
+    topics = ["gone", "other.one", "odd~name", *(f"page.{i}" for i in range(300))]
+    worker.send("".join(pub("troupe.append." + topic, "a", worker.box) for topic in topics))
+    assert all("seq" in json.loads(worker.read().body) for _ in topics)
+    node.tool("durable", "gone", "delete", "--yes")
+    wanted = sorted(topic.replace(".", "~") for topic in topics if "." in topic)
+    first, second = (worker.api("STREAM.LIST", offset=offset) for offset in (0, 256))
+    equal((len(first["streams"]), first["total"] > 256, second["total"]), (256, True, 301))
+    equal(sorted((item["config"]["name"], item["state"]["messages"]) for item in first["streams"] + second["streams"]),
+          [(name, 1) for name in wanted])
+    equal(worker.api("STREAM.NAMES", subject="*.append.other.>")["streams"], ["other~one"])
+    equal(worker.api("STREAM.NAMES", offset=2**63 - 1)["streams"], [])
+    others = [Worker(node, "page") for _ in range(3)]
+    for other in others:  # A node runs one list at a time.
+        other.send(pub("$JS.API.STREAM.NAMES", "", other.box) * 2)
+    for other in others * 2:
+        equal(sorted(json.loads(other.read().body)["streams"]), wanted)
+    assert "store.url" in Client(edge).api("STREAM.NAMES")["error"]["description"]
+
+
+def test_a_deleted_consumer_ends_its_pulls_and_can_begin_again(owner, edge):
+    worker, other = Worker(edge, "deleted").create("a"), Worker(owner, "deleted")
+    worker.settle(worker.next())
+    other.pull(batch=1)
+    until(lambda: worker.state()["num_waiting"])
+    equal(worker.api("CONSUMER.DELETE.deleted.c")["success"], True)
+    equal(other.read().headers, block(status=" 409 Consumer Deleted"))
+    equal(worker.api("CONSUMER.DELETE.deleted.c")["error"]["err_code"], 10014)
+    equal(tries(worker.create().next()), ("a", 1))
+
+
+def test_lists_and_deletions_follow_the_rights(*_):
+    users = {"old": ("publish >\nconsume >", "abc"), "none": ("", ""), "writer": ("publish troupe.append.a", "a"),
+             "reader": ("consume >\ndeny-consume b\ndeny-publish $JS.API.STREAM.*.c", "a"),
+             "half": ("allow-delete >", ""), "barred": ("consume >\ndeny-consume a.c\nallow-delete >", "abc"),
+             "owner": ("consume a.*\nallow-delete a.c", "a")}
+    text = "".join(f"user {name}\ntoken {name}\nsubscribe >\n{rules}\n" for name, (rules, _) in users.items())
+    node = Node(f"--store.url={scratch_file()}.db", users_file=scratch_file(text))
+    for stream in "abc":
+        Worker(node, stream, auth_token="old").create("entry")
+
+    def call(name, subject):
+        client = Client(node, auth_token=name)
+        reply = client.request("$JS.API." + subject)
+        return json.loads((client.read() if isinstance(reply, str) else reply).body)
+    for name, (_, visible) in users.items():
+        names, infos = call(name, "STREAM.NAMES"), call(name, "STREAM.LIST")
+        equal((name, sorted(names["streams"]), names["total"]), (name, list(visible), len(visible)))
+        equal((sorted(item["config"]["name"] for item in infos["streams"]), infos["total"]),
+              (list(visible), len(visible)))
+        for verb in "INFO", "UPDATE":
+            equal("".join(stream for stream in "abc" if "state" in call(name, f"STREAM.{verb}.{stream}")), visible)
+        equal((name, "success" in call(name, "CONSUMER.DELETE.a.c")), (name, name == "owner"))
+    assert "`allow-delete`" in call("owner", "CONSUMER.DELETE.a.d")["error"]["description"]
+    assert "`consume`" in call("writer", "CONSUMER.INFO.a.c")["error"]["description"]
+    assert "`consume`" in Worker(node, "a", auth_token="writer").next()
+
+
+def test_errors_name_their_cause(_, edge):
+    worker = Worker(edge, "cause").create("a")
+    for subject in worker.subject(), "$JS.API.INFO":
+        assert "needs a reply subject" in worker.flush(pub(subject))[0]
+    assert '{"delay": NANOSECONDS}' in worker.request(worker.next().reply, "-NAK 2s")
+    assert "Nats-Msg-Id has more" in worker.request(worker.subject(), "", block("Nats-Msg-Id: " + "x" * 300)).body
+    assert "name of the topic" in worker.request("troupe.append." + "x" * 300).body
+    for call in "CONSUMER.CREATE.cause", "CONSUMER.CREATE.cause.push":
+        config = {"ack_policy": "none", "flow_control": True, "deliver_subject": "a"}
+        assert "no push consumers" in worker.api(call, config=config)["error"]["description"]
+    alone = Client(Node())
+    for subject in "troupe.append.a", "$JS.API.CONSUMER.INFO.a.b", "$JS.API.STREAM.INFO.a":
+        error = json.loads(alone.request(subject).body)["error"]
+        equal((error["code"], "store.url" in error["description"]), (500, True))
+
+
+def test_another_deliver_policy_is_logged(*_):
+    node = Node(f"--store.url={scratch_file()}.db")
+    worker = Worker(node, "start").create("a").create(deliver_policy="all")
+    Worker(node, "begin").create("a").create(deliver_policy="new")
+    until(lambda: "nats.deliver_policy_ignored" in node.log())
+    equal(re.findall(r"deliver_policy_ignored.* topic=(\w+)", node.log()), ["begin"])
+    equal(worker.create(deliver_policy="new").next().body, "a")
+
+
+def test_an_empty_pull_ends_on_the_clients_next_node(owner, _):
+    """The node waits only briefly for the client, so the next connection is there first."""
+    edge = Node(seed=owner)
+    worker, moved = Worker(edge, "moved").create(), Client(owner)
+    moved.flush(f"SUB {worker.box} 1\r\n")
+    worker.pull(batch=1)
+    until(lambda: Worker(owner, "moved").state()["num_waiting"])
+    edge.process.terminate()
+    while (item := worker.read()) != "EOF":
+        assert isinstance(item, str), item
+    worker.close()
+    equal(until(lambda: not isinstance(item := moved.read(), str) and item).headers,
+          block(status=" 408 Request Timeout"))
+
+
 def test_everything_else_is_refused_by_name(_, edge):
     worker = Worker(edge, "refused").create("a")
-    for call in "STREAM.INFO.refused", "STREAM.DELETE.refused", "CONSUMER.DELETE.refused.c", "STREAM.NAMES", "INFO.x":
+    for call in "STREAM.PURGE.refused", "STREAM.DELETE.refused", "CONSUMER.LIST.refused", "STREAM.NAMES.x", "INFO.x":
         assert call in worker.api(call)["error"]["description"]
     for name, value in {"deliver_subject": "a", "ack_policy": "none", "deliver_policy": "last", "backoff": [1],
                         "filter_subject": "a", "max_deliver": -2, "max_ack_pending": -2, "ack_wait": -1,
@@ -216,7 +375,7 @@ def test_max_waiting_refuses_only_new_pulls(_, edge):
 
 def test_appends_that_find_no_store_leave_room_for_other_input(*_):
     """A PONG shows that all earlier appends have begun, or were refused."""
-    client = Client(Node())
+    client = Client(Node(seed=True))
     equal(client.flush("SUB r 1\r\n" + "".join(pub(f"troupe.append.t{i}", "", "r") for i in range(200))), [])
     assert any("TROUPE_EFULL" in reply.headers for reply in client.flush(pub("troupe.append.t", "", "r") * 1500))
 

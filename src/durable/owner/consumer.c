@@ -54,6 +54,8 @@ static troupe_err_t consumer_describe(trp_durable_topic_t *topic, trp_cursor_t *
     const char *text = window->options.description;
     err = err == TROUPE_OK ? trp_buf_append(&topic->cell, text, strlen(text)) : err;
     const trp_durable_entry_t item = {.seq = begun,
+                                      .time_ms =
+                                          window->generation, /* The time of the last seek. */
                                       .origin_seq = window->options.start_seq,
                                       .consumer = cursor->gauge.consumer,
                                       .body = trp_buf_view(&topic->cell)};
@@ -352,7 +354,8 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
     }
     if (frame->op == TRP_DURABLE_DELETE) {
         err = is_new ? TROUPE_OK : trp_cursor_delete(topic, cursor);
-        return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), 0) : err;
+        return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), is_new)
+                                : err;
     }
     if (is_new && (frame->op == TRP_DURABLE_PULL || frame->op == TRP_DURABLE_DESCRIBE)) {
         (void)!troupe_reply_error(topic->self, TROUPE_ENOENT);

@@ -7,7 +7,6 @@
 #include "base/clock.h"
 #include "base/memory.h"
 
-#define IDS_AGE_MS 3600000u
 #define IDS_MAX 262144u
 /* The most blocks that one callback removes. A batch cannot push out more. */
 #define IDS_EXPIRE_LEN 2048u
@@ -31,7 +30,7 @@ static uint64_t ids_key(trp_view_t id)
 
 static bool ids_is_recent(const trp_durable_topic_t *topic, const uint8_t *record)
 {
-    return trp_load_le64(record + IDS_TIME) + IDS_AGE_MS > trp_clock_wall_ms() &&
+    return trp_load_le64(record + IDS_TIME) + TRP_DURABLE_ID_AGE_MS > trp_clock_wall_ms() &&
            trp_load_le64(record + IDS_SEQ) > topic->deleted_last;
 }
 

@@ -436,7 +436,8 @@ static troupe_err_t topic_describe(trp_durable_topic_t *topic)
     }
     trp_buf_clear(&topic->cell);
     troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
-    const trp_durable_entry_t item = {.body = trp_buf_view(&topic->cell)};
+    const trp_durable_entry_t item = {.time_ms = topic->last_ms,
+                                      .body = trp_buf_view(&topic->cell)};
     err = err == TROUPE_OK ? trp_durable_answer_begin(topic, 0) : err;
     err = err == TROUPE_OK ? trp_durable_put_entry(&topic->out, &item) : err;
     err = err == TROUPE_OK ? trp_durable_cursors_describe(topic) : err;

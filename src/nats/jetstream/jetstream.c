@@ -7,13 +7,14 @@
  *                         -> commands: its acknowledgements and calls, in order   only the first is in flight
  *
  * The topic holds the leases, and each delivery's reply subject names its lease. So the session remembers no entry, and
- * a client can acknowledge through any connection. */
+ * a client can acknowledge through any connection. Calls about a stream use a consumer without a name. */
 
 #include "nats/jetstream/jetstream.h"
 
 #include "base/memory.h"
 #include "base/text.h"
 #include "durable/client.h"
+#include "nats/jetstream/js_list.h"
 #include "nats/jetstream/js_reply.h"
 #include "nats/jetstream/js_rights.h"
 
@@ -54,6 +55,8 @@ typedef struct jetstream_pull {
 /* A call, or a batch of acknowledgements. */
 typedef struct jetstream_command {
     trp_node_link_t link;
+    trp_js_call_t call;
+    trp_js_limits_t limits;    /* Those that a STREAM_UPDATE has stated. */
     trp_durable_frame_t frame; /* Without its views. */
     trp_buf_t items;           /* Settlements, or a description. */
     trp_buf_t replies;         /* Subjects, each a block. */
@@ -154,7 +157,7 @@ static void jetstream_free_command(jetstream_consumer_t *consumer, jetstream_com
     trp_free(command);
 }
 
-static const char *jetstream_explain(troupe_err_t error)
+static const char *jetstream_explain(const trp_nats_client_t *client, troupe_err_t error)
 {
     switch (error) {
     case TROUPE_ENOENT:
@@ -166,9 +169,67 @@ static const char *jetstream_explain(troupe_err_t error)
     case TROUPE_EBODY:
         return "the stored topic is corrupt";
     case TROUPE_EPERM:
-        return "the user may not use this consumer";
+        return "the user has lost the right to this call";
     default:
-        return "no node with a store has answered";
+        return trp_nats_knows_store(client) ? "no node with a store has answered"
+                                            : TRP_NATS_NO_STORE;
+    }
+}
+
+/* A topic that does not exist is an empty stream, since every name can be appended to. */
+static troupe_err_t jetstream_answer_stream(jetstream_consumer_t *consumer,
+                                            const jetstream_command_t *command, trp_view_t reply,
+                                            const trp_durable_frame_t *answer)
+{
+    const trp_js_limits_t stated = command->limits;
+    trp_js_stream_t stream = {0};
+    if (answer != NULL && trp_js_read_stream(answer, &stream) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    if ((stated.age_ns != 0 && stated.age_ns != stream.limits.age_ns) ||
+        (stated.size != 0 && stated.size != stream.limits.size)) {
+        trp_js_reply_error(consumer->client, reply, command->call, TROUPE_EINVAL,
+                           "a client cannot change max_age or max_bytes; use `troupe durable`");
+    } else {
+        trp_js_reply_stream(consumer->client, reply, command->call, &consumer->names, &stream);
+    }
+    return TROUPE_OK;
+}
+
+/* A consumer keeps its position when it is created again. Programs rely on that, so another start is only logged. */
+static void jetstream_check_start(const jetstream_consumer_t *consumer,
+                                  const jetstream_command_t *command, trp_view_t items)
+{
+    trp_nats_client_t *client = consumer->client;
+    trp_durable_entry_t item;
+    if (command->call == TRP_JS_CONSUMER_CREATE && trp_durable_take_entry(&items, &item) &&
+        item.origin_seq != command->frame.seq) {
+        TRP_LOG_LIMITED(client->nats->runtime->log, &client->shard->log_limit,
+                        jetstream_now(consumer), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
+                        "nats.deliver_policy_ignored", "topic=%s consumer=%s",
+                        consumer->names.topic, consumer->names.consumer);
+    }
+}
+
+/* `answer` is valid only without an error. */
+static void jetstream_answer_call(jetstream_consumer_t *consumer,
+                                  const jetstream_command_t *command, trp_view_t reply,
+                                  troupe_err_t error, const trp_durable_frame_t *answer)
+{
+    trp_nats_client_t *client = consumer->client;
+    if (command->frame.op == TRP_DURABLE_INFO && (error == TROUPE_OK || error == TROUPE_ENOENT)) {
+        error =
+            jetstream_answer_stream(consumer, command, reply, error == TROUPE_OK ? answer : NULL);
+    } else if (error == TROUPE_OK && command->call != TRP_JS_CONSUMER_DELETE) {
+        jetstream_check_start(consumer, command, answer->items);
+        trp_js_reply_consumer(client, reply, command->call, &consumer->names, answer);
+    } else if (error == TROUPE_OK && answer->seq == 0) {
+        trp_js_reply_deleted(client, reply);
+    } else if (error == TROUPE_OK) {
+        error = TROUPE_ENOENT;
+    }
+    if (error != TROUPE_OK) {
+        trp_js_reply_error(client, reply, command->call, error, jetstream_explain(client, error));
     }
 }
 
@@ -177,13 +238,10 @@ static void jetstream_end_command(jetstream_consumer_t *consumer, jetstream_comm
                                   troupe_err_t error, const trp_durable_frame_t *answer)
 {
     trp_nats_client_t *client = consumer->client;
-    const bool is_call = command->frame.op != TRP_DURABLE_SETTLE_MANY;
     for (trp_view_t in = trp_buf_view(&command->replies), reply;
          trp_view_take_block(&in, in.size, &reply) == TROUPE_OK;) {
-        if (is_call && error != TROUPE_OK) {
-            trp_js_reply_error(client, reply, error, jetstream_explain(error));
-        } else if (is_call) {
-            trp_js_reply_consumer(client, reply, &consumer->names, answer);
+        if (command->frame.op != TRP_DURABLE_SETTLE_MANY) {
+            jetstream_answer_call(consumer, command, reply, error, answer);
         } else if (error == TROUPE_OK) {
             trp_nats_answer(client, reply, TROUPE_OK, NULL, TRP_NATS_TEXT(""));
         }
@@ -229,8 +287,9 @@ static void jetstream_run_commands(jetstream_consumer_t *consumer)
     }
     TRP_LIST_FOREACH_SAFE (link, &consumer->commands) {
         jetstream_command_t *command = COMMAND_OF(link);
-        const bool is_revoked = command->frame.op != TRP_DURABLE_SETTLE_MANY &&
-                                !trp_js_may_consume(consumer->client->user, &consumer->names);
+        const bool is_revoked =
+            command->frame.op != TRP_DURABLE_SETTLE_MANY &&
+            trp_js_check_call(consumer->client->user, command->call, &consumer->names) != NULL;
         if (is_revoked || now >= command->until_ns) {
             jetstream_end_command(consumer, command, is_revoked ? TROUPE_EPERM : TROUPE_ETIMEOUT,
                                   NULL);
@@ -554,7 +613,8 @@ static bool jetstream_add_pull(jetstream_consumer_t *consumer, const trp_js_requ
 
 /* ---- consumers ------------------------------------------------------------------------------- */
 
-/* Before a move, a pull that has some entries ends, because a library may hold them until then. */
+/* Before a move, a pull that has some entries ends, because a library may hold them until then. An empty pull ends once
+ * the client is on another node. If it ended earlier, the library would send its next pull to this node too. */
 static void jetstream_review(troupe_actor_t *self TRP_UNUSED, void *context)
 {
     jetstream_consumer_t *consumer = context;
@@ -565,7 +625,12 @@ static void jetstream_review(troupe_actor_t *self TRP_UNUSED, void *context)
     }
     TRP_LIST_FOREACH_SAFE (link, &consumer->pulls) {
         jetstream_pull_t *pull = PULL_OF(link);
-        if (jetstream_receiver(client, pull) == NULL) {
+        if (client->phase == TRP_NATS_MOVING && now < pull->until_ns &&
+            trp_nats_has_peers(client->nats)) {
+            if (trp_nats_answer_elsewhere(client, pull->reply, JETSTREAM_TIMEOUT)) {
+                jetstream_end_pull(consumer, pull, NULL);
+            }
+        } else if (jetstream_receiver(client, pull) == NULL) {
             jetstream_end_pull(consumer, pull, NULL);
         } else if (now >= pull->until_ns ||
                    (client->phase >= TRP_NATS_ANSWERING && pull->has_entries)) {
@@ -675,7 +740,13 @@ void trp_nats_jetstream_review(trp_nats_client_t *client)
 
 bool trp_nats_jetstream_is_busy(const trp_nats_client_t *client)
 {
-    return client->jetstream != NULL && client->jetstream->queued_len > 0;
+    return (client->jetstream != NULL && client->jetstream->queued_len > 0) ||
+           trp_js_list_is_running(client);
+}
+
+bool trp_nats_jetstream_has_pulls(const trp_nats_client_t *client)
+{
+    return client->jetstream != NULL && client->jetstream->pulls_len > 0;
 }
 
 bool trp_nats_jetstream_awaits_acks(const trp_nats_client_t *client)
@@ -699,7 +770,34 @@ void trp_nats_jetstream_fini(trp_nats_client_t *client)
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-/* Runs a request that names a consumer. EAGAIN: it has to wait. */
+/* False: no memory. */
+static bool jetstream_call(jetstream_consumer_t *consumer, const trp_js_request_t *request,
+                           trp_view_t reply)
+{
+    static const uint8_t ops[] = {[TRP_JS_STREAM_UPDATE] = TRP_DURABLE_INFO,
+                                  [TRP_JS_STREAM_INFO] = TRP_DURABLE_INFO,
+                                  [TRP_JS_CONSUMER_INFO] = TRP_DURABLE_DESCRIBE,
+                                  [TRP_JS_CONSUMER_CREATE] = TRP_DURABLE_CONFIGURE,
+                                  [TRP_JS_CONSUMER_DELETE] = TRP_DURABLE_DELETE};
+    const trp_durable_frame_t frame = {.op = ops[request->call],
+                                       .seq = request->start_seq,
+                                       .len = request->stated_window,
+                                       .serial = request->stated_timeout_ns,
+                                       .size = request->stated_waiting,
+                                       .window = request->window,
+                                       .ack_timeout_ms = request->ack_timeout_ms,
+                                       .tries_max = request->tries_max};
+    const trp_durable_entry_t item = {.body = trp_view_from_string(request->description)};
+    jetstream_command_t *command = jetstream_queue(consumer, &frame, reply);
+    if (command == NULL) {
+        return false;
+    }
+    command->call = request->call;
+    command->limits = request->limits;
+    return item.body.size == 0 || trp_durable_put_entry(&command->items, &item) == TROUPE_OK;
+}
+
+/* Runs a request that the topic must answer. EAGAIN: it has to wait. */
 static troupe_err_t jetstream_run(trp_nats_client_t *client, const trp_js_request_t *request,
                                   trp_view_t reply)
 {
@@ -716,45 +814,28 @@ static troupe_err_t jetstream_run(trp_nats_client_t *client, const trp_js_reques
                                             request->settlement.verdict != TROUPE_LEASE_WORKING;
         is_taken = jetstream_settle(consumer, &request->settlement, reply);
     } else {
-        const trp_durable_frame_t frame = {.op = request->call == TRP_JS_CONSUMER_CREATE
-                                                     ? TRP_DURABLE_CONFIGURE
-                                                     : TRP_DURABLE_DESCRIBE,
-                                           .seq = request->start_seq,
-                                           .len = request->stated_window,
-                                           .serial = request->stated_timeout_ns,
-                                           .size = request->stated_waiting,
-                                           .window = request->window,
-                                           .ack_timeout_ms = request->ack_timeout_ms,
-                                           .tries_max = request->tries_max};
-        const trp_durable_entry_t item = {.body = trp_view_from_string(request->description)};
-        jetstream_command_t *command = jetstream_queue(consumer, &frame, reply);
-        is_taken = command != NULL && (item.body.size == 0 ||
-                                       trp_durable_put_entry(&command->items, &item) == TROUPE_OK);
+        is_taken = jetstream_call(consumer, request, reply);
     }
     jetstream_run_commands(consumer);
     return is_taken ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-/* Refuses a request that is not supported, or else not allowed. A reply to an acknowledgement would confirm it. */
+/* Refuses a request with EINVAL or EPERM. A reply to an acknowledgement would confirm it. */
 static void jetstream_refuse(trp_nats_client_t *client, const trp_nats_message_t *message,
-                             const trp_js_request_t *request)
+                             trp_js_call_t call, troupe_err_t error, const char *reason)
 {
     char text[TRP_JS_PROBLEM_SIZE + sizeof("400 ")];
-    const bool is_bad = request->problem[0] != '\0';
-    if (message->reply.size == 0 || request->call == TRP_JS_ACK) {
-        trp_text_format(text, sizeof(text), "%s%s", is_bad ? ": " : "", request->problem);
+    const bool can_reply = message->reply.size > 0 && call != TRP_JS_ACK;
+    if (!can_reply || error == TROUPE_EPERM) {
+        trp_text_format(text, sizeof(text), ": %s", reason);
         trp_nats_refuse_with(client, TRP_NATS_ERROR_PUBLISH, message->subject, text);
-        return;
     }
-    if (!is_bad) {
-        trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, message->subject);
-    }
-    if (request->call == TRP_JS_NEXT) {
-        trp_text_format(text, sizeof(text), "400 %s", request->problem);
-        trp_js_reply_status(client, message->reply, is_bad ? text : JETSTREAM_FORBIDDEN, 0);
-    } else {
-        trp_js_reply_error(client, message->reply, is_bad ? TROUPE_EINVAL : TROUPE_EPERM,
-                           request->problem);
+    if (can_reply && call == TRP_JS_NEXT) {
+        trp_text_format(text, sizeof(text), "400 %s", reason);
+        trp_js_reply_status(client, message->reply,
+                            error == TROUPE_EPERM ? JETSTREAM_FORBIDDEN : text, 0);
+    } else if (can_reply) {
+        trp_js_reply_error(client, message->reply, call, error, reason);
     }
 }
 
@@ -765,10 +846,15 @@ bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_messag
     if (reply.size > 0 && !trp_nats_check_reply(client, reply)) {
         return true;
     }
-    if (!trp_js_request_parse(message->subject, message->body, &request) ||
-        (reply.size == 0 && request.call != TRP_JS_ACK) ||
-        !trp_js_is_allowed(client->user, &request, message->subject)) {
-        jetstream_refuse(client, message, &request);
+    if (!trp_js_request_parse(message->subject, message->body, &request)) {
+        jetstream_refuse(client, message, request.call, TROUPE_EINVAL, request.problem);
+        return true;
+    }
+    const char *reason = reply.size == 0 && request.call != TRP_JS_ACK
+                             ? TRP_NATS_NO_REPLY
+                             : trp_js_check_request(client->user, &request, message->subject);
+    if (reason != NULL) {
+        jetstream_refuse(client, message, request.call, TROUPE_EPERM, reason);
         return true;
     }
     if (client->is_stopping && request.call != TRP_JS_ACK) {
@@ -777,9 +863,16 @@ bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_messag
     if (reply.size > 0 && request.call != TRP_JS_NEXT && !trp_nats_may_request(client, reply)) {
         return false;
     }
-    if (request.call < TRP_JS_CONSUMER_INFO) {
+    if (request.call == TRP_JS_INFO || request.call == TRP_JS_STREAM_CREATE || request.is_lookup) {
         trp_js_reply_at_once(client, reply, &request);
         return true;
+    }
+    if (request.call < TRP_JS_NEXT && trp_nats_lacks_store(client)) {
+        trp_js_reply_error(client, reply, request.call, TROUPE_ECONFIG, TRP_NATS_NO_STORE);
+        return true;
+    }
+    if (request.call == TRP_JS_STREAM_NAMES || request.call == TRP_JS_STREAM_LIST) {
+        return trp_js_list(client, &request, reply);
     }
     const troupe_err_t err = jetstream_run(client, &request, reply);
     if (err != TROUPE_OK && err != TROUPE_EAGAIN) {

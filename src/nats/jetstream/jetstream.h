@@ -16,6 +16,7 @@ bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_messag
 void trp_nats_jetstream_review(trp_nats_client_t *client);
 /* Whether acknowledgements or calls are on their way to a topic. */
 bool trp_nats_jetstream_is_busy(const trp_nats_client_t *client);
+bool trp_nats_jetstream_has_pulls(const trp_nats_client_t *client);
 /* Whether the client has got more entries than it has acknowledged. */
 bool trp_nats_jetstream_awaits_acks(const trp_nats_client_t *client);
 void trp_nats_jetstream_fini(trp_nats_client_t *client);

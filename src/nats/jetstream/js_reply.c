@@ -6,14 +6,15 @@
 #include "nats/jetstream/js_reply.h"
 
 #include <inttypes.h>
+#include <time.h>
 
-#include "base/json_writer.h"
 #include "base/text.h"
 #include "durable/client.h"
 
 #define REPLY_SIZE_MAX 8192u
 #define REPLY_VERSION "NATS/1.0"
 #define REPLY_OWN_HEADERS_SIZE 1024u
+#define REPLY_TIME_MAX_MS UINT64_C(253402300799999) /* The end of the year 9999. */
 
 /* ---- JSON ------------------------------------------------------------------------------------ */
 
@@ -23,11 +24,32 @@ typedef struct reply_writer {
     uint8_t room[REPLY_SIZE_MAX];
 } reply_writer_t;
 
-static trp_json_t *reply_begin(reply_writer_t *writer)
+void trp_js_write_begin(trp_json_t *json, trp_js_call_t call)
+{
+    static const char names[TRP_JS_ACK + 1][16] = {
+        [TRP_JS_INFO] = "account_info",
+        [TRP_JS_STREAM_NAMES] = "stream_names",
+        [TRP_JS_STREAM_LIST] = "stream_list",
+        [TRP_JS_STREAM_CREATE] = "stream_create",
+        [TRP_JS_STREAM_UPDATE] = "stream_update",
+        [TRP_JS_STREAM_INFO] = "stream_info",
+        [TRP_JS_CONSUMER_INFO] = "consumer_info",
+        [TRP_JS_CONSUMER_CREATE] = "consumer_create",
+        [TRP_JS_CONSUMER_DELETE] = "consumer_delete",
+    };
+    char type[64];
+    trp_json_object_begin(json, NULL);
+    if (names[call][0] != '\0') {
+        trp_text_format(type, sizeof(type), "io.nats.jetstream.api.v1.%s_response", names[call]);
+        trp_json_text(json, "type", type);
+    }
+}
+
+static trp_json_t *reply_begin(reply_writer_t *writer, trp_js_call_t call)
 {
     writer->out = trp_buf_fixed(writer->room, sizeof(writer->room));
     trp_json_init(&writer->json, &writer->out);
-    trp_json_object_begin(&writer->json, NULL);
+    trp_js_write_begin(&writer->json, call);
     return &writer->json;
 }
 
@@ -45,6 +67,24 @@ static void reply_fill(trp_json_t *json, const char *value, const char *const *k
     }
 }
 
+static void reply_write_time(trp_json_t *json, const char *key, uint64_t wall_ms)
+{
+    char text[sizeof("9999-12-31T23:59:59.999Z")];
+    const time_t seconds = (time_t)(trp_min(wall_ms, REPLY_TIME_MAX_MS) / 1000);
+    struct tm parts = {0};
+    (void)gmtime_r(&seconds, &parts);
+    const size_t size = strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &parts);
+    trp_text_format(text + size, sizeof(text) - size, ".%03uZ", (unsigned)(wall_ms % 1000));
+    trp_json_text(json, key, text);
+}
+
+void trp_js_write_page(trp_json_t *json, uint64_t total, uint64_t offset, uint64_t limit)
+{
+    trp_json_u64(json, "total", total);
+    trp_json_u64(json, "offset", offset);
+    trp_json_u64(json, "limit", limit);
+}
+
 /* JetStream's values of `err_code`. */
 enum {
     REPLY_BAD_REQUEST = 10003,
@@ -53,11 +93,11 @@ enum {
     REPLY_WRONG_STREAM = 10060,
 };
 
-static void reply_fail(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
-                       uint32_t code, const char *text)
+static void reply_fail(trp_nats_client_t *client, trp_view_t reply, trp_js_call_t call,
+                       troupe_err_t error, uint32_t code, const char *text)
 {
     reply_writer_t writer;
-    trp_json_t *json = reply_begin(&writer);
+    trp_json_t *json = reply_begin(&writer, call);
     trp_json_object_begin(json, "error");
     trp_json_raw(json, "code", trp_view_from_string(trp_nats_status_of(error)));
     trp_json_u64(json, "err_code", code);
@@ -67,8 +107,8 @@ static void reply_fail(trp_nats_client_t *client, trp_view_t reply, troupe_err_t
     trp_nats_answer(client, reply, error, text, reply_end(&writer));
 }
 
-void trp_js_reply_error(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
-                        const char *text)
+void trp_js_reply_error(trp_nats_client_t *client, trp_view_t reply, trp_js_call_t call,
+                        troupe_err_t error, const char *text)
 {
     uint32_t code = REPLY_UNAVAILABLE;
     if (error == TROUPE_ENOENT) {
@@ -76,24 +116,42 @@ void trp_js_reply_error(trp_nats_client_t *client, trp_view_t reply, troupe_err_
     } else if (error == TROUPE_EINVAL || error == TROUPE_ETOOBIG || error == TROUPE_EPERM) {
         code = REPLY_BAD_REQUEST;
     }
-    reply_fail(client, reply, error, code, text);
+    reply_fail(client, reply, call, error, code, text);
 }
 
 void trp_js_reply_wrong_stream(trp_nats_client_t *client, trp_view_t reply)
 {
-    reply_fail(client, reply, TROUPE_EINVAL, REPLY_WRONG_STREAM,
+    reply_fail(client, reply, TRP_JS_UNKNOWN, TROUPE_EINVAL, REPLY_WRONG_STREAM,
                "Nats-Expected-Stream names another stream");
 }
 
-static trp_view_t reply_subject_of(const char *topic, char room[TRP_JS_SUBJECT_SIZE])
+troupe_err_t trp_js_read_stream(const trp_durable_frame_t *answer, trp_js_stream_t *ret_stream)
 {
-    return trp_view_make(room, (size_t)(stpcpy(stpcpy(room, TRP_JS_APPEND), topic) - room));
+    trp_view_t items = answer->items;
+    trp_durable_entry_t item;
+    trp_js_stream_t stream;
+    uint64_t dead; /* A stream does not show the three numbers of the dead letters. */
+    uint64_t age_ms;
+    uint64_t *const numbers[] = {
+        &stream.last_seq, &stream.len,         &stream.size,         &dead, &dead, &dead,
+        &age_ms,          &stream.limits.size, &stream.consumers_len};
+    if (!trp_durable_take_entry(&items, &item) ||
+        !trp_durable_take_numbers(&item.body, numbers, TRP_ARRAY_LEN(numbers))) {
+        return TROUPE_EPROTOCOL;
+    }
+    stream.last_ms = item.time_ms;
+    stream.limits.age_ns = trp_min(trp_clock_from_ms(age_ms), INT64_MAX);
+    stream.limits.size = trp_min(stream.limits.size, INT64_MAX);
+    *ret_stream = stream;
+    return TROUPE_OK;
 }
 
-static void reply_write_stream(trp_json_t *json, const trp_js_names_t *names)
+/* The settings are those of the version in INFO. JavaScript's library refuses to update a stream that has newer ones. */
+void trp_js_write_stream(trp_json_t *json, const trp_js_names_t *names,
+                         const trp_js_stream_t *stream)
 {
     char subject[TRP_JS_SUBJECT_SIZE];
-    (void)reply_subject_of(names->topic, subject);
+    (void)trp_js_subject_of(names->topic, subject);
     trp_json_object_begin(json, "config");
     trp_json_text(json, "name", names->stream);
     trp_json_array_begin(json, "subjects");
@@ -103,39 +161,86 @@ static void reply_write_stream(trp_json_t *json, const trp_js_names_t *names)
     trp_json_text(json, "storage", "file");
     trp_json_text(json, "discard", "old");
     trp_json_u64(json, "num_replicas", 1);
+    trp_json_u64(json, "duplicate_window", trp_clock_from_ms(TRP_DURABLE_ID_AGE_MS));
+    trp_json_u64(json, "max_age", stream->limits.age_ns);
+    if (stream->limits.size == 0) {
+        trp_json_raw(json, "max_bytes", TRP_NATS_TEXT("-1"));
+    } else {
+        trp_json_u64(json, "max_bytes", stream->limits.size);
+    }
+    reply_fill(json, "-1",
+               (const char *[]){"max_consumers", "max_msgs", "max_msgs_per_subject", "max_msg_size",
+                                NULL});
+    reply_fill(json, "false",
+               (const char *[]){"allow_direct", "mirror_direct", "sealed", "deny_delete",
+                                "deny_purge", "allow_rollup_hdrs", "allow_msg_ttl", NULL});
     trp_json_object_end(json);
     trp_json_object_begin(json, "state");
-    reply_fill(
-        json, "0",
-        (const char *[]){"messages", "bytes", "first_seq", "last_seq", "consumer_count", NULL});
+    trp_json_u64(json, "messages", stream->len);
+    trp_json_u64(json, "bytes", stream->size);
+    trp_json_u64(json, "first_seq", stream->last_seq == 0 ? 0 : stream->last_seq - stream->len + 1);
+    trp_json_u64(json, "last_seq", stream->last_seq);
+    reply_write_time(json, "first_ts",
+                     0); /* A topic keeps neither this time nor that of its creation. */
+    reply_write_time(json, "last_ts", stream->last_ms);
+    trp_json_u64(json, "num_subjects", stream->len > 0);
+    trp_json_u64(json, "consumer_count", stream->consumers_len);
     trp_json_object_end(json);
+    reply_write_time(json, "created", 0);
+    reply_write_time(json, "ts", trp_clock_wall_ms());
+}
+
+void trp_js_reply_stream(trp_nats_client_t *client, trp_view_t reply, trp_js_call_t call,
+                         const trp_js_names_t *names, const trp_js_stream_t *stream)
+{
+    reply_writer_t writer;
+    trp_json_t *json = reply_begin(&writer, call);
+    trp_js_write_stream(json, names, stream);
+    if (call == TRP_JS_STREAM_CREATE) {
+        trp_json_bool(json, "did_create", false);
+    } else if (call == TRP_JS_STREAM_INFO) {
+        trp_js_write_page(json, 0, 0, 0);
+    }
+    trp_nats_answer(client, reply, TROUPE_OK, NULL, reply_end(&writer));
 }
 
 void trp_js_reply_at_once(trp_nats_client_t *client, trp_view_t reply,
                           const trp_js_request_t *request)
 {
-    reply_writer_t writer;
-    trp_json_t *json = reply_begin(&writer);
     if (request->call == TRP_JS_STREAM_CREATE) {
-        reply_write_stream(json, &request->names);
-    } else if (request->call == TRP_JS_STREAM_NAMES) {
-        trp_json_u64(json, "total", request->names.stream[0] != '\0');
-        trp_json_u64(json, "offset", 0);
-        trp_json_u64(json, "limit", 1);
+        trp_js_reply_stream(client, reply, request->call, &request->names, &(trp_js_stream_t){0});
+        return;
+    }
+    reply_writer_t writer;
+    trp_json_t *json = reply_begin(&writer, request->call);
+    if (request->is_lookup) {
+        const uint64_t total = request->names.stream[0] != '\0';
+        trp_js_write_page(json, total, request->offset, 1);
         trp_json_array_begin(json, "streams");
-        if (request->names.stream[0] != '\0') {
+        if (request->offset < total) {
             trp_json_text(json, NULL, request->names.stream);
         }
         trp_json_array_end(json);
     } else {
-        reply_fill(json, "0", (const char *[]){"memory", "storage", "streams", "consumers", NULL});
-        trp_json_raw(json, "api", TRP_NATS_TEXT("{\"total\":0,\"errors\":0}"));
+        reply_fill(json, "0",
+                   (const char *[]){"memory", "storage", "reserved_memory", "reserved_storage",
+                                    "streams", "consumers", NULL});
+        trp_json_raw(json, "api", TRP_NATS_TEXT("{\"level\":0,\"total\":0,\"errors\":0}"));
         trp_json_object_begin(json, "limits");
-        reply_fill(
-            json, "-1",
-            (const char *[]){"max_memory", "max_storage", "max_streams", "max_consumers", NULL});
+        reply_fill(json, "-1",
+                   (const char *[]){"max_memory", "max_storage", "max_streams", "max_consumers",
+                                    "max_ack_pending", "memory_max_stream_bytes",
+                                    "storage_max_stream_bytes", NULL});
+        trp_json_bool(json, "max_bytes_required", false);
         trp_json_object_end(json);
     }
+    trp_nats_answer(client, reply, TROUPE_OK, NULL, reply_end(&writer));
+}
+
+void trp_js_reply_deleted(trp_nats_client_t *client, trp_view_t reply)
+{
+    reply_writer_t writer;
+    trp_json_bool(reply_begin(&writer, TRP_JS_CONSUMER_DELETE), "success", true);
     trp_nats_answer(client, reply, TROUPE_OK, NULL, reply_end(&writer));
 }
 
@@ -144,7 +249,7 @@ void trp_js_reply_stored(trp_nats_client_t *client, trp_view_t reply, const char
 {
     char stream[TRP_JS_NAME_SIZE];
     reply_writer_t writer;
-    trp_json_t *json = reply_begin(&writer);
+    trp_json_t *json = reply_begin(&writer, TRP_JS_UNKNOWN);
     trp_js_stream_of(topic, stream);
     trp_json_u64(json, "seq", seq);
     trp_json_text(json, "stream", stream);
@@ -177,8 +282,8 @@ enum {
     NUMBERS_LEN
 };
 
-void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const trp_js_names_t *names,
-                           const trp_durable_frame_t *answer)
+void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, trp_js_call_t call,
+                           const trp_js_names_t *names, const trp_durable_frame_t *answer)
 {
     uint64_t numbers[NUMBERS_LEN];
     trp_view_t items = answer->items;
@@ -186,7 +291,7 @@ void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const tr
     (void)trp_durable_take_entry(&items, &item);
     for (size_t i = 0; i < NUMBERS_LEN; i++) {
         if (trp_view_take_varint(&item.body, &numbers[i]) != TROUPE_OK) {
-            trp_js_reply_error(client, reply, TROUPE_EPROTOCOL, NULL);
+            trp_js_reply_error(client, reply, call, TROUPE_EPROTOCOL, NULL);
             return;
         }
     }
@@ -199,9 +304,11 @@ void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const tr
     const bool is_timeout_stated =
         (numbers[STATED_NS] + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS == numbers[TIMEOUT_MS];
     reply_writer_t writer;
-    trp_json_t *json = reply_begin(&writer);
+    trp_json_t *json = reply_begin(&writer, call);
     trp_json_text(json, "stream_name", names->stream);
     trp_json_text(json, "name", names->consumer);
+    reply_write_time(json, "created", item.time_ms);
+    reply_write_time(json, "ts", trp_clock_wall_ms());
     trp_json_object_begin(json, "config");
     trp_json_text(json, "durable_name", names->consumer);
     trp_json_text(json, "name", names->consumer);
@@ -221,9 +328,7 @@ void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const tr
         trp_json_u64(json, "max_deliver", numbers[TRIES]);
     }
     trp_json_u64(json, "max_ack_pending", numbers[is_window_stated ? STATED_WINDOW : WINDOW]);
-    if (numbers[STATED_WAITING] != 0) {
-        trp_json_u64(json, "max_waiting", numbers[STATED_WAITING]);
-    }
+    trp_json_u64(json, "max_waiting", numbers[STATED_WAITING]);
     if (item.body.size > 0 && item.body.size < TRP_DURABLE_DESCRIPTION_SIZE) {
         char text[TRP_DURABLE_DESCRIPTION_SIZE] = "";
         trp_json_text(json, "description", memcpy(text, item.body.data, item.body.size));
@@ -321,7 +426,7 @@ bool trp_js_reply_entry(trp_nats_client_t *client, trp_nats_subscription_t *subs
     trp_durable_entry_t inner = *entry;
     reply_delivery_t delivery = {client,
                                  subscription,
-                                 {.subject = reply_subject_of(names->topic, subject),
+                                 {.subject = trp_js_subject_of(names->topic, subject),
                                   .reply = trp_js_ack_subject(names, answer, entry, reply)},
                                  trp_durable_unwrap(&inner)};
     trp_durable_delivery_t decoding = {.fn = reply_send_entry, .context = &delivery};

@@ -18,7 +18,7 @@
 
 typedef struct request_parser {
     trp_js_request_t *request;
-    bool has_name; /* The body has `durable_name`, or `subject` for STREAM_NAMES. */
+    bool has_name; /* The body has `durable_name`, or `subject` for a list. */
     bool starts_at_end;
     bool starts_at_seq;
 } request_parser_t;
@@ -94,6 +94,21 @@ static bool request_copy_name(trp_view_t name, char out[TRP_JS_NAME_SIZE])
     return true;
 }
 
+bool trp_js_name_topic(trp_view_t topic, trp_js_names_t *names)
+{
+    if (trp_nats_subject_kind(topic) != TRP_NATS_SUBJECT_LITERAL ||
+        memchr(topic.data, '~', topic.size) != NULL || !request_copy_name(topic, names->topic)) {
+        return false;
+    }
+    trp_js_stream_of(names->topic, names->stream);
+    return true;
+}
+
+trp_view_t trp_js_subject_of(const char *topic, char room[TRP_JS_SUBJECT_SIZE])
+{
+    return trp_view_make(room, (size_t)(stpcpy(stpcpy(room, TRP_JS_APPEND), topic) - room));
+}
+
 static bool request_take_names(trp_js_request_t *request, trp_view_t *rest)
 {
     trp_js_names_t *names = &request->names;
@@ -103,7 +118,7 @@ static bool request_take_names(trp_js_request_t *request, trp_view_t *rest)
     if (trp_nats_subject_kind(trp_view_from_string(names->topic)) != TRP_NATS_SUBJECT_LITERAL) {
         return request_refuse(request, "the stream name '", stream, "' is invalid");
     }
-    return request->call == TRP_JS_STREAM_CREATE ||
+    return request->call < TRP_JS_CONSUMER_INFO ||
            request_copy_name(request_token(rest), names->consumer) ||
            request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"),
                           " of at most 255 bytes");
@@ -210,14 +225,18 @@ static bool request_fixed_setting(request_parser_t *parser, trp_view_t name, trp
         {TRP_JS_STREAM_CREATE, "max_bytes", "-1"},
         {TRP_JS_STREAM_CREATE, "max_msg_size", "-1"},
         {TRP_JS_STREAM_CREATE, "max_msgs_per_subject", "-1"},
+        {TRP_JS_STREAM_INFO, "deleted_details", "true"},
         {TRP_JS_CONSUMER_CREATE, "action", "\"create\""},
         {TRP_JS_CONSUMER_CREATE, "action", "\"update\""},
         {TRP_JS_CONSUMER_CREATE, "ack_policy", "\"explicit\""},
         {TRP_JS_CONSUMER_CREATE, "replay_policy", "\"instant\""},
         {TRP_JS_CONSUMER_CREATE, "num_replicas", "1"},
     };
+    const trp_js_call_t call = parser->request->call == TRP_JS_STREAM_UPDATE
+                                   ? TRP_JS_STREAM_CREATE
+                                   : parser->request->call;
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings); i++) {
-        if (settings[i].call == parser->request->call && request_is(name, settings[i].name) &&
+        if (settings[i].call == call && request_is(name, settings[i].name) &&
             request_is(value, settings[i].value)) {
             return true;
         }
@@ -225,33 +244,51 @@ static bool request_fixed_setting(request_parser_t *parser, trp_view_t name, trp
     return false;
 }
 
-static bool request_names_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+static bool request_list_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
 {
     char room[REQUEST_BODY_SIZE_MAX];
-    trp_js_names_t *names = &parser->request->names;
+    trp_js_request_t *request = parser->request;
     trp_json_reader_t json = request_reader(value);
     trp_view_t subject = request_string(&json, room);
-    if (parser->has_name || !request_is(name, "subject") ||
-        trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
+    const trp_nats_subject_kind_t kind = trp_nats_subject_kind(subject);
+    if (request_is(name, "offset")) {
+        return request_number(value, INT64_MAX, &request->offset);
+    }
+    if (parser->has_name || !request_is(name, "subject") || kind == TRP_NATS_SUBJECT_INVALID) {
         return false;
     }
     parser->has_name = true;
-    if (request_skip(&subject, TRP_JS_APPEND) && memchr(subject.data, '~', subject.size) == NULL &&
-        request_copy_name(subject, names->topic)) {
-        trp_js_stream_of(names->topic, names->stream);
+    request->is_lookup = request->call == TRP_JS_STREAM_NAMES && kind == TRP_NATS_SUBJECT_LITERAL;
+    if (request->is_lookup && request_skip(&subject, TRP_JS_APPEND)) {
+        (void)trp_js_name_topic(subject, &request->names);
+    } else if (subject.size < sizeof(request->filter)) {
+        memcpy(request->filter, subject.data, subject.size);
     }
-    return true;
+    return request->is_lookup || request->filter[0] != '\0';
 }
 
+/* Libraries update a stream with the settings that they have read, so an update may repeat the topic's limits. */
 static bool request_stream_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
 {
-    const trp_js_names_t *names = &parser->request->names;
+    trp_js_request_t *request = parser->request;
+    const bool is_update = request->call == TRP_JS_STREAM_UPDATE;
+    uint64_t window_ns = 0;
     if (request_is(name, "subjects")) {
-        return request_says(value, TRP_JS_APPEND, names->topic) ||
-               request_refuse(parser->request, "the setting \"subjects\" must be [\"" TRP_JS_APPEND,
-                              trp_view_from_string(names->topic), "\"]");
+        return request_says(value, TRP_JS_APPEND, request->names.topic) ||
+               request_refuse(request, "the setting \"subjects\" must be [\"" TRP_JS_APPEND,
+                              trp_view_from_string(request->names.topic), "\"]");
     }
-    return request_is(name, "name") ? request_says(value, "", names->stream)
+    if (request_is(name, "duplicate_window")) {
+        return request_number(value, INT64_MAX, &window_ns) &&
+               window_ns == trp_clock_from_ms(TRP_DURABLE_ID_AGE_MS);
+    }
+    if (is_update && request_is(name, "max_age")) {
+        return request_number(value, INT64_MAX, &request->limits.age_ns);
+    }
+    if (is_update && request_is(name, "max_bytes") && !request_is(value, "-1")) {
+        return request_number(value, INT64_MAX, &request->limits.size);
+    }
+    return request_is(name, "name") ? request_says(value, "", request->names.stream)
                                     : request_fixed_setting(parser, name, value);
 }
 
@@ -318,6 +355,17 @@ static bool request_create_setting(request_parser_t *parser, trp_view_t name, tr
     }
     return request_is(name, "config") ? request_object(parser, value, request_consumer_setting)
                                       : request_fixed_setting(parser, name, value);
+}
+
+/* A push consumer often has other unsupported settings, or no name. This check runs first, so the error names the cause. */
+static bool request_check_push(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    if (request_is(name, "config")) {
+        return request_object(parser, value, request_check_push);
+    }
+    return !request_is(name, "deliver_subject") ||
+           request_refuse(parser->request, "Troupe has no push consumers (", name,
+                          "); use a durable pull consumer");
 }
 
 static bool request_pull_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
@@ -397,6 +445,9 @@ static bool request_ack(request_parser_t *parser, trp_view_t rest, trp_view_t bo
     } else if (request_is(body, "+TERM") || request_skip(&body, "+TERM ")) {
         settlement->verdict = TROUPE_LEASE_GIVE_UP;
     } else if (request_skip(&body, "-NAK")) {
+        if (body.size > 0 && memchr(body.data, '{', body.size) == NULL) {
+            return request_refuse(request, "write the delay", body, " as {\"delay\": NANOSECONDS}");
+        }
         settlement->verdict = TROUPE_LEASE_RETRY;
         return request_object(parser, body, request_nak_setting);
     }
@@ -415,7 +466,11 @@ static trp_js_call_t request_take_call(trp_view_t *subject)
         {"$JS.API.CONSUMER.INFO.", TRP_JS_CONSUMER_INFO},
         {"$JS.API.CONSUMER.CREATE.", TRP_JS_CONSUMER_CREATE},
         {"$JS.API.CONSUMER.DURABLE.CREATE.", TRP_JS_CONSUMER_CREATE},
+        {"$JS.API.CONSUMER.DELETE.", TRP_JS_CONSUMER_DELETE},
         {"$JS.API.STREAM.CREATE.", TRP_JS_STREAM_CREATE},
+        {"$JS.API.STREAM.UPDATE.", TRP_JS_STREAM_UPDATE},
+        {"$JS.API.STREAM.INFO.", TRP_JS_STREAM_INFO},
+        {"$JS.API.STREAM.LIST", TRP_JS_STREAM_LIST},
         {"$JS.API.STREAM.NAMES", TRP_JS_STREAM_NAMES},
         {"$JS.API.INFO", TRP_JS_INFO},
     };
@@ -441,6 +496,9 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
     if (call == TRP_JS_ACK) {
         return request_ack(&parser, rest, body);
     }
+    if (call == TRP_JS_CONSUMER_CREATE && !request_object(&parser, body, request_check_push)) {
+        return false;
+    }
     if (call >= TRP_JS_STREAM_CREATE && !request_take_names(request, &rest)) {
         return false;
     }
@@ -454,12 +512,11 @@ bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t 
         return request_number(body, INT64_MAX, &request->batch) ||
                request_object(&parser, body, request_pull_setting);
     }
-    if (call == TRP_JS_STREAM_NAMES) {
-        return request_object(&parser, body, request_names_setting) &&
-               (parser.has_name ||
-                request_refuse(request, "Troupe does not support ", subject, " without a subject"));
+    if (call == TRP_JS_STREAM_NAMES || call == TRP_JS_STREAM_LIST) {
+        return request_object(&parser, body, request_list_setting);
     }
     return request_object(&parser, body,
-                          call == TRP_JS_STREAM_CREATE ? request_stream_setting
-                                                       : request_fixed_setting);
+                          call == TRP_JS_STREAM_CREATE || call == TRP_JS_STREAM_UPDATE
+                              ? request_stream_setting
+                              : request_fixed_setting);
 }

@@ -16,16 +16,22 @@
 #define TRP_JS_NAME_SIZE (TROUPE_DURABLE_NAME_SIZE_MAX + 1)
 /* Enough for any subject that a node writes. */
 #define TRP_JS_SUBJECT_SIZE (2 * TRP_JS_NAME_SIZE + 192)
+#define TRP_JS_FILTER_SIZE (sizeof(TRP_JS_APPEND) + TRP_JS_NAME_SIZE)
 #define TRP_JS_PROBLEM_SIZE 384u
 
 typedef enum trp_js_call {
     TRP_JS_UNKNOWN,
     TRP_JS_INFO,
     TRP_JS_STREAM_NAMES,
+    TRP_JS_STREAM_LIST,
+    /* The rest name a stream. */
     TRP_JS_STREAM_CREATE,
-    /* The rest name a consumer. */
+    TRP_JS_STREAM_UPDATE,
+    TRP_JS_STREAM_INFO,
+    /* The rest also name a consumer. */
     TRP_JS_CONSUMER_INFO,
     TRP_JS_CONSUMER_CREATE,
+    TRP_JS_CONSUMER_DELETE,
     TRP_JS_NEXT,
     TRP_JS_ACK,
 } trp_js_call_t;
@@ -36,12 +42,22 @@ typedef struct trp_js_names {
     char consumer[TRP_JS_NAME_SIZE];
 } trp_js_names_t;
 
+/* A topic's retention, in the units of a stream's settings. 0: none. */
+typedef struct trp_js_limits {
+    uint64_t age_ns;
+    uint64_t size;
+} trp_js_limits_t;
+
 /* A setting that was not given is zero. */
 typedef struct trp_js_request {
     trp_js_call_t call;
-    trp_js_names_t
-        names;          /* For STREAM_NAMES, they are empty if the subject belongs to no stream. */
-    uint64_t start_seq; /* CONSUMER_CREATE: these four are as in troupe_consumer_options_t. */
+    trp_js_names_t names;
+    /* STREAM_NAMES for a subject without wildcards. `names` is empty if the subject belongs to no stream. */
+    bool is_lookup;
+    uint64_t offset; /* STREAM_NAMES and STREAM_LIST: these two. */
+    char filter[TRP_JS_FILTER_SIZE];
+    trp_js_limits_t limits; /* STREAM_UPDATE */
+    uint64_t start_seq;     /* CONSUMER_CREATE: these four are as in troupe_consumer_options_t. */
     uint64_t window;
     uint64_t ack_timeout_ms;
     uint64_t tries_max;
@@ -61,6 +77,9 @@ typedef struct trp_js_request {
 bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t *request);
 
 void trp_js_stream_of(const char *topic, char ret_stream[TRP_JS_NAME_SIZE]);
+/* Sets the topic and the stream of zeroed names. False: clients cannot name this topic. */
+bool trp_js_name_topic(trp_view_t topic, trp_js_names_t *names);
+trp_view_t trp_js_subject_of(const char *topic, char room[TRP_JS_SUBJECT_SIZE]);
 
 /* Writes the reply subject for an entry of the answer to a PULL. */
 trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_frame_t *answer,

@@ -5,15 +5,13 @@
 
 #include "base/text.h"
 
-bool trp_js_may_consume(const trp_nats_user_t *user, const trp_js_names_t *names)
+static bool rights_may_use_consumer(const trp_nats_user_t *user, trp_nats_action_t action,
+                                    const trp_js_names_t *names)
 {
     char both[TRP_JS_SUBJECT_SIZE];
-    if (user == NULL) {
-        return true;
-    }
     trp_text_format(both, sizeof(both), "%s.%s", names->topic, names->consumer);
-    return trp_nats_user_may(user, TRP_NATS_CONSUME, trp_view_from_string(both)) &&
-           !trp_nats_user_is_denied(user, TRP_NATS_CONSUME, trp_view_from_string(names->topic));
+    return trp_nats_user_may(user, action, trp_view_from_string(both)) &&
+           !trp_nats_user_is_denied(user, action, trp_view_from_string(names->topic));
 }
 
 /* The user must be allowed to append to the topic, or to use one of its consumers. */
@@ -21,11 +19,39 @@ static bool rights_may_use_stream(const trp_nats_user_t *user, const char *topic
 {
     char entries[TRP_JS_SUBJECT_SIZE];
     char consumers[TRP_JS_SUBJECT_SIZE];
-    trp_text_format(entries, sizeof(entries), TRP_JS_APPEND "%s", topic);
     trp_text_format(consumers, sizeof(consumers), "%s.*", topic);
-    return trp_nats_user_may(user, TRP_NATS_PUBLISH, trp_view_from_string(entries)) ||
+    return trp_nats_user_may(user, TRP_NATS_PUBLISH, trp_js_subject_of(topic, entries)) ||
            (trp_nats_user_may_some(user, TRP_NATS_CONSUME, trp_view_from_string(consumers)) &&
             !trp_nats_user_is_denied(user, TRP_NATS_CONSUME, trp_view_from_string(topic)));
+}
+
+const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call,
+                              const trp_js_names_t *names)
+{
+    if (user == NULL || names->topic[0] == '\0') {
+        return NULL;
+    }
+    if (call < TRP_JS_CONSUMER_INFO) {
+        return rights_may_use_stream(user, names->topic)
+                   ? NULL
+                   : "the user may neither append to this stream nor consume it";
+    }
+    if (!rights_may_use_consumer(user, TRP_NATS_CONSUME, names)) {
+        return "this consumer needs a `consume` line, and no `deny-consume` line";
+    }
+    if (call == TRP_JS_CONSUMER_DELETE && !rights_may_use_consumer(user, TRP_NATS_DELETE, names)) {
+        return "the user needs an `allow-delete` line for this consumer";
+    }
+    return NULL;
+}
+
+bool trp_js_may_see(const trp_nats_user_t *user, const trp_js_names_t *names)
+{
+    char info[TRP_JS_SUBJECT_SIZE];
+    trp_text_format(info, sizeof(info), "$JS.API.STREAM.INFO.%s", names->stream);
+    return user == NULL ||
+           (rights_may_use_stream(user, names->topic) &&
+            !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(info)));
 }
 
 trp_view_t trp_js_pull_subject(const trp_js_names_t *names, char room[TRP_JS_SUBJECT_SIZE])
@@ -43,23 +69,21 @@ bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names)
     if (user == NULL) {
         return true;
     }
-    trp_text_format(entries, sizeof(entries), TRP_JS_APPEND "%s", names->topic);
-    return trp_js_may_consume(user, names) &&
+    return rights_may_use_consumer(user, TRP_NATS_CONSUME, names) &&
            !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_js_pull_subject(names, pull)) &&
-           !trp_nats_user_is_denied(user, TRP_NATS_SUBSCRIBE, trp_view_from_string(entries));
+           !trp_nats_user_is_denied(user, TRP_NATS_SUBSCRIBE,
+                                    trp_js_subject_of(names->topic, entries));
 }
 
-bool trp_js_is_allowed(const trp_nats_user_t *user, const trp_js_request_t *request,
-                       trp_view_t subject)
+const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request,
+                                 trp_view_t subject)
 {
-    if (request->call == TRP_JS_NEXT) {
-        return trp_js_may_pull(user, &request->names);
+    const char *reason = trp_js_check_call(user, request->call, &request->names);
+    if (user == NULL || reason != NULL) {
+        return reason;
     }
-    if (user == NULL || trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject)) {
-        return user == NULL;
-    }
-    if (request->call >= TRP_JS_CONSUMER_INFO) {
-        return trp_js_may_consume(user, &request->names);
-    }
-    return request->names.topic[0] == '\0' || rights_may_use_stream(user, request->names.topic);
+    const bool is_denied = request->call == TRP_JS_NEXT
+                               ? !trp_js_may_pull(user, &request->names)
+                               : trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject);
+    return is_denied ? "a `deny-publish` or `deny-subscribe` line forbids this" : NULL;
 }

@@ -11,10 +11,14 @@
 #include "nats/jetstream/js_request.h"
 #include "nats/users.h"
 
-bool trp_js_is_allowed(const trp_nats_user_t *user, const trp_js_request_t *request,
-                       trp_view_t subject);
-/* These two check work that is already open. */
-bool trp_js_may_consume(const trp_nats_user_t *user, const trp_js_names_t *names);
+/* Returns NULL if the request is allowed, and otherwise the reason, which is static. */
+const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request,
+                                 trp_view_t subject);
+/* Whether a list may show the stream. */
+bool trp_js_may_see(const trp_nats_user_t *user, const trp_js_names_t *names);
+/* These two check work that is already open. The first returns as trp_js_check_request does. */
+const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call,
+                              const trp_js_names_t *names);
 bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names);
 
 /* Writes the subject of the consumer's pulls, which rules and errors name. */
