@@ -75,7 +75,7 @@ set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|st
                "compat.leases" "unit[.].*[.].*[.]direct")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
-set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|jetstream)"
+set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|guide|jetstream)"
                     "monitor.(dashboard|trouble)" "interop.tls" "cluster.netns")
 
 function(troupe_describe_test name label)

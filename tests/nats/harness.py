@@ -24,6 +24,8 @@ TOOL = os.environ["TROUPE_TOOL"]
 PROGRAMS = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests")
 ACTORS = [os.path.join(PROGRAMS, "troupe-nats-actors")]
 IS_FULL = bool(os.environ.get("TROUPE_TEST_FULL"))
+# Where Debian's NATS packages are. unpack_newest.sh fills a folder with those of Debian unstable.
+NATS_ROOT = os.environ.get("TROUPE_TEST_NATS_ROOT", "")
 WAIT_S = 20
 ANY = "127.0.0.1:0"
 SCRATCH = tempfile.TemporaryDirectory(prefix="troupe-nats-")
@@ -57,6 +59,18 @@ def start(command, **options):
     return process
 
 
+def build_go(source, program, package="nats.go"):
+    gopath = f"{NATS_ROOT}/usr/share/gocode"
+    if not os.path.exists(f"{gopath}/src/github.com/nats-io/nats.go"):
+        raise skips.Skip("the Go client is not installed")
+    if not os.path.exists(f"{gopath}/src/github.com/nats-io/{package}"):
+        raise skips.Skip(f"this Go client is too old for {package}; `.ci/nightly nats` has a newer one")
+    cache = os.path.join(PROGRAMS, "troupe-nats-client-go.d")
+    subprocess.run([f"{NATS_ROOT}/usr/lib/go/bin/go" if NATS_ROOT else skips.need("go"), "build", "-o", program,
+                    source], check=True, env=os.environ | {"GO111MODULE": "off", "GOPATH": gopath, "GOCACHE": cache})
+    return program
+
+
 def certificate(subject="/CN=localhost"):
     """A certificate that signs itself, and its key."""
     files = scratch_file(), scratch_file()
@@ -84,8 +98,8 @@ class Server:
 
 class NatsServer(Server):
     def __init__(self, config=""):
-        super().__init__([skips.need("nats-server"), "-a", "127.0.0.1", "-p", "-1", "-c",
-                          scratch_file("debug: false\n" + config)])
+        super().__init__([f"{NATS_ROOT}/usr/sbin/nats-server" if NATS_ROOT else skips.need("nats-server"),
+                          "-a", "127.0.0.1", "-p", "-1", "-c", scratch_file("debug: false\n" + config)])
         self.port = int(self.find(r"client connections on \S+:(\d+)"))
 
 

@@ -13,8 +13,8 @@ import socket
 import subprocess
 import threading
 
-from harness import (ACTORS, HERE, IS_FULL, PROGRAMS, WAIT_S, Client, NatsServer, Node, block, certificate, connect,
-                     equal, jetstream_server, pub, run, scratch_file, skips, start, until)
+from harness import (ACTORS, HERE, IS_FULL, PROGRAMS, WAIT_S, Client, NatsServer, Node, block, build_go,
+                     certificate, connect, equal, jetstream_server, pub, run, scratch_file, skips, start, until)
 
 CERTIFICATE, KEY = certificate()
 TLS = {"certificate_file": CERTIFICATE, "key_file": KEY}
@@ -29,12 +29,7 @@ def c_client():
 
 @functools.cache
 def go_client():
-    if not os.path.exists("/usr/share/gocode/src/github.com/nats-io/nats.go"):
-        raise skips.Skip("the Go client is not installed")
-    program = os.path.join(PROGRAMS, "troupe-nats-client-go")
-    subprocess.run([skips.need("go"), "build", "-o", program, os.path.join(HERE, "programs", "client.go")], check=True,
-                   env=os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "GOCACHE": program + ".d"})
-    return program
+    return build_go(os.path.join(HERE, "programs", "client.go"), os.path.join(PROGRAMS, "troupe-nats-client-go"))
 
 
 @functools.cache
