@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "format.h"
-#include "generate.h"
+#include "generate_ts.h"
 #include "json.h"
 #include "session.h"
 
@@ -76,6 +76,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         trc_generate_header(&session, session.contracts, &code);
         trc_generate_source(&session, session.contracts, &code);
         trc_generate_cpp(&session, session.contracts, &code);
+        trc_generate_ts(&(trc_generator_t){&session, session.contracts, &code}, NULL, 0);
     } else {
         FILE *nowhere = fopen("/dev/null", "we");
         fuzz_require(nowhere != NULL);
