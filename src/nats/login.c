@@ -72,17 +72,20 @@ void trp_nats_login_renew(trp_nats_client_t *client)
 static troupe_err_t login_hash(void *context)
 {
     login_t *login = context;
-    login->user = trp_nats_users_log_in(login->users, login->connect.user, login->connect.password);
-    return TROUPE_OK;
+    return trp_nats_users_log_in(login->users, login->connect.user, login->connect.password,
+                                 &login->user);
 }
 
 static troupe_err_t login_hashed(troupe_actor_t *self, void *state, troupe_err_t result,
                                  void *context)
 {
     login_t *login = context;
-    (void)result;
     if (self != NULL) {
-        login_set_user(state, login->users, login->user);
+        if (result == TROUPE_OK || result == TROUPE_EAUTH) {
+            login_set_user(state, login->users, login->user);
+        } else { /* Client libraries give up after authorization errors, but not after a close. */
+            trp_nats_fail(state, TRP_NATS_ERROR_OVERLOAD);
+        }
         trp_nats_login_renew(state);
         troupe_release(self);
         trp_nats_resume(state);

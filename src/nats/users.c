@@ -8,6 +8,7 @@
 
 #include <crypt.h>
 #include <dlfcn.h>
+#include <errno.h>
 #include <pthread.h>
 #include <stdatomic.h>
 
@@ -136,8 +137,8 @@ const trp_nats_user_t *trp_nats_users_recall(trp_nats_users_t *users, const char
     return users_find_name(users, name);
 }
 
-const trp_nats_user_t *trp_nats_users_log_in(trp_nats_users_t *users, const char *name,
-                                             const char *password)
+troupe_err_t trp_nats_users_log_in(trp_nats_users_t *users, const char *name, const char *password,
+                                   const trp_nats_user_t **ret_user)
 {
     const trp_nats_user_t *named = users_find_name(users, name);
     const trp_nats_user_t *user =
@@ -146,16 +147,21 @@ const trp_nats_user_t *trp_nats_users_log_in(trp_nats_users_t *users, const char
         user = user->next;
     }
     struct crypt_data data = {0};
+    errno = 0;
     const char *hash =
         user != NULL ? users_crypt(password, user->credential, &data, sizeof(data)) : NULL;
     const bool is_right = hash != NULL && users_is_secret(user->credential, hash);
     explicit_bzero(&data, sizeof(data));
+    if (hash == NULL && errno == ENOMEM) {
+        return TROUPE_ENOMEM;
+    }
     if (!is_right || user != named) {
-        return NULL;
+        return TROUPE_EAUTH;
     }
     const uint64_t who = users_digest(users, 0, name);
     atomic_store(&users->digests[who % USERS_DIGESTS_LEN], users_digest(users, who, password) | 1);
-    return user;
+    *ret_user = user;
+    return TROUPE_OK;
 }
 
 const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,

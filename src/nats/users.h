@@ -64,9 +64,9 @@ void trp_nats_users_warn(const trp_nats_users_t *users,
 /* By a token or a certificate's subject. */
 const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users,
                                            trp_nats_credential_t kind, const char *credential);
-/* Computes a hash, which is slow by design, also for an unknown name. */
-const trp_nats_user_t *trp_nats_users_log_in(trp_nats_users_t *users, const char *name,
-                                             const char *password);
+/* Computes a hash, which is slow by design, also for an unknown name. EAUTH; ENOMEM: it could not check. */
+troupe_err_t trp_nats_users_log_in(trp_nats_users_t *users, const char *name, const char *password,
+                                   const trp_nats_user_t **ret_user);
 /* By a password that trp_nats_users_log_in has accepted before, without a hash. Another password erases that memory, so
  * a stranger gains at most one guess for each real login. */
 const trp_nats_user_t *trp_nats_users_recall(trp_nats_users_t *users, const char *name,
