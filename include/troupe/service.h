@@ -120,6 +120,10 @@ typedef enum troupe_instances {
 /* Whether the principal may call a method with that permission. On the servant's dispatcher. */
 typedef bool (*troupe_permit_fn)(void *context, troupe_text_t principal, const char *permission);
 
+/* The same with the call's key. It is asked for every call; `permission` is "" if the method has none. Since 0.5. */
+typedef bool (*troupe_permit_key_fn)(void *context, troupe_text_t principal, const char *permission,
+                                     troupe_text_t key);
+
 typedef struct troupe_serve_options {
     size_t size;      /* sizeof(troupe_serve_options_t) */
     const char *name; /* The actor's name below /user; NULL: the service's. */
@@ -140,12 +144,13 @@ typedef struct troupe_serve_options {
     /* Implies TROUPE_INSTANCE_KEY, and can make the instances durable, or a singleton. The kind's name defaults to the
      * service's. Its `behavior` and `spawn` are not used. NULL: defaults. Since 0.2. */
     const troupe_kind_options_t *kind;
+    troupe_permit_key_fn permit_key; /* Instead of `permit`, with its context. Since 0.5. */
 } troupe_serve_options_t;
 
 #define TROUPE_SERVE_OPTIONS_INIT                                                                  \
     {                                                                                              \
         sizeof(troupe_serve_options_t), 0, TROUPE_INSTANCE_SINGLE, 0, 0, 0, 0, false, 0, 0, 0, 0,  \
-            0, 0                                                                                   \
+            0, 0, 0                                                                                \
     }
 
 /* Spawns a servant, and tells the cluster of it once its init has run. It serves until it ends: stop it as any actor.

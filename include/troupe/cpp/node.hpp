@@ -130,8 +130,10 @@ public:
     {
         return serve_with<A>(TROUPE_SERVE_OPTIONS_INIT, std::move(args)...);
     }
+    /* The further tag stands for the size of the options. */
     template <class A, class... Args>
-    TROUPE_ABI ref<detail::protocol_t<A>> serve_with(troupe_serve_options_t options, Args... args)
+    [[gnu::abi_tag("v0_4", "permit_key")]] ref<detail::protocol_t<A>>
+    serve_with(troupe_serve_options_t options, Args... args)
     {
         using service = detail::service_of<typename A::service>;
         detail::expect_handlers<A>(detail::protocol_t<A>());

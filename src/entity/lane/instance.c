@@ -140,6 +140,17 @@ void trp_instance_stop(trp_local_t *local, trp_entity_t *entity)
     }
 }
 
+void trp_instance_stop_unused(troupe_actor_t *self)
+{
+    const trp_entity_t *entity = trp_entity_of(self);
+    const trp_entity_extra_t *extra = entity->extra;
+    if (!trp_entity_config(entity)->options.is_singleton &&
+        (extra == NULL || (extra->saved.size == 0 && !extra->is_consumer)) &&
+        trp_instance_is_quiet(trp_local_of(self->dispatcher), entity)) {
+        troupe_stop(self);
+    }
+}
+
 /* A successor is added at the end of the list, so a walk that stops entities is bounded by its first length. */
 void trp_instance_stop_each(trp_local_t *local, trp_shard_t *shard,
                             bool (*must_stop)(const trp_local_t *local, trp_entity_t *entity))

@@ -62,6 +62,9 @@ bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity)
 /* Stops the entity, at once unless it has children. Outside callbacks. */
 void trp_instance_stop(trp_local_t *local, trp_entity_t *entity);
 
+/* Stops the entity after its running callback, unless it has work or state that a stop would lose. */
+void trp_instance_stop_unused(troupe_actor_t *self);
+
 /* Stops those entities of the shard that `must_stop` chooses. */
 void trp_instance_stop_each(trp_local_t *local, trp_shard_t *shard,
                             bool (*must_stop)(const trp_local_t *local, trp_entity_t *entity));

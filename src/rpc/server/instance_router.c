@@ -30,6 +30,7 @@ typedef struct instance_router_child {
     instance_router_owner_t *owner; /* May be NULL. */
     trp_node_link_t owner_link;
     troupe_ref_t ref;
+    uint16_t passed_len; /* Requests; wraps. */
     size_t key_size;
     uint8_t key[];
 } instance_router_child_t;
@@ -155,15 +156,19 @@ static bool instance_router_dismiss(trp_dispatcher_t *d, instance_router_t *inst
     return true;
 }
 
-void trp_instance_router_release(troupe_actor_t *self, void *state, troupe_ref_t child)
+void trp_instance_router_release(troupe_actor_t *self, void *state, const troupe_message_t *leave)
 {
     instance_router_t *instance_router = state;
     trp_table_entry_t *entry =
-        trp_table_find(&instance_router->children_by_ref, &child, sizeof(child));
-    if (entry != NULL) { /* Otherwise it was already dismissed. */
-        (void)instance_router_dismiss(
-            self->dispatcher, instance_router,
-            TRP_CONTAINER_OF(entry, instance_router_child_t, entry_by_ref));
+        trp_table_find(&instance_router->children_by_ref, &leave->sender, sizeof(leave->sender));
+    if (entry == NULL) { /* It was already dismissed. */
+        return;
+    }
+    /* An unused child says how many requests it has seen. If more are on their way, one of them may use it. */
+    instance_router_child_t *child = TRP_CONTAINER_OF(entry, instance_router_child_t, entry_by_ref);
+    if (leave->size != sizeof(child->passed_len) ||
+        memcmp(leave->body, &child->passed_len, leave->size) == 0) {
+        (void)instance_router_dismiss(self->dispatcher, instance_router, child);
     }
 }
 
@@ -317,6 +322,7 @@ static troupe_err_t instance_router_pass(troupe_actor_t *self, instance_router_t
         trp_servant_refuse(self, message, request, err, "no further instance can be made");
         return TROUPE_OK;
     }
+    child->passed_len++;
     return troupe_forward(self, child->ref);
 }
 

@@ -23,8 +23,8 @@ extern const troupe_behavior_t trp_instance_router_behavior;
 /* Routes a request to its instance. */
 troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
                                       const troupe_message_t *message);
-/* Handles an idle instance's request to be stopped. */
-void trp_instance_router_release(troupe_actor_t *self, void *state, troupe_ref_t child);
+/* Handles an idle or unused instance's request to be stopped. */
+void trp_instance_router_release(troupe_actor_t *self, void *state, const troupe_message_t *leave);
 /* Ends the per-caller instances whose callers were on a lost node. Any thread. */
 void trp_instance_routers_node_down(const trp_rpc_t *rpc, uint64_t node);
 

@@ -66,9 +66,11 @@ static TRP_NOINLINE void call_refuse_method(troupe_call_t *call, uint32_t number
 
 static TRP_NOINLINE void call_refuse_permission(troupe_call_t *call)
 {
-    char text[160];
-    trp_text_format(text, sizeof(text), "%s needs the permission \"%s\"", call->method->name,
-                    call->method->permission);
+    char text[160] = "the caller may not use this key";
+    if (call->method->permission != NULL) {
+        trp_text_format(text, sizeof(text), "%s needs the permission \"%s\"", call->method->name,
+                        call->method->permission);
+    }
     call_refuse(call, TROUPE_EPERM, 0, text);
 }
 
@@ -77,10 +79,14 @@ static TRP_NOINLINE void call_refuse_permission(troupe_call_t *call)
 static bool call_is_permitted(const troupe_call_t *call)
 {
     const trp_served_t *served = call->instance->served;
-    return call->method->permission == NULL ||
+    const char *permission = call->method->permission;
+    if (TRP_UNLIKELY(served->permit_key != NULL)) {
+        return served->permit_key(served->permit_context, troupe_call_principal(call),
+                                  permission != NULL ? permission : "", troupe_call_key(call));
+    }
+    return permission == NULL ||
            (served->permit != NULL &&
-            served->permit(served->permit_context, troupe_call_principal(call),
-                           call->method->permission));
+            served->permit(served->permit_context, troupe_call_principal(call), permission));
 }
 
 /* Unpacks the request into `shard->request`. */
@@ -202,6 +208,7 @@ static troupe_err_t call_run(troupe_call_t *call, void *state, const void *reque
     trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
     troupe_method_fn fn = served->servant.functions[call->method - served->service->methods];
     shard->problem.text[0] = '\0';
+    call->instance->is_used = true;
     shard->serving = call;
     shard->d->is_serving = true;
     troupe_err_t err = fn(call->self, state, call, request);

@@ -40,6 +40,7 @@ struct trp_served {
     size_t instance_offset;     /* Offset of trp_instance_t in the actor's state. */
     uint32_t due_max;
     troupe_permit_fn permit;
+    troupe_permit_key_fn permit_key;
     void *permit_context;
     troupe_interceptor_t interceptors[TROUPE_INTERCEPTORS_MAX];
     uint32_t interceptor_len;
@@ -64,6 +65,8 @@ typedef struct trp_instance {
     trp_list_t dues; /* Deferred calls. */
     uint32_t due_len;
     bool is_leaving;            /* The instance stops once `dues` is empty. */
+    bool is_used;               /* It has run a method, or got a message other than a request. */
+    uint16_t refused_len;       /* The requests that it has taken before that; wraps. */
     trp_rpc_buffer_t principal; /* Per caller: the principal that an interceptor has named. */
     trp_alarm_t last;           /* Forces a leaving instance to stop. */
 } trp_instance_t;

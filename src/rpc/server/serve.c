@@ -15,6 +15,7 @@
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
+#include "entity/lane/instance.h"
 #include "rpc/discovery/announce.h"
 #include "rpc/server/drain.h"
 #include "rpc/server/instance_router.h"
@@ -83,6 +84,25 @@ static void instance_leave(troupe_actor_t *self, trp_instance_t *instance)
                   trp_dispatcher_now(self->dispatcher) + trp_clock_from_ms(TRP_SERVANT_LEAVE_MS));
 }
 
+/* An instance that has only refused requests ends, or callers without rights could use up `instances_max`. */
+static TRP_NOINLINE void instance_end_unused(troupe_actor_t *self, trp_instance_t *instance)
+{
+    if (instance->served->instances == TROUPE_INSTANCE_SINGLE) {
+        return;
+    }
+    if (troupe_entity_self(self).kind != NULL) {
+        trp_instance_stop_unused(self);
+        return;
+    }
+    instance->refused_len++;
+    const trp_letter_spec_t leave = {{self->dispatcher->uid, self->parent},
+                                     self->id,
+                                     instance->served->rpc->leave_type,
+                                     &instance->refused_len,
+                                     sizeof(instance->refused_len)};
+    (void)!trp_send(self->dispatcher, &leave); /* Otherwise it ends when it is idle. */
+}
+
 /* Handles *leave* messages, and passes all others to the program. */
 static troupe_err_t servant_receive_other(troupe_actor_t *self, void *state,
                                           const troupe_message_t *message)
@@ -90,11 +110,12 @@ static troupe_err_t servant_receive_other(troupe_actor_t *self, void *state,
     trp_instance_t *instance = trp_instance_of(self);
     const trp_served_t *served = instance->served;
     if (message->type.id != served->rpc->leave_type.id) {
+        instance->is_used = true;
         return served->own.receive != NULL ? served->own.receive(self, state, message) : TROUPE_OK;
     }
     const troupe_ref_t parent = {self->dispatcher->uid, self->parent};
     if (served->worker != NULL && served->kind == NULL) {
-        trp_instance_router_release(self, state, message->sender);
+        trp_instance_router_release(self, state, message);
     } else if (troupe_ref_equal(message->sender, parent)) {
         instance_leave(self, instance);
     }
@@ -104,7 +125,7 @@ static troupe_err_t servant_receive_other(troupe_actor_t *self, void *state,
 static troupe_err_t servant_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
-    const trp_instance_t *instance = trp_instance_of(self);
+    trp_instance_t *instance = trp_instance_of(self);
     const trp_served_t *served = instance->served;
     if (TRP_UNLIKELY(!trp_rpc_is_request(served->rpc, message->type))) {
         return servant_receive_other(self, state, message);
@@ -122,6 +143,8 @@ static troupe_err_t servant_receive(troupe_actor_t *self, void *state,
         } else {
             troupe_stop(self);
         }
+    } else if (TRP_UNLIKELY(!instance->is_used)) {
+        instance_end_unused(self, instance);
     }
     return err;
 }
@@ -200,6 +223,7 @@ static troupe_err_t served_new(trp_rpc_t *rpc, const troupe_servant_t *servant,
     served->interceptor_len = (uint32_t)options->interceptor_len;
     served->due_max = options->due_max != 0 ? options->due_max : TRP_SERVANT_DUE_MAX;
     served->permit = options->permit;
+    served->permit_key = options->permit_key;
     served->permit_context = options->permit_context;
     served->instances = (uint32_t)options->instances;
     served->is_private = options->is_private;
@@ -292,6 +316,7 @@ static bool options_take(const troupe_serve_options_t *options, troupe_serve_opt
     }
     *ret_options = own;
     return (unsigned)own.instances <= TROUPE_INSTANCE_KEY &&
+           (own.permit == NULL || own.permit_key == NULL) &&
            TRP_SIZED_READ_OPTIONAL(own.spawn) != NULL &&
            TRP_SIZED_READ_OPTIONAL(own.kind) != NULL &&
            (own.kind == NULL || (own.instances == TROUPE_INSTANCE_KEY && !own.is_private));
