@@ -237,6 +237,12 @@ TROUPE_API troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_
  * is gone. */
 TROUPE_API troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret_info);
 
+/* A name for the owner of the peer's certificate, which a renewed certificate keeps: its subject, or without one its
+ * alternative name, such as "URI:spiffe://shop/ann", or else its fingerprint. A hash at the end stands for further names,
+ * and for what does not fit. ENOENT: there is no certificate; EINVAL, ENOMEM. Since 0.5. */
+TROUPE_API troupe_err_t troupe_session_get_principal(troupe_actor_t *self,
+                                                     char ret_principal[TROUPE_TLS_SUBJECT_SIZE]);
+
 TROUPE_END_DECLS
 
 #endif

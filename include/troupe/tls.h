@@ -22,7 +22,7 @@ TROUPE_BEGIN_DECLS
 #define TROUPE_TLS_NAME_SIZE 256       /* Bytes of a server name, with its zero. */
 #define TROUPE_TLS_PROTOCOLS_SIZE 256  /* Bytes of the ALPN list, with its zero. */
 #define TROUPE_TLS_IDENTITIES_MAX 16   /* For one listener. */
-#define TROUPE_TLS_SUBJECT_SIZE 256    /* With its zero; longer subjects are truncated. */
+#define TROUPE_TLS_SUBJECT_SIZE 256    /* With its zero. A longer subject ends in its hash. */
 #define TROUPE_TLS_FINGERPRINT_SIZE 65 /* A SHA-256 in hexadecimal, with its zero. */
 #define TROUPE_TLS_NAMES_MAX 256       /* Entries in troupe_tls_peer_t.names. */
 
@@ -50,7 +50,7 @@ typedef enum troupe_tls_version {
 
 /* The peer's certificate. Valid only during the call. */
 typedef struct troupe_tls_peer {
-    const char *subject;     /* RFC 2253, cut off to fit TROUPE_TLS_SUBJECT_SIZE; "": none. */
+    const char *subject;     /* RFC 2253, shortened to TROUPE_TLS_SUBJECT_SIZE; "": none. */
     const char *fingerprint; /* SHA-256 in hexadecimal. */
     /* Alternative names: "DNS:chat.example.org", "IP:192.0.2.1", "email:ann@example.org" and
      * "URI:...". Omits other kinds, unprintable names, and names beyond TROUPE_TLS_NAMES_MAX or 16

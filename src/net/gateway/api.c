@@ -294,6 +294,18 @@ troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_info_t *ret
     return TRP_SIZED_WRITE(ret_info, &info);
 }
 
+troupe_err_t troupe_session_get_principal(troupe_actor_t *self,
+                                          char ret_principal[TROUPE_TLS_SUBJECT_SIZE])
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    const trp_gateway_session_t *session = trp_gateway_session_of(self);
+    return session != NULL && ret_principal != NULL
+               ? trp_tls_get_principal(session->tls, ret_principal)
+               : TROUPE_EINVAL;
+}
+
 troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret_info)
 {
     if (!trp_is_here(self)) {

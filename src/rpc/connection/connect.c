@@ -145,6 +145,11 @@ static troupe_err_t connect_negotiate(trp_rpc_connection_t *connection, uint64_t
             trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
                           err == TROUPE_EPROTOCOL ? "what answers is no endpoint"
                                                   : "no answer from the endpoint");
+            /* In TLS 1.3, the refusal of a client's certificate comes after the handshake. */
+            if (connection->sock.tls_problem != NULL) {
+                trp_text_format(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "TLS: %s",
+                                connection->sock.tls_problem);
+            }
             return err;
         }
         ret_text[0] = '\0';

@@ -20,6 +20,7 @@ typedef struct record {
     _Atomic bool may_shut;
     troupe_tls_info_t info; /* Of the last that was asked 'i'; read after the answer. */
     latest_t who;           /* Session that opened. */
+    char principal[TROUPE_TLS_SUBJECT_SIZE];
 } record_t;
 
 static record_t record;
@@ -92,6 +93,9 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
     case 'i':
         record.info.size = sizeof(record.info);
         CHECK_OK(troupe_session_get_tls(self, &record.info));
+        CHECK_ERR(troupe_session_get_principal(self, NULL), TROUPE_EINVAL);
+        CHECK_ERR(troupe_session_get_principal(self, record.principal),
+                  record.info.fingerprint[0] != '\0' ? TROUPE_OK : TROUPE_ENOENT);
         break;
     case 'x':
         CHECK_OK(troupe_session_send(self, "so", 2));
@@ -684,6 +688,7 @@ static void only_clients_that_an_authority_knows_get_in(void)
         REQUIRE(enter(&client, &with_known));
         check_echo(&client, "info");
         CHECK_STR(record.info.subject, "CN=device-17");
+        CHECK_STR(record.principal, "CN=device-17");
         CHECK_EQ_U64(strlen(record.info.fingerprint), 64);
         tls_client_leave(&client);
         CHECK_EVENTUALLY(lobby_info(&lobby).connections == 0, STAGE_PATIENCE_MS);

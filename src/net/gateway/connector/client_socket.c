@@ -215,6 +215,7 @@ troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockadd
 {
     TRP_ASSERT(sock->fd < 0);
     ret_text[0] = '\0';
+    sock->tls_problem = NULL;
     troupe_err_t err = client_socket_connect(sock, endpoint, deadline_ns, ret_text);
     if (err == TROUPE_OK && tls != NULL) {
         err = tls_start(sock, tls, deadline_ns, ret_text);

@@ -254,6 +254,12 @@ void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info)
     }
 }
 
+troupe_err_t trp_tls_get_principal(const trp_tls_t *tls, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
+{
+    const X509 *certificate = tls != NULL ? SSL_get0_peer_certificate(tls->ssl) : NULL;
+    return certificate != NULL ? trp_tls_peer_principal(certificate, ret_text) : TROUPE_ENOENT;
+}
+
 /* ---- the socket BIO -------------------------------------------------------------------------- */
 
 static pthread_once_t bio_once = PTHREAD_ONCE_INIT;

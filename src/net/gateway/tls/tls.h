@@ -52,4 +52,7 @@ void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info);
  * memory. Any thread. */
 BIO *trp_tls_socket_new(int fd);
 
+/* See troupe_session_get_principal. `tls` may be NULL. ENOENT, ENOMEM. */
+troupe_err_t trp_tls_get_principal(const trp_tls_t *tls, char ret_text[TROUPE_TLS_SUBJECT_SIZE]);
+
 #endif

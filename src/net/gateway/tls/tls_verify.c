@@ -12,21 +12,54 @@
 
 #include "base/file_path.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
+#include "base/view.h"
 
 #define PEER_TEXTS_SIZE 16384u
 #define PEER_CHAIN_SIZE_MAX 16384 /* In a ticket. */
 
 /* ---- certificate fields ---------------------------------------------------------------------------- */
 
+static void hash_write(const unsigned char *hash, unsigned int size,
+                       char ret_text[TROUPE_TLS_FINGERPRINT_SIZE])
+{
+    ret_text[0] = '\0';
+    for (unsigned int i = 0; i < size; i++) {
+        (void)trp_text_format(ret_text + (size_t)2 * i, 3, "%02x", hash[i]);
+    }
+}
+
+/* Writes what fits of `start`, and the hash of `whole`; or "" without memory. No name that stands for itself ends like
+ * this: RFC 2253 escapes the brackets, and an alternative name has no blank. */
+static void name_abridge(trp_view_t start, trp_view_t whole, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
+{
+    const size_t size_max = TROUPE_TLS_SUBJECT_SIZE - TROUPE_TLS_FINGERPRINT_SIZE - strlen(" <>");
+    unsigned char hash[EVP_MAX_MD_SIZE];
+    unsigned int size = 0;
+    char hex[TROUPE_TLS_FINGERPRINT_SIZE];
+    ret_text[0] = '\0';
+    if (EVP_Digest(whole.data, whole.size, hash, &size, EVP_sha256(), NULL) == 1) {
+        hash_write(hash, size, hex);
+        (void)trp_text_format(ret_text, TROUPE_TLS_SUBJECT_SIZE, "%.*s <%s>",
+                              (int)trp_min(start.size, size_max), (const char *)start.data, hex);
+    }
+}
+
 void trp_tls_peer_name(const X509_NAME *name, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
 {
-    int got = 0;
+    char *data = NULL;
     BIO *text = BIO_new(BIO_s_mem());
-    if (text != NULL && X509_NAME_print_ex(text, name, 0, XN_FLAG_RFC2253) >= 0) {
-        got = BIO_read(text, ret_text, TROUPE_TLS_SUBJECT_SIZE - 1);
+    const long size = text != NULL && X509_NAME_print_ex(text, name, 0, XN_FLAG_RFC2253) >= 0
+                          ? BIO_get_mem_data(text, &data)
+                          : 0;
+    const trp_view_t whole = trp_view_make(size > 0 ? data : "", (size_t)size);
+    if (whole.size < TROUPE_TLS_SUBJECT_SIZE) {
+        memcpy(ret_text, whole.data, whole.size);
+        ret_text[whole.size] = '\0';
+    } else {
+        name_abridge(whole, whole, ret_text);
     }
-    ret_text[got > 0 ? got : 0] = '\0';
     BIO_free(text);
 }
 
@@ -34,12 +67,8 @@ void trp_tls_peer_fingerprint(const X509 *certificate, char ret_text[TROUPE_TLS_
 {
     unsigned char hash[EVP_MAX_MD_SIZE];
     unsigned int size = 0;
-    ret_text[0] = '\0';
-    if (X509_digest(certificate, EVP_sha256(), hash, &size) == 1) {
-        for (unsigned int i = 0; i < size; i++) {
-            (void)trp_text_format(ret_text + (size_t)2 * i, 3, "%02x", hash[i]);
-        }
-    }
+    const bool is_hashed = X509_digest(certificate, EVP_sha256(), hash, &size) == 1;
+    hash_write(hash, is_hashed ? size : 0, ret_text);
 }
 
 /* The argument of the program's callback, with its storage. */
@@ -111,6 +140,43 @@ static void facts_read(peer_facts_t *facts, const X509 *certificate)
         facts_add_name(facts, sk_GENERAL_NAME_value(names, i));
     }
     GENERAL_NAMES_free(names);
+}
+
+/* One printable name stands for itself. Certificates may share their first name, so any others count by their hash. */
+static void principal_of_names(const GENERAL_NAMES *names, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
+{
+    unsigned char *encoded = NULL;
+    const int size = i2d_GENERAL_NAMES(names, &encoded);
+    peer_facts_t *facts = size > 0 ? trp_calloc(1, sizeof(*facts)) : NULL;
+    if (facts != NULL) {
+        facts_add_name(facts, sk_GENERAL_NAME_value(names, 0));
+        const trp_view_t first = trp_view_from_string(facts->texts);
+        if (sk_GENERAL_NAME_num(names) == 1 && first.size > 0 &&
+            first.size < TROUPE_TLS_SUBJECT_SIZE) {
+            memcpy(ret_text, first.data, first.size + 1);
+        } else {
+            name_abridge(first, trp_view_make(encoded, (size_t)size), ret_text);
+        }
+    }
+    trp_free(facts);
+    OPENSSL_free(encoded);
+}
+
+troupe_err_t trp_tls_peer_principal(const X509 *certificate, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
+{
+    const X509_NAME *subject = X509_get_subject_name(certificate);
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    ret_text[0] = '\0';
+    if (X509_NAME_entry_count(subject) > 0) {
+        trp_tls_peer_name(subject, ret_text);
+    } else if (sk_GENERAL_NAME_num(names) > 0) {
+        principal_of_names(names, ret_text);
+    } else {
+        trp_tls_peer_fingerprint(certificate, ret_text);
+    }
+    GENERAL_NAMES_free(names);
+    ERR_clear_error();
+    return ret_text[0] != '\0' ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 /* ---- the program's callback ---------------------------------------------------------------------- */

@@ -32,4 +32,8 @@ void trp_tls_peer_keep_chains(SSL_CTX *ssl);
 void trp_tls_peer_name(const X509_NAME *name, char ret_text[TROUPE_TLS_SUBJECT_SIZE]);
 void trp_tls_peer_fingerprint(const X509 *certificate, char ret_text[TROUPE_TLS_FINGERPRINT_SIZE]);
 
+/* See troupe_session_get_principal. ENOMEM. */
+troupe_err_t trp_tls_peer_principal(const X509 *certificate,
+                                    char ret_text[TROUPE_TLS_SUBJECT_SIZE]);
+
 #endif
