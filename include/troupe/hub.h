@@ -127,8 +127,8 @@ typedef struct troupe_hub_options {
     troupe_hub_action_fn authenticate;
     const char *token_parameter; /* Its name in the upgrade's query; NULL: "token". */
     bool keeps_session;          /* `auth:failed` keeps the previous session. */
-    bool admits_on_failure; /* An authenticator failure at the upgrade gives anonymous, not 401. */
-    bool is_send_only;      /* This node has no connections, and is sent no broadcasts. */
+    bool admits_on_failure;      /* Any authenticator failure at the upgrade gives anonymous. */
+    bool is_send_only;           /* This node has no connections, and is sent no broadcasts. */
     troupe_hub_hooks_t hooks;
     void *context;
     size_t state_size;                             /* See troupe_hub_state; 4,096 at most. */

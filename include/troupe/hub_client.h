@@ -50,7 +50,7 @@ typedef struct troupe_hub_position {
 /* ---- events ---------------------------------------------------------------------------------- */
 
 typedef enum troupe_hub_event_kind {
-    TROUPE_HUB_EVENT_BROADCAST = 0, /* Includes joins and leaves, as the action "@presence". */
+    TROUPE_HUB_EVENT_BROADCAST = 0, /* Also the hub's own "@presence" and "@expiring". */
     TROUPE_HUB_EVENT_STATE,
     /* Broadcasts to `group` were lost. Without a group, any broadcast may have been. */
     TROUPE_HUB_EVENT_GAP,
@@ -83,9 +83,9 @@ typedef struct troupe_hub_client_options {
     bool prefers_msgpack;                   /* Offers MessagePack, and falls back to JSON. */
     troupe_deflate_t deflate;
     const char *token; /* For `auth:` on each socket; NULL: none. */
-    /* May overwrite the current token ("": none) before each socket, unless the client is logged
-     * out. Runs on the offload pool, and may block, but not on this client. EAUTH disconnects, and
-     * other errors cause a new attempt. May be NULL. */
+    /* May overwrite the current token ("": none) before each socket and before a login expires,
+     * unless the client is logged out. Runs on the offload pool, and may block, but not on this
+     * client. EAUTH disconnects, and other errors cause a new attempt. May be NULL. */
     troupe_err_t (*renew_token)(void *context, char token[TROUPE_HUB_TOKEN_SIZE]);
     /* Gets each event, in order, borrowed. NULL: they wait for troupe_hub_client_next. */
     void (*on_event)(void *context, const troupe_hub_event_t *event);

@@ -92,13 +92,20 @@ TROUPE_API troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe_
 TROUPE_API troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const char *error,
                                           troupe_hub_data_t details);
 
-/* Fails a deferred request, as an error from its handler would. */
+/* Fails a deferred request, as an error from its handler would. From the authenticator, EAGAIN and the errors of an
+ * overload or outage mean "try later", and others reject the client; see "Logins" in docs/guide/hub.md. */
 TROUPE_API troupe_err_t troupe_hub_fail(troupe_hub_request_t *request, troupe_err_t failure);
 
 /* The authenticator's answer: the client has this session from now on; copied. Any other success
  * leaves it anonymous at the upgrade, and is `auth:failed` later. */
 TROUPE_API troupe_err_t troupe_hub_admit(troupe_hub_request_t *request,
                                          const troupe_hub_session_t *session);
+
+/* As troupe_hub_admit, for a login that expires at that time, in milliseconds since 1970; 0: never. The hub then closes
+ * the connection, unless the client has logged in again. A time that has passed rejects the client. Since 0.5. */
+TROUPE_API troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
+                                               const troupe_hub_session_t *session,
+                                               uint64_t expires_ms);
 
 /* ---- answering later ------------------------------------------------------------------------- */
 

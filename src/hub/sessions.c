@@ -7,6 +7,7 @@
 #include "hub/broadcast/send.h"
 #include "hub/broadcast/target_index.h"
 #include "hub/connection/auth.h"
+#include "hub/connection/output.h"
 
 #define ORDER_REFRESH "@refresh"
 #define ORDER_DISCONNECT "@disconnect"
@@ -185,12 +186,7 @@ static size_t order_read(troupe_text_t data, char *texts,
 static void order_disconnect(trp_hub_connection_t *connection, void *context)
 {
     (void)context;
-    if (connection->socket != NULL) {
-        trp_gateway_session_abort(connection->socket, TROUPE_SESSION_REVOKED);
-    } else {
-        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0,
-                        NULL, 0);
-    }
+    trp_hub_output_revoke(connection, "");
 }
 
 /* Every shard actor gets the order. The first one refreshes the whole node. */

@@ -145,7 +145,8 @@ typedef struct trp_rpc_shard {
     trp_list_t pieces; /* Large answers that wait for the link: see server/chunked_reply.c. */
     trp_alarm_t pieces_alarm;
     trp_actor_call_t *actor_call_free;
-    trp_forward_t *forwards; /* All records of endpoint/forward.c. */
+    uint64_t unserved_caller; /* The last actor whose call could not begin for lack of a servant. */
+    trp_forward_t *forwards;  /* All records of endpoint/forward.c. */
     trp_forward_t *forward_free;
     uint64_t forward_number;
     trp_table_t session_windows; /* See client/session_window.h. */

@@ -701,6 +701,37 @@ static void a_local_type_is_known_in_the_spelling_of_another_compiler()
     EXPECT(foreign != local_type_of<std::vector<int>>);
 }
 
+static std::optional<troupe::hub::login> log_in(std::string_view token)
+{
+    using clock = std::chrono::system_clock;
+    if (token == "later") {
+        throw troupe::error(TROUPE_EAGAIN);
+    }
+    if (token == "malformed") {
+        throw std::invalid_argument("no token");
+    }
+    return troupe::hub::login{{"ann"}, token == "fresh" ? clock::now() + 1h : clock::time_point()};
+}
+
+static void an_authenticator_admits_rejects_and_postpones()
+{
+    troupe::node node;
+    const troupe::hub hub(node, log_in);
+    troupe_hub_probe_t *probe = nullptr;
+    troupe_hub_heard_t heard;
+    troupe_hub_info_t info{};
+    info.size = sizeof(info);
+    troupe::check(troupe_hub_probe_open(hub.raw(), nullptr, &probe));
+    for (const char *command : {"auth:expired", "auth:malformed", "auth:fresh"}) {
+        troupe::check(troupe_hub_probe_send(probe, command));
+        troupe::check(troupe_hub_probe_next(probe, 20000, &heard));
+    }
+    troupe::check(troupe_hub_probe_send(probe, "auth:later"));
+    EXPECT(troupe_hub_probe_next(probe, 20000, &heard) == TROUPE_ESTOPPED);
+    EXPECT(troupe_hub_get(hub.raw(), &info) == TROUPE_OK && info.refused == 2);
+    troupe_hub_probe_close(&probe);
+}
+
 #define RUN(name) run(#name, name)
 
 int main(int argc, char **argv) // NOLINT(bugprone-exception-escape): an exception fails the test.
@@ -714,6 +745,7 @@ int main(int argc, char **argv) // NOLINT(bugprone-exception-escape): an excepti
         return troupe::run(argc, argv, [](troupe::node &node) { return Program(node); });
     }
     settings_reach_their_variables();
+    an_authenticator_admits_rejects_and_postpones();
     a_local_type_is_known_in_the_spelling_of_another_compiler();
     RUN(a_shared_object_shares_messages_and_no_state);
     RUN(any_struct_is_a_message_within_its_node);

@@ -161,7 +161,8 @@ def what_waits_too_long_is_busy_and_what_runs_too_long_has_failed():
         check(gate.info()["errors"]["busy"], 3 * WAITING)
     with Hubgate(actions_max=1, action_ms=50, wait_ms=FOREVER_MS) as gate, gate.client() as client:
         client.write(request(1, "test:never"), request(2, "test:echo"), frame(TEXT, "auth:never"))
-        check([client.next() for _ in range(3)], [{"id": "1", "error": FAILED}, {"id": "2"}, "auth:failed"])
+        check([client.next() for _ in range(2)], [{"id": "1", "error": FAILED}, {"id": "2"}])
+        check(client.closed(), 1013)
         assert "test:never" in gate.log()
 
 

@@ -194,8 +194,10 @@ def the_authenticator_has_query_cookie_and_header(gate):
         for way in ({"token": token}, {"headers": {"Cookie": f"a=b; token={token}"}}, {"headers": {"X-Token": token}}):
             with gate.client(**way) as client:
                 check(client.call("user:whoami")["user"], "ann", way)
-    for token in ("bad", "fail", "later:5:bad", "later:5:fail", "%ff"):
+    for token in ("bad", "later:5:bad", "%ff"):
         answers(gate, 401, upgrade(f"/?token={token}"), gate.address)
+    for token in ("fail", "later:5:fail"):
+        answers(gate, 503, upgrade(f"/?token={token}"), gate.address)
 
 
 def a_request_behind_the_head_waits_for_the_authenticator(gate):

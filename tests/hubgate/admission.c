@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "later.h"
 
@@ -32,7 +33,7 @@ static troupe_text_t admission_token(const troupe_hub_request_t *request)
     return token.size > 0 ? token : troupe_http_header(request->http, "x-token");
 }
 
-/* Takes "later:MS:" off the token. */
+/* Takes "WORD:NUMBER:" off the token. */
 static uint32_t admission_cut_delay(troupe_text_t *token)
 {
     char digits[16];
@@ -44,6 +45,12 @@ static uint32_t admission_cut_delay(troupe_text_t *token)
 
 static troupe_err_t admission_admit(troupe_hub_request_t *request, troupe_text_t token)
 {
+    uint64_t expires_ms = 0;
+    struct timespec now;
+    if (text_begins(token, "expires:") && timespec_get(&now, TIME_UTC) != 0) {
+        expires_ms = (uint64_t)(now.tv_sec * 1000 + now.tv_nsec / 1000000);
+        expires_ms += admission_cut_delay(&token);
+    }
     char id[TROUPE_HUB_NAME_SIZE_MAX + 1];
     troupe_text_t groups[TROUPE_HUB_GROUPS_MAX];
     troupe_hub_session_t session = {.user = text_cut(&token, ','), .groups = groups};
@@ -52,7 +59,7 @@ static troupe_err_t admission_admit(troupe_hub_request_t *request, troupe_text_t
     while (token.size > 0 && session.group_len < TROUPE_HUB_GROUPS_MAX) {
         groups[session.group_len++] = text_cut(&token, ',');
     }
-    return troupe_hub_admit(request, &session);
+    return troupe_hub_admit_until(request, &session, expires_ms);
 }
 
 static troupe_err_t admission_decide(troupe_hub_request_t *request, troupe_text_t token)
@@ -65,6 +72,9 @@ static troupe_err_t admission_decide(troupe_hub_request_t *request, troupe_text_
     }
     if (troupe_text_equal(token, troupe_text_from("fail"))) {
         return troupe_hub_fail(request, TROUPE_ESYSTEM);
+    }
+    if (text_begins(token, "error:")) {
+        return troupe_hub_fail(request, (troupe_err_t)admission_cut_delay(&token));
     }
     return admission_admit(request, token);
 }

@@ -56,6 +56,8 @@
  *     none                       anonymous
  *     bad...                     is refused
  *     fail, never                the authenticator fails; it does not answer
+ *     error:NUMBER               the authenticator fails with that error
+ *     expires:MS:USER            the login expires after so long
  *     later:MS:TOKEN             as TOKEN, after so long
  *     USER[,GROUP...]            the session "s-USER", in these groups
  *

@@ -36,8 +36,16 @@ struct topic_access {
 class hub
 {
 public:
-    /* Returns the token's user, or nothing to refuse it. It runs on any dispatcher, and must not block. */
+    /* A login that ends at that time, unless the client renews it. Since 0.5. */
+    struct login {
+        troupe::user user;
+        std::chrono::system_clock::time_point expires;
+    };
+
+    /* Returns the token's user, or nothing to refuse it. To say "try later", it throws error(TROUPE_EAGAIN). It runs on
+     * any dispatcher, and must not block. */
     using authenticator = std::optional<user> (*)(std::string_view token);
+    using expiring_authenticator = std::optional<login> (*)(std::string_view token);
 
     /* For hooks, handlers, or an authenticator that waits or reads cookies. */
     explicit hub(node &host, const troupe_hub_options_t &options = TROUPE_HUB_OPTIONS_INIT)
@@ -47,6 +55,7 @@ public:
     }
     /* A client without a token is anonymous. */
     hub(node &host, authenticator authenticate) : hub(host, with(authenticate)) {}
+    hub(node &host, expiring_authenticator authenticate) : hub(host, with(authenticate)) {}
 
     troupe_hub_t *raw() const { return raw_; }
 
@@ -89,32 +98,43 @@ public:
     }
 
 private:
-    static troupe_hub_options_t with(authenticator authenticate)
+    template <class Found>
+    static troupe_hub_options_t with(std::optional<Found> (*authenticate)(std::string_view))
     {
         troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
         options.context = reinterpret_cast<void *>(authenticate);
         options.authenticate = [](troupe_hub_request_t *request) noexcept {
-            return request->data.size == 0 ? TROUPE_OK
-                                           : detail::guard(troupe_actor_node(request->self),
-                                                           [&] { check(admit(request)); });
+            const auto decide = [&] {
+                const auto found = reinterpret_cast<decltype(authenticate)>(request->context)(
+                    {request->data.data, request->data.size});
+                check(found ? admit(request, *found)
+                            : troupe_hub_reject(request, "refused", troupe_hub_no_data()));
+            };
+            return request->data.size == 0
+                       ? TROUPE_OK
+                       : detail::guard(troupe_actor_node(request->self), decide);
         };
         return options;
     }
 
-    static troupe_err_t admit(troupe_hub_request_t *request)
+    static troupe_err_t admit(troupe_hub_request_t *request, const user &found,
+                              uint64_t expires_ms = 0)
     {
-        const std::optional<user> found = reinterpret_cast<authenticator>(request->context)(
-            {request->data.data, request->data.size});
-        if (!found) {
-            return troupe_hub_reject(request, "refused", troupe_hub_no_data());
-        }
         std::vector<troupe_text_t> groups;
-        for (const std::string &group : found->groups) {
+        for (const std::string &group : found.groups) {
             groups.push_back({group.data(), group.size()});
         }
-        const troupe_text_t name = {found->name.data(), found->name.size()};
+        const troupe_text_t name = {found.name.data(), found.name.size()};
         const troupe_hub_session_t session = {name, name, groups.data(), groups.size()};
-        return troupe_hub_admit(request, &session);
+        return troupe_hub_admit_until(request, &session, expires_ms);
+    }
+
+    /* The epoch itself has passed, and must not mean "never". */
+    static troupe_err_t admit(troupe_hub_request_t *request, const login &found)
+    {
+        const uint64_t expires_ms =
+            detail::long_ms(std::chrono::floor<duration>(found.expires.time_since_epoch()));
+        return admit(request, found.user, expires_ms > 0 ? expires_ms : 1);
     }
 
     troupe_node_t *node_;

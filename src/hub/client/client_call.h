@@ -31,6 +31,7 @@ struct trp_hubc_call {
     uint32_t wait_ms;
     uint32_t answer_ms;
     uint32_t retries; /* Remaining retries. */
+    uint64_t due_ns;  /* When its first `wait_ms` ends. */
     uint64_t number;  /* Its place among the messages of its socket, from 1. */
     bool was_sent;
     bool was_sent_before;     /* By an earlier attempt. */

@@ -214,6 +214,7 @@ static bool driver_refuses(const troupe_hub_client_t *client, troupe_hub_call_ki
 static void driver_enqueue(troupe_hub_client_t *client, trp_hubc_call_t *call)
 {
     call->turn = ++client->turns;
+    call->due_ns = trp_clock_now() + trp_clock_from_ms(call->wait_ms);
     call->alarm.fn = driver_on_alarm;
     trp_hubc_pending_wait(call);
     if (troupe_ref_is_none(client->connector)) {

@@ -257,6 +257,13 @@ void trp_hubc_pending_recall(troupe_hub_client_t *client, uint64_t read_len)
     }
 }
 
+void trp_hubc_pending_postpone(trp_hubc_call_t *command)
+{
+    pending_leave(command);
+    trp_hubc_pending_wait(command);
+    trp_alarm_set(command->client->d, &command->alarm, command->due_ns);
+}
+
 void trp_hubc_pending_end(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
 {
     pending_settle(call, outcome);

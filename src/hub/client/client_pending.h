@@ -34,4 +34,7 @@ void trp_hubc_pending_recall(troupe_hub_client_t *client, uint64_t read_len);
 void trp_hubc_pending_end(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome);
 void trp_hubc_pending_end_all(troupe_hub_client_t *client, const trp_hubc_outcome_t *outcome);
 
+/* Lets a command that was sent wait again, for the rest of its `wait_ms`. */
+void trp_hubc_pending_postpone(trp_hubc_call_t *command);
+
 #endif

@@ -96,6 +96,16 @@ static bool renewal_is_needed(troupe_hub_client_t *client)
            (first == NULL || !trp_hubc_call_is_command(first));
 }
 
+/* Makes the socket log in with the next pump. */
+static void renewal_start(troupe_hub_client_t *client)
+{
+    client->socket.is_greeted = false;
+    troupe_err_t err = renewal_is_needed(client) ? renewal_begin(client) : TROUPE_OK;
+    if (err != TROUPE_OK) {
+        renewal_fail(client, err);
+    }
+}
+
 /* ---- receiving --------------------------------------------------------------------------- */
 
 static troupe_err_t receive_command(troupe_hub_client_t *client, const trp_hubc_input_t *input)
@@ -137,6 +147,11 @@ static troupe_err_t receive_event(troupe_hub_client_t *client, const troupe_hub_
     }
     if (strcmp(event->action, "@skip") != 0) {
         trp_hubc_emit(client, event);
+    }
+    /* A command in flight replaces the login anyway. */
+    if (strcmp(event->action, "@expiring") == 0 && client->socket.command == NULL &&
+        !client->socket.is_renewing) {
+        renewal_start(client);
     }
     return TROUPE_OK;
 }
@@ -197,10 +212,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     /* Only one is offered. */
     client->socket.is_msgpack = session_websocket(self).subprotocol.size > 0;
     trp_hubc_groups_rejoin(&client->groups);
-    troupe_err_t err = renewal_is_needed(client) ? renewal_begin(client) : TROUPE_OK;
-    if (err != TROUPE_OK) {
-        renewal_fail(client, err);
-    }
+    renewal_start(client);
     trp_hubc_pump(client);
     return TROUPE_OK;
 }
@@ -243,6 +255,10 @@ static void session_report_loss(troupe_actor_t *self, troupe_hub_client_t *clien
 {
     char text[TROUPE_PROBLEM_SIZE];
     uint32_t code = session_websocket(self).close_code;
+    trp_hubc_call_t *command = client->socket.command;
+    if (code == TROUPE_CLOSE_TRY_LATER && command != NULL && !trp_hubc_call_is_own(command)) {
+        trp_hubc_pending_postpone(command);
+    }
     if (code != 0) {
         trp_text_format(text, sizeof(text), "the hub has closed with %u", (unsigned)code);
     } else {

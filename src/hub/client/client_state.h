@@ -33,7 +33,7 @@ typedef struct trp_hubc_socket {
     bool is_draining;         /* The hub reads nothing more. */
     bool is_msgpack;
     bool is_renewing; /* `renew_token` is running. */
-    bool is_greeted;  /* A command was answered. */
+    bool is_greeted;  /* A command was answered, and no renewal is due. */
 } trp_hubc_socket_t;
 
 typedef struct trp_hubc_queue {

@@ -5,10 +5,13 @@
 
 #include "hub/broadcast/membership.h"
 #include "hub/connection/call.h"
+#include "hub/connection/expiry.h"
 #include "hub/connection/output.h"
 #include "hub/expose/proxies.h"
+#include "rpc/client/actor_call.h"
 
 #define HTTP_UNAUTHORIZED 401u
+#define HTTP_UNAVAILABLE 503u
 
 bool trp_hub_connection_check(trp_hub_connection_t *connection, const char *step, troupe_err_t err)
 {
@@ -29,6 +32,9 @@ static bool connection_identify(trp_hub_connection_t *connection, trp_hub_identi
         !troupe_text_equal(before->user, identity->session.user)) {
         trp_hub_proxies_close(connection);
     }
+    if (identity == NULL) {
+        trp_hub_expiry_cancel(connection);
+    }
     return trp_hub_connection_check(connection, "session",
                                     trp_hub_membership_identify(connection, identity));
 }
@@ -41,11 +47,14 @@ static bool connection_admit(trp_hub_connection_t *connection, trp_hub_identity_
         return is_set;
     }
     trp_hub_identity_t *refreshed = NULL;
-    const troupe_err_t err = trp_hub_logins_review(connection->shard, &connection->login,
-                                                   &identity->session, &refreshed);
+    troupe_err_t err = trp_hub_logins_review(connection->shard, &connection->login,
+                                             &identity->session, &refreshed);
     if (err == TROUPE_EPERM) {
         trp_hub_output_close(connection, TROUPE_CLOSE_POLICY, "");
         return false;
+    }
+    if (err == TROUPE_OK) {
+        err = trp_hub_expiry_set(connection, identity->times);
     }
     const bool is_admitted = trp_hub_connection_check(connection, "login", err) &&
                              (refreshed == NULL || connection_identify(connection, refreshed));
@@ -70,9 +79,18 @@ static void authenticator_ask(trp_hub_call_t *call, troupe_text_t token)
     call->request.data = token;
     call->request.context = connection->hub->options.context;
     connection->is_authenticating = true;
+    (void)trp_actor_call_take_unserved(connection->self);
     trp_hub_logins_begin(connection->shard, &connection->login);
     trp_hub_call_run(call, connection->hub->options.authenticate);
     trp_hub_identity_unref(&before);
+}
+
+/* ENOENT may mean an unknown token, or a service of the authenticator that has not started yet. */
+static bool authenticator_has_no_verdict(const trp_hub_connection_t *connection,
+                                         troupe_err_t failure)
+{
+    return trp_login_is_unchecked(failure) ||
+           (failure == TROUPE_ENOENT && trp_actor_call_take_unserved(connection->self));
 }
 
 static void authenticator_end(trp_hub_connection_t *connection)
@@ -105,9 +123,11 @@ static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *re
         result->failure != TROUPE_OK && connection->hub->options.admits_on_failure;
     call->request.http = NULL; /* Freed when the upgrade is answered. */
     if (result->error != NULL && !is_excused) {
-        trp_hub_count(connection->shard, TRP_HUB_REFUSED, 1);
+        const bool is_postponed = authenticator_has_no_verdict(connection, result->failure);
+        trp_hub_count(connection->shard, TRP_HUB_REFUSED, !is_postponed);
         /* Fails if the client left. */
-        (void)!troupe_websocket_refuse(connection->self, HTTP_UNAUTHORIZED);
+        (void)!troupe_websocket_refuse(connection->self,
+                                       is_postponed ? HTTP_UNAVAILABLE : HTTP_UNAUTHORIZED);
     } else if (troupe_websocket_accept(connection->self) == TROUPE_OK) {
         trp_hub_auth_open(connection, call->admitted);
     } else {
@@ -146,9 +166,11 @@ static void login_refuse(trp_hub_connection_t *connection)
 
 static troupe_err_t login_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
 {
-    (void)result;
     trp_hub_connection_t *connection = call->connection;
-    if (call->admitted == NULL) {
+    if (authenticator_has_no_verdict(connection, result->failure)) {
+        /* Clients of all releases know a close, and come back with their back-off. */
+        trp_hub_output_close(connection, TROUPE_CLOSE_TRY_LATER, "the login could not be checked");
+    } else if (call->admitted == NULL) {
         login_refuse(connection);
     } else if (connection_admit(connection, call->admitted) &&
                connection_hook(connection, "authenticated",

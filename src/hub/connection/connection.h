@@ -69,6 +69,7 @@ typedef struct trp_hub_connection {
     trp_hub_identity_t *identity;          /* NULL: anonymous. */
     _Atomic(trp_hub_identity_t *) refresh; /* New groups, not applied yet. Any thread. */
     trp_hub_login_entry_t login;
+    struct trp_hub_expiry *expiry; /* expiry.h. NULL: the login does not expire. */
     trp_hub_membership_t *memberships;
     uint32_t memberships_len;
     uint32_t running_len; /* Unanswered entries of `calls`. */

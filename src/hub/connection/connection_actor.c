@@ -7,6 +7,7 @@
 #include "hub/broadcast/membership.h"
 #include "hub/codec/transcode.h"
 #include "hub/connection/auth.h"
+#include "hub/connection/expiry.h"
 #include "hub/connection/output.h"
 #include "hub/connection/pipeline.h"
 #include "hub/connection/request_queue.h"
@@ -156,6 +157,7 @@ static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reas
     trp_hub_membership_end(connection);
     trp_hub_auth_refresh(connection); /* Frees a pending refresh. */
     trp_hub_deadline_cancel(connection);
+    trp_hub_expiry_cancel(connection);
     trp_hub_logins_end(connection->shard, &connection->login);
     trp_hub_count(connection->shard, TRP_HUB_CUT,
                   connection->socket != NULL && connection->socket->end == TROUPE_SESSION_SLOW);

@@ -3,6 +3,7 @@
 
 #include "hub/connection/identity.h"
 
+#include "base/clock.h"
 #include "base/memory.h"
 #include "hub/codec/broadcast_message.h"
 
@@ -34,6 +35,7 @@ troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session,
     }
     char *cursor = (char *)&identity->groups[session->group_len];
     identity->refs = 1;
+    identity->times = (trp_login_times_t){TRP_CLOCK_NEVER, TRP_CLOCK_NEVER};
     identity->session.id = trp_hub_text_keep(session->id, &cursor);
     identity->session.user = trp_hub_text_keep(session->user, &cursor);
     identity->session.groups = identity->groups;

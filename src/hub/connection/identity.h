@@ -11,10 +11,13 @@
 
 #include <troupe/hub_request.h>
 
+#include "rpc/login.h"
+
 typedef struct trp_hub_identity {
     troupe_hub_session_t session;
     size_t refs;
-    troupe_text_t groups[]; /* Followed by all the texts. */
+    trp_login_times_t times; /* Of the login that has made it. */
+    troupe_text_t groups[];  /* Followed by all the texts. */
 } trp_hub_identity_t;
 
 /* EINVAL: the session is invalid; ENOMEM. */

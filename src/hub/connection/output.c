@@ -62,6 +62,17 @@ void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t 
     troupe_stop(connection->self);
 }
 
+void trp_hub_output_revoke(trp_hub_connection_t *connection, const char *reason)
+{
+    if (connection->socket != NULL) {
+        trp_ws_set_close(connection->socket, TROUPE_CLOSE_POLICY, trp_view_from_string(reason));
+        trp_gateway_session_abort(connection->socket, TROUPE_SESSION_REVOKED);
+    } else {
+        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0,
+                        NULL, 0);
+    }
+}
+
 /* ---- sending --------------------------------------------------------------------------------- */
 
 static TRP_NOINLINE bool sink_send(trp_hub_connection_t *connection, const trp_hub_pieces_t *pieces)
@@ -142,16 +153,22 @@ void trp_hub_output_pong(trp_hub_connection_t *connection)
     }
 }
 
+void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action, const char *member,
+                           uint64_t value)
+{
+    char text[80];
+    const size_t size = trp_text_format(text, sizeof(text),
+                                        "{\"id\":\"@\",\"action\":\"%s\",\"data\":{\"%s\":%llu}}",
+                                        action, member, (unsigned long long)value);
+    trp_hub_pieces_t pieces = {.views[1] = trp_view_make(text, size), .len = 2, .size = size};
+    (void)trp_hub_output_send(connection, &pieces);
+}
+
 void trp_hub_output_tell_drain(trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
     if (socket != NULL && socket->state.drain == TRP_SESSION_DRAIN_READ_OUT &&
         connection->is_open) {
-        char text[80];
-        const size_t size = trp_text_format(
-            text, sizeof(text), "{\"id\":\"@\",\"action\":\"@drain\",\"data\":{\"read\":%llu}}",
-            (unsigned long long)socket->frames_in);
-        trp_hub_pieces_t pieces = {.views[1] = trp_view_make(text, size), .len = 2, .size = size};
-        (void)trp_hub_output_send(connection, &pieces);
+        trp_hub_output_notice(connection, "@drain", "read", socket->frames_in);
     }
 }

@@ -42,4 +42,11 @@ trp_view_t trp_hub_frame_take(trp_view_t *frames);
 /* If a drain has stopped reading, tells the client how many of its messages were read. */
 void trp_hub_output_tell_drain(trp_hub_connection_t *connection);
 
+/* Sends a broadcast of the hub's own, whose data is one number. */
+void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action, const char *member,
+                           uint64_t value);
+
+/* Ends the connection with 1008, whatever mail waits for it. Also outside its callbacks. */
+void trp_hub_output_revoke(trp_hub_connection_t *connection, const char *reason);
+
 #endif

@@ -50,6 +50,12 @@ troupe_err_t troupe_hub_fail(troupe_hub_request_t *request, troupe_err_t failure
 
 troupe_err_t troupe_hub_admit(troupe_hub_request_t *request, const troupe_hub_session_t *session)
 {
+    return troupe_hub_admit_until(request, session, 0);
+}
+
+troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
+                                    const troupe_hub_session_t *session, uint64_t expires_ms)
+{
     troupe_err_t err = request_check(request);
     if (err != TROUPE_OK) {
         return err;
@@ -62,6 +68,9 @@ troupe_err_t troupe_hub_admit(troupe_hub_request_t *request, const troupe_hub_se
     troupe_hub_result_t result = {.error = NULL};
     if (err != TROUPE_OK) {
         result = trp_hub_call_failure(call, err);
+    } else if (!trp_login_schedule(expires_ms, &call->admitted->times)) {
+        trp_hub_identity_unref(&call->admitted);
+        result.error = "expired";
     }
     (void)!trp_hub_call_end(call, &result);
     trp_hub_identity_unref(&call->admitted);

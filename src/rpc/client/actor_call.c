@@ -351,6 +351,9 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
     call->context = context;
     err = ask_begin(self, request, call);
     if (err != TROUPE_OK) {
+        if (err == TROUPE_ENOENT) {
+            call->shard->unserved_caller = self->id;
+        }
         trp_inflight_end(&call->inflight, err);
         call_put(call);
         trp_proxy_unref(request->proxy);
@@ -365,6 +368,16 @@ troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *requ
 {
     trp_actor_call_t *call = NULL;
     return trp_actor_call_begin(self, request, on_result, context, &call);
+}
+
+bool trp_actor_call_take_unserved(const troupe_actor_t *self)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(self->dispatcher);
+    if (shard == NULL || shard->unserved_caller != self->id) {
+        return false;
+    }
+    shard->unserved_caller = 0;
+    return true;
 }
 
 void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call)

@@ -41,4 +41,7 @@ bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node);
 /* Frees the records on the free list. */
 void trp_actor_call_free_all(trp_rpc_shard_t *shard);
 
+/* Whether the actor has just failed to begin a call because the service has no servant. Asking clears the mark. */
+bool trp_actor_call_take_unserved(const troupe_actor_t *self);
+
 #endif

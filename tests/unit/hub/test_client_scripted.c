@@ -484,6 +484,57 @@ static void the_token_is_renewed_for_each_socket(void)
     CHECK_EQ_U64(calls, 4);
 }
 
+static void try_later(void)
+{
+    const uint8_t code[] = {TROUPE_CLOSE_TRY_LATER >> 8, TROUPE_CLOSE_TRY_LATER & 0xff};
+    stand_in_send(&hub, WIRE_CLOSE, code, sizeof(code));
+    (void)stand_in_read_close(&hub);
+}
+
+static void a_login_that_is_to_be_tried_later_is_sent_again(void)
+{
+    prepare();
+    start();
+    promise_t *login = BEGIN(OF(AUTHENTICATE), .token = "t");
+    EXPECT("auth:t");
+    try_later();
+    stand_in_welcome(&hub);
+    EXPECT("auth:t");
+    say("auth:success");
+    REPLY(login, "");
+    login = BEGIN(OF(AUTHENTICATE), .token = "u", .wait_ms = 1);
+    EXPECT("auth:u");
+    try_later();
+    REPLY(login, "ETIMEOUT waiting sent");
+    finish();
+}
+
+static troupe_err_t lengthen_token(void *context, char token[TROUPE_HUB_TOKEN_SIZE])
+{
+    (void)context;
+    memcpy(token + strlen(token), "+", 2);
+    return TROUPE_OK;
+}
+
+static void a_login_that_expires_is_renewed_on_its_socket(void)
+{
+    prepare();
+    options.renew_token = lengthen_token;
+    caller_open();
+    promise_t *pending = BEGIN(.action = "a:slow");
+    stand_in_welcome(&hub);
+    EXPECT("auth:+");
+    say("auth:success");
+    EXPECT("'a:slow'");
+    say("{'id':'@','action':'@expiring','data':{'ms':500}}");
+    EXPECT("auth:++");
+    say("auth:success");
+    answer(last_id, "'data':1");
+    REPLY(pending, "1");
+    round_trip();
+    finish();
+}
+
 /* ---- events and groups ----------------------------------------------------------------------- */
 
 static void events_without_room_are_counted_in_their_place(void)
@@ -617,6 +668,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_logout_or_leave_is_not_undone_by_an_earlier_call),
     CHECK_CASE(a_command_without_an_answer_costs_the_socket),
     CHECK_CASE(the_token_is_renewed_for_each_socket),
+    CHECK_CASE(a_login_that_is_to_be_tried_later_is_sent_again),
+    CHECK_CASE(a_login_that_expires_is_renewed_on_its_socket),
     CHECK_CASE(events_without_room_are_counted_in_their_place),
     CHECK_CASE(numbered_broadcasts_are_seen_once_and_in_order),
     CHECK_CASE(a_group_that_is_refused_or_left_is_not_joined_again),

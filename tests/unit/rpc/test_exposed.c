@@ -234,12 +234,52 @@ static void a_topic_reaches_the_group_of_its_name(void)
     scene_close();
 }
 
+static troupe_err_t on_checked(troupe_actor_t *self, void *state, const troupe_result_t *result,
+                               void *context)
+{
+    (void)self, (void)state, (void)result, (void)context;
+    return TROUPE_OK;
+}
+
+/* Both ways end with ENOENT. */
+static troupe_err_t ask_nobody(troupe_hub_request_t *request)
+{
+    const troupe_request_t ping = calc_request(request->context, CALC_PING, NULL);
+    return troupe_text_equal(request->data, troupe_text_from("unknown"))
+               ? TROUPE_ENOENT
+               : troupe_proxy_ask(request->self, &ping, on_checked, NULL);
+}
+
+static void a_missing_service_rejects_no_login(void)
+{
+    const troupe_proxy_options_t desk = {.size = sizeof(desk), .service = &calc_desk_service};
+    troupe_hub_info_t info = {.size = sizeof(info)};
+    troupe_hub_heard_t heard;
+    troupe_proxy_t *proxy = NULL;
+    scene = (struct scene){.front = node_up(NULL)};
+    REQUIRE_OK(troupe_proxy_open(scene.front, &desk, &proxy));
+    const troupe_hub_options_t options = {
+        .size = sizeof(options), .authenticate = ask_nobody, .context = proxy};
+    REQUIRE_OK(troupe_hub_open(scene.front, &options, &scene.hub));
+    REQUIRE_OK(troupe_hub_probe_open(scene.hub, NULL, &scene.guest));
+    CHECK_OK(troupe_hub_probe_send(scene.guest, "auth:unknown"));
+    CHECK_OK(troupe_hub_probe_next(scene.guest, PATIENCE_MS, &heard));
+    CHECK_OK(troupe_hub_probe_send(scene.guest, "auth:ann"));
+    CHECK_ERR(troupe_hub_probe_next(scene.guest, PATIENCE_MS, &heard), TROUPE_ESTOPPED);
+    CHECK_OK(troupe_hub_get(scene.hub, &info));
+    CHECK_EQ_U64(info.refused, 1);
+    troupe_hub_probe_close(&scene.guest);
+    troupe_proxy_close(&proxy);
+    node_end(&scene.front);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_client_reaches_only_what_is_exposed),
     CHECK_CASE(the_current_user_is_the_principal),
     CHECK_CASE(users_never_share_the_one_instance_of_an_unkeyed_service),
     CHECK_CASE(anonymous_connections_share_no_session),
     CHECK_CASE(a_call_ends_when_its_client_cancels_or_leaves),
+    CHECK_CASE(a_missing_service_rejects_no_login),
     CHECK_CASE(a_topic_reaches_the_group_of_its_name),
 };
 CHECK_MAIN("rpc.exposed", cases)

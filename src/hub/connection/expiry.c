@@ -1,0 +1,51 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/expiry.h"
+
+#include "base/memory.h"
+#include "hub/connection/output.h"
+
+typedef struct trp_hub_expiry {
+    trp_alarm_t alarm;
+    trp_hub_connection_t *connection;
+    uint64_t end_ns;
+} expiry_t;
+
+static void expiry_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    const expiry_t *expiry = TRP_CONTAINER_OF(alarm, expiry_t, alarm);
+    const uint64_t now = trp_dispatcher_now_exact(d);
+    if (now >= expiry->end_ns) {
+        trp_hub_output_revoke(expiry->connection, "the login has expired");
+        return;
+    }
+    trp_alarm_set(d, alarm, expiry->end_ns);
+    trp_hub_output_notice(expiry->connection, "@expiring", "ms",
+                          (expiry->end_ns - now) / TRP_NS_PER_MS);
+}
+
+troupe_err_t trp_hub_expiry_set(trp_hub_connection_t *connection, trp_login_times_t times)
+{
+    trp_hub_expiry_cancel(connection);
+    if (times.end_ns == TRP_CLOCK_NEVER) {
+        return TROUPE_OK;
+    }
+    expiry_t *expiry = trp_alloc(sizeof(*expiry));
+    if (expiry == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *expiry = (expiry_t){{.fn = expiry_on_alarm}, connection, times.end_ns};
+    trp_alarm_set(connection->shard->d, &expiry->alarm, times.renew_ns);
+    connection->expiry = expiry;
+    return TROUPE_OK;
+}
+
+void trp_hub_expiry_cancel(trp_hub_connection_t *connection)
+{
+    if (connection->expiry != NULL) {
+        trp_alarm_cancel(connection->shard->d, &connection->expiry->alarm);
+        trp_free(connection->expiry);
+        connection->expiry = NULL;
+    }
+}
