@@ -11,7 +11,7 @@
  *
  * Clients open a proxy (<troupe/call.h>) to "troupe+tcp://host:7000" or "troupe+tls://...", and
  * need no node. docs/reference/wire/rpc.md specifies the protocol. Any client that may connect can list the
- * services and read their contracts.
+ * exposed services and read their whole contracts. Without the option `services`, all are exposed.
  *
  * The listener's limits and `calls_max` apply to each client. A request or reply above
  * `listener.session.framing.frame_size_max` fails with ETOOBIG. A client that floods a servant, or
@@ -34,7 +34,7 @@ TROUPE_BEGIN_DECLS
 #define TROUPE_ENDPOINT_NEVER_IDLE UINT32_MAX            /* An `idle_ms`. */
 #define TROUPE_ENDPOINT_REFUSALS_MAX 3u /* Refused calls before a client is disconnected. */
 
-/* A client at its first call. Valid during the callback. */
+/* A client at its first call, or at a call that renews its login. Valid during the callback. */
 typedef struct troupe_guest {
     const char *address;          /* "192.0.2.1:50000", "unix" */
     const troupe_tls_info_t *tls; /* NULL: the connection isn't encrypted. */
@@ -45,11 +45,32 @@ typedef struct troupe_guest {
 /* The value of a header, such as a token; empty when there is none. */
 TROUPE_API troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name);
 
+/* The principal of the client's certificate (troupe_session_get_principal); empty without one. Only for the argument of
+ * `greet`, as is the next function. Since 0.5. */
+TROUPE_API troupe_text_t troupe_guest_principal(const troupe_guest_t *guest);
+
+/* Lets the login expire at that time, in milliseconds since 1970; 0: never. Shortly before, `greet` gets the client's
+ * calls again, and renews the login by admitting the same principal. After the expiry, calls that it refuses fail, and
+ * streams end with EAUTH. Since 0.5. */
+TROUPE_API void troupe_guest_expire(const troupe_guest_t *guest, uint64_t expires_ms);
+
 /* Authenticates a client. `ret_principal` starts empty (anonymous), is copied, and applies to all
  * of the client's calls (troupe_call_principal). An error fails this call, and the next call is
- * checked again. Runs concurrently on any dispatchers, and must not block. */
+ * checked again. EAGAIN and the errors of an overload or outage do not count as refusals. Runs concurrently on any dispatchers, and must not block. */
 typedef troupe_err_t (*troupe_greet_fn)(void *context, const troupe_guest_t *guest,
                                         troupe_text_t *ret_principal);
+
+/* A service that clients may call, as in troupe_hub_service_options_t. Since 0.5. */
+typedef struct troupe_endpoint_service {
+    const troupe_service_t *service; /* Must outlive the node. */
+    /* Names of methods, separated by spaces; others get EMETHOD. NULL: all, also those that the contract gains later. */
+    const char *methods;
+    bool user_is_key; /* Each principal reaches only the instance with its name. */
+    /* Clients may name any key, which the service's `permit_key` can check. Otherwise such a call gets EPERM. */
+    bool client_names_key;
+    bool is_anonymous; /* Clients need no principal. */
+    uint8_t reserved[5];
+} troupe_endpoint_service_t;
 
 typedef struct troupe_endpoint_options {
     size_t size; /* sizeof(troupe_endpoint_options_t) */
@@ -59,18 +80,22 @@ typedef struct troupe_endpoint_options {
     uint32_t calls_max;
     /* Disconnects a silent client without calls; 0: 10 min. */
     uint32_t idle_ms;
-    troupe_greet_fn greet; /* NULL: the subject of the client's certificate, if one was verified. */
+    troupe_greet_fn greet; /* NULL: the principal is troupe_guest_principal. */
     void *greet_context;   /* Must live as long as the endpoint. */
     /* Not 0: calls are forwarded at once, however long they make other callers wait. Since 0.4. */
     uint64_t unbounded_pacing;
+    /* The only services that clients see. Copied. NULL: all services, methods and keys. Since 0.5. */
+    const troupe_endpoint_service_t *services;
+    size_t service_len;
 } troupe_endpoint_options_t;
 
 #define TROUPE_ENDPOINT_OPTIONS_INIT                                                               \
     {                                                                                              \
-        sizeof(troupe_endpoint_options_t), TROUPE_LISTENER_OPTIONS_INIT, 0, 0, 0, 0, 0             \
+        sizeof(troupe_endpoint_options_t), TROUPE_LISTENER_OPTIONS_INIT, 0, 0, 0, 0, 0, 0, 0       \
     }
 
-/* Listens below /user. The errors of troupe_node_listen. From any thread but a dispatcher's. */
+/* Listens below /user. EINVAL: the log names a wrong entry of `services`; the errors of troupe_node_listen.
+ * From any thread but a dispatcher's. */
 TROUPE_API troupe_err_t troupe_endpoint_open(troupe_node_t *node,
                                              const troupe_endpoint_options_t *options,
                                              troupe_ref_t *ret_listener);

@@ -210,6 +210,8 @@ typedef struct troupe_node_options {
 
     uint32_t bind_port; /* Without `bind`: the port, whose interface the node chooses. Since 0.5. */
     uint32_t bind_reserved;
+
+    troupe_string_list_t endpoint_services; /* Names; empty: all services. Since 0.5. */
 } troupe_node_options_t;
 
 #ifdef __cplusplus

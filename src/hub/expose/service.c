@@ -15,15 +15,15 @@
 #include "hub/expose/proxies.h"
 #include "rpc/client/actor_call.h"
 #include "rpc/client/proxy.h"
+#include "rpc/exposure.h"
 
 /* Immutable once the hub has its routes. The node owns it. */
 typedef struct exposed_service {
     trp_node_cleanup_t cleanup;
     trp_hub_more_routes_t more;
-    const troupe_service_t *service;
+    trp_exposure_t rules; /* Without `methods`, which have become the routes. */
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1];
     char key_member[TROUPE_HUB_NAME_SIZE_MAX + 1];
-    bool user_is_key;
     troupe_hub_handler_t handler;
     troupe_hub_action_t actions[]; /* By method. */
 } exposed_service_t;
@@ -33,7 +33,7 @@ typedef struct exposed_service {
 static const troupe_method_t *service_method_of(const trp_hub_call_t *call)
 {
     const exposed_service_t *exposed = call->route->handler->context;
-    return &exposed->service->methods[call->route->action - exposed->actions];
+    return &exposed->rules.service->methods[call->route->action - exposed->actions];
 }
 
 static troupe_err_t service_refuse(trp_hub_call_t *call, troupe_hub_error_t error)
@@ -73,15 +73,14 @@ static troupe_err_t service_call(trp_hub_call_t *call, const exposed_service_t *
 {
     const troupe_call_options_t options = {.size = sizeof(options), .key = key};
     troupe_request_t outgoing = {NULL, service_method_of(call), call->request.message, &options};
-    troupe_err_t err = trp_hub_proxies_get(call->connection, exposed->service, &outgoing.proxy);
+    troupe_err_t err =
+        trp_hub_proxies_get(call->connection, exposed->rules.service, &outgoing.proxy);
     if (err != TROUPE_OK) {
         return err;
     }
-    if (exposed->user_is_key && trp_proxy_key_is_shared(outgoing.proxy, key)) {
-        TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_ERROR, "hub.service_not_keyed",
-                    "service=%s problem=%s", exposed->service->name,
-                    "all users would share one instance; serve it with TROUPE_INSTANCE_KEY, or "
-                    "remove user_is_key");
+    if (exposed->rules.user_is_key &&
+        !trp_exposure_check_servant(&exposed->rules, trp_proxy_instances(outgoing.proxy, key),
+                                    call->request.hub->runtime->log)) {
         return service_refuse(call, TROUPE_HUB_REQUEST_FAILED);
     }
     if ((outgoing.method->flags & TROUPE_METHOD_ONEWAY) != 0) {
@@ -103,19 +102,17 @@ static troupe_err_t service_run(troupe_hub_request_t *request)
     const troupe_text_t member = troupe_text_from(exposed->key_member);
     char buffer[TRP_HUB_QUOTED_SIZE];
     troupe_text_t key = {NULL, 0};
-    if (exposed->user_is_key) {
-        key = request->session->user;
-        if (key.size == 0) {
-            return service_refuse(call, TROUPE_HUB_AUTHORIZATION_REQUIRED);
-        }
-    } else if (member.size > 0) {
+    if (member.size > 0) {
         (void)trp_hub_json_members(request->data, &member, 1, &key);
         key = trp_hub_json_name(key, buffer);
         if (!trp_hub_is_name(key)) {
             return service_refuse(call, TROUPE_HUB_INVALID_REQUEST);
         }
     }
-    return service_call(call, exposed, key);
+    const troupe_text_t user = request->session != NULL ? request->session->user : TRP_HUB_TEXT("");
+    return trp_exposure_bind_key(&exposed->rules, user, &key)
+               ? service_call(call, exposed, key)
+               : service_refuse(call, TROUPE_HUB_AUTHORIZATION_REQUIRED);
 }
 
 /* ---- exposing -------------------------------------------------------------------------------- */
@@ -127,41 +124,20 @@ static void service_destroy(trp_node_cleanup_t *cleanup)
     trp_free(exposed);
 }
 
-/* Counts the words of a list that equal `word`, or all words if that is NULL. */
-static size_t service_count_words(const char *list, const char *word)
-{
-    size_t len = 0;
-    for (list += strspn(list, " "); *list != '\0'; list += strspn(list, " ")) {
-        const troupe_text_t next = {list, strcspn(list, " ")};
-        len += word == NULL || troupe_text_equal(next, troupe_text_from(word));
-        list += next.size;
-    }
-    return len;
-}
-
-static bool service_exposes(const troupe_hub_service_options_t *options,
-                            const troupe_method_t *method)
-{
-    return options->methods == NULL || service_count_words(options->methods, method->name) > 0;
-}
-
 /* Returns what is wrong with the options, or NULL. */
-static const char *service_validate(const troupe_service_t *service, const char *name,
-                                    const troupe_hub_service_options_t *options)
+static const char *service_validate(const trp_exposure_t *rules, const char *name,
+                                    const char *key_member)
 {
-    size_t exposed_len = 0;
+    const troupe_service_t *service = rules->service;
     if (!trp_hub_is_name(troupe_text_from(name)) || name[0] == '@' || strchr(name, ':') != NULL) {
         return "name: must be UTF-8 without a colon, and must not begin with @";
     }
-    if (options->user_is_key && (options->key_member != NULL || options->is_anonymous)) {
-        return "user_is_key: excludes key_member and is_anonymous";
-    }
-    if (options->key_member != NULL && !trp_hub_is_name(troupe_text_from(options->key_member))) {
+    if (key_member != NULL && !trp_hub_is_name(troupe_text_from(key_member))) {
         return "key_member: must be 1 to 255 bytes of UTF-8";
     }
     for (uint32_t i = 0; i < service->method_len; i++) {
         const troupe_method_t *method = &service->methods[i];
-        if (!service_exposes(options, method)) {
+        if (!trp_exposure_has_method(rules, method)) {
             continue;
         }
         if ((method->flags & TROUPE_METHOD_STREAM) != 0) {
@@ -170,23 +146,19 @@ static const char *service_validate(const troupe_service_t *service, const char 
         if (strlen(name) + 1 + strlen(method->name) > TROUPE_HUB_NAME_SIZE_MAX) {
             return "name: with a method's name, it is longer than 255 bytes";
         }
-        exposed_len++;
     }
-    return options->methods != NULL && service_count_words(options->methods, NULL) != exposed_len
-               ? "methods: a name is repeated, or is no method of the service"
-               : NULL;
+    return trp_exposure_validate(rules);
 }
 
-static troupe_err_t service_build_routes(exposed_service_t *exposed,
-                                         const troupe_hub_service_options_t *options)
+static troupe_err_t service_build_routes(exposed_service_t *exposed, const trp_exposure_t *rules)
 {
-    const troupe_service_t *service = exposed->service;
+    const troupe_service_t *service = rules->service;
     troupe_err_t err = trp_hub_routes_init(&exposed->more.routes, service->method_len + 1);
     for (uint32_t i = 0; err == TROUPE_OK && i < service->method_len; i++) {
         const troupe_method_t *method = &service->methods[i];
-        if (service_exposes(options, method)) {
+        if (trp_exposure_has_method(rules, method)) {
             exposed->actions[i] = (troupe_hub_action_t){method->name, service_run, method->request,
-                                                        options->is_anonymous};
+                                                        rules->is_anonymous};
             err =
                 trp_hub_routes_add(&exposed->more.routes, &exposed->handler, &exposed->actions[i]);
         }
@@ -236,7 +208,9 @@ troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub, const troupe_service_t
         return TROUPE_EINVAL;
     }
     const char *name = options->name != NULL ? options->name : service->name;
-    const char *problem = service_validate(service, name, options);
+    const trp_exposure_t rules = {service, options->methods, options->user_is_key,
+                                  options->key_member != NULL, options->is_anonymous};
+    const char *problem = service_validate(&rules, name, options->key_member);
     if (problem != NULL) {
         TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options",
                 "service=%s text=%s", service->name, problem);
@@ -248,13 +222,13 @@ troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub, const troupe_service_t
         return TROUPE_ENOMEM;
     }
     exposed->cleanup.destroy = service_destroy;
-    exposed->service = service;
-    exposed->user_is_key = options->user_is_key;
+    exposed->rules = rules;
+    exposed->rules.methods = NULL;
     exposed->handler = (troupe_hub_handler_t){.name = exposed->name, .context = exposed};
     (void)trp_text_copy(exposed->name, sizeof(exposed->name), name);
     (void)trp_text_copy(exposed->key_member, sizeof(exposed->key_member),
                         options->key_member != NULL ? options->key_member : "");
-    troupe_err_t err = service_build_routes(exposed, options);
+    troupe_err_t err = service_build_routes(exposed, &rules);
     err = err == TROUPE_OK ? service_discover(hub->runtime->node, service) : err;
     err = err == TROUPE_OK ? service_publish_routes(hub, &exposed->more) : err;
     if (err != TROUPE_OK) {

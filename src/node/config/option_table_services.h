@@ -10,6 +10,9 @@
     X("endpoint.address", ADDRESS, node.endpoint_address, "", 0, 0, "",                            \
       "Address where programs that are no nodes call the services that this node knows of, "       \
       "host:port. Without it there is none.")                                                      \
+    X("endpoint.services", LIST, node.endpoint_services, "", 0, 0, "",                             \
+      "The only services that its clients see, with all methods and keys. Without it they see "    \
+      "all.")                                                                                      \
     X("endpoint.certificate_file", PATH, node.endpoint_certificate_file, "", 0, 0, "",             \
       "Its certificate and chain in PEM, for TLS.")                                                \
     X("endpoint.key_file", PATH, node.endpoint_key_file, "", 0, 0, "",                             \

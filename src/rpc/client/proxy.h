@@ -79,8 +79,8 @@ troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
 void trp_proxy_replace(troupe_proxy_t **proxy_p, troupe_proxy_t *fresh);
 /* The host of the proxy's per-caller instances; none if the service has no such instances. */
 troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy);
-/* Whether a call with this key would reach a servant that has one instance for all keys. */
-bool trp_proxy_key_is_shared(troupe_proxy_t *proxy, troupe_text_t key);
+/* The troupe_instances_t of the servant that gets the calls for this key. KEY if there is none. */
+uint32_t trp_proxy_instances(troupe_proxy_t *proxy, troupe_text_t key);
 
 /* ---- requests ---------------------------------------------------------------------------- */
 

@@ -180,11 +180,12 @@ troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy)
                                                                   : troupe_ref_none();
 }
 
-bool trp_proxy_key_is_shared(troupe_proxy_t *proxy, troupe_text_t key)
+uint32_t trp_proxy_instances(troupe_proxy_t *proxy, troupe_text_t key)
 {
     trp_balancer_choice_t choice;
-    return proxy_choose(proxy, trp_key_hash(key.data, key.size), 0, troupe_ref_none(), &choice) &&
-           choice.instances == TROUPE_INSTANCE_SINGLE;
+    return proxy_choose(proxy, trp_key_hash(key.data, key.size), 0, troupe_ref_none(), &choice)
+               ? choice.instances
+               : TROUPE_INSTANCE_KEY;
 }
 
 /* The instance's key; empty if the call needs none. */

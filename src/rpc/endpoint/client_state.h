@@ -60,6 +60,10 @@ typedef struct trp_guest {
     troupe_text_t principal; /* Authenticated, never taken from a frame; may be empty. */
     uint64_t unserved;       /* The last version reported to the client as not served. */
     uint64_t own_key; /* Names the sessions that have no key from the client; 0: not drawn yet. */
+    const struct trp_exposed *exposed; /* NULL: the endpoint has no list of services. */
+    const struct trp_exposure
+        *exposure;              /* The list's entry for the version that was called last, */
+    uint64_t exposure_contract; /* and that version. */
     trp_list_t routes;
     trp_list_t asked;                /* Calls and pulls that wait for their answer. */
     trp_multimap_t by_id, by_number; /* Calls enter these only when one is sought. */

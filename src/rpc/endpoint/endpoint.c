@@ -12,6 +12,7 @@
 #include <troupe/timer.h>
 
 #include "actor/api/actor.h"
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -20,9 +21,11 @@
 #include "net/gateway/listener/peek_placement.h"
 #include "net/gateway/session/bytes_readable.h"
 #include "net/gateway/session/session.h"
+#include "rpc/endpoint/exposed.h"
 #include "rpc/endpoint/forward.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
+#include "rpc/login.h"
 
 /* This many clients are placed beside their servants. Further ones are better spread over all dispatchers. */
 #define AFFINITY_CLIENTS_MAX 4u
@@ -40,6 +43,7 @@ typedef struct endpoint_rules {
     bool is_trusted;
     troupe_greet_fn greet;
     void *greet_context;
+    const trp_exposed_t *exposed; /* NULL: all services. */
 } endpoint_rules_t;
 
 _Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args are copied");
@@ -47,8 +51,8 @@ _Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args a
 typedef struct endpoint_session {
     trp_guest_t guest;
     endpoint_rules_t rules;
-    char *principal; /* Owned; NULL: anonymous. */
-    bool is_known;
+    char *principal;         /* Owned; NULL: anonymous. */
+    trp_login_times_t login; /* Zero: the client has not logged in yet. */
     uint32_t refusals;
     uint64_t taken_size; /* While the client is behind: the bytes that it has taken, */
     uint64_t taken_ns;   /* and when it took the last. */
@@ -154,16 +158,41 @@ troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
                : none;
 }
 
-static troupe_err_t session_authenticate(const endpoint_session_t *session,
-                                         const troupe_guest_t *guest, troupe_text_t *ret_principal)
+/* The argument of `greet`, and what belongs to it. */
+typedef struct endpoint_login {
+    troupe_guest_t guest;
+    char certified[TROUPE_TLS_SUBJECT_SIZE];
+    uint64_t expires_ms;
+} endpoint_login_t;
+
+static endpoint_login_t *endpoint_login_of(const troupe_guest_t *guest)
 {
-    if (session->rules.greet != NULL) {
-        return session->rules.greet(session->rules.greet_context, guest, ret_principal);
+    return TRP_CONTAINER_OF((troupe_guest_t *)(uintptr_t)guest, endpoint_login_t, guest);
+}
+
+troupe_text_t troupe_guest_principal(const troupe_guest_t *guest)
+{
+    return troupe_text_from(guest != NULL ? endpoint_login_of(guest)->certified : "");
+}
+
+void troupe_guest_expire(const troupe_guest_t *guest, uint64_t expires_ms)
+{
+    if (guest != NULL) {
+        endpoint_login_of(guest)->expires_ms = expires_ms;
     }
-    /* The subject is set only if a client certificate was requested and verified. */
-    if (guest->tls != NULL) {
-        *ret_principal = troupe_text_from(guest->tls->subject);
+}
+
+/* A connection keeps its principal, to whom its streams and sessions belong. */
+static troupe_err_t session_identify(endpoint_session_t *session, troupe_text_t principal)
+{
+    if (session->login.end_ns != 0) {
+        return troupe_text_equal(principal, session->guest.principal) ? TROUPE_OK : TROUPE_EAUTH;
     }
+    if (principal.size > 0 &&
+        (session->principal = trp_memdup(principal.data, principal.size)) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    session->guest.principal = (troupe_text_t){session->principal, principal.size};
     return TROUPE_OK;
 }
 
@@ -172,46 +201,89 @@ static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *sess
 {
     troupe_session_info_t info = {.size = sizeof(info)};
     troupe_tls_info_t tls = {.size = sizeof(tls)};
-    troupe_text_t principal = {"", 0};
     bool is_encrypted = troupe_session_get_tls(self, &tls) == TROUPE_OK;
-    troupe_err_t err = troupe_session_get(self, &info);
-    const troupe_guest_t guest = {info.client, is_encrypted ? &tls : NULL, headers.data,
-                                  headers.size};
-    if (err == TROUPE_OK) {
-        err = session_authenticate(session, &guest, &principal);
+    endpoint_login_t login = {
+        .guest = {info.client, is_encrypted ? &tls : NULL, headers.data, headers.size}};
+    troupe_err_t err = troupe_session_get_principal(self, login.certified);
+    if (err == TROUPE_OK || err == TROUPE_ENOENT) {
+        err = troupe_session_get(self, &info);
     }
-    if (err == TROUPE_OK && principal.size > 0) {
-        session->principal = trp_memdup(principal.data, principal.size);
-        err = session->principal != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    troupe_text_t principal = troupe_text_from(session->rules.greet == NULL ? login.certified : "");
+    if (err == TROUPE_OK && session->rules.greet != NULL) {
+        err = session->rules.greet(session->rules.greet_context, &login.guest, &principal);
+    }
+    trp_login_times_t times = {0};
+    if (err == TROUPE_OK) {
+        err = trp_login_schedule(login.expires_ms, &times) ? session_identify(session, principal)
+                                                           : TROUPE_EAUTH;
     }
     if (err == TROUPE_OK) {
-        session->is_known = true;
-        session->guest.principal = (troupe_text_t){session->principal, principal.size};
+        session->login = times;
+        session->refusals = 0;
     }
     return err;
 }
 
-/* Whether the client may make this request. Any connected client may request descriptions. */
-static bool session_admits(troupe_actor_t *self, endpoint_session_t *session, trp_view_t frame)
+/* A pull has no token that could renew the login. */
+static void session_end_stream(troupe_actor_t *self, endpoint_session_t *session,
+                               const trp_request_t *pull)
 {
+    uint8_t frame[TRP_REQUEST_SIZE];
+    trp_request_put(frame,
+                    &(trp_request_t){.kind = TRP_REQUEST_CANCEL, .contract = pull->contract});
+    if (trp_forward(self, session, &session->guest, trp_view_make(frame, sizeof(frame))) !=
+            TROUPE_OK ||
+        session_refuse(self, pull->id, TROUPE_EAUTH, "the login has expired") != TROUPE_OK) {
+        (void)!troupe_session_close(self);
+    }
+}
+
+/* A check without a verdict is not held against the client. */
+static void session_refuse_call(troupe_actor_t *self, endpoint_session_t *session,
+                                const trp_request_t *request, troupe_err_t error)
+{
+    const bool is_unchecked = trp_login_is_unchecked(error);
+    troupe_err_t err = TROUPE_OK;
+    if ((request->flags & TRP_REQUEST_ONEWAY) == 0) {
+        err = session_refuse(self, request->id, error,
+                             is_unchecked ? "the endpoint could not check this client; try later"
+                                          : "the endpoint doesn't let this client call");
+    } else if (is_unchecked) {
+        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_OVERLOAD, troupe_ref_none(),
+                     troupe_self(self), trp_rpc_shard_of(self->dispatcher)->rpc->request_type.id);
+    } else {
+        err = error; /* Only the close can tell the client. */
+    }
+    session->refusals += !is_unchecked;
+    if (err != TROUPE_OK || session->refusals >= TROUPE_ENDPOINT_REFUSALS_MAX) {
+        (void)!troupe_session_close(self);
+    }
+}
+
+/* Whether the client, whose login is missing or due for renewal, may make this request. Any connected client may request
+ * descriptions. */
+static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t *session,
+                                        trp_view_t frame)
+{
+    const bool is_valid = self->dispatcher->now < session->login.end_ns;
     trp_request_t request;
     trp_view_t headers;
     trp_view_t body;
-    if (trp_request_get(frame, &request, &headers, &body) != TROUPE_OK ||
-        request.kind != TRP_REQUEST_CALL || request.method == TRP_METHOD_DESCRIBE) {
+    if (trp_request_get(frame, &request, &headers, &body) != TROUPE_OK) {
         return true;
     }
-    troupe_err_t err = session_greet(self, session, headers);
-    if (err == TROUPE_OK) {
+    if (request.kind == TRP_REQUEST_PULL && !is_valid && session->login.end_ns != 0) {
+        session_end_stream(self, session, &request);
+        return false;
+    }
+    if (request.kind != TRP_REQUEST_CALL || request.method == TRP_METHOD_DESCRIBE) {
         return true;
     }
-    if ((request.flags & TRP_REQUEST_ONEWAY) == 0) {
-        err = session_refuse(self, request.id, err, "the endpoint doesn't let this client call");
+    const troupe_err_t err = session_greet(self, session, headers);
+    if (err != TROUPE_OK && !is_valid) {
+        session_refuse_call(self, session, &request, err);
     }
-    if (err != TROUPE_OK || ++session->refusals >= TROUPE_ENDPOINT_REFUSALS_MAX) {
-        (void)!troupe_session_close(self);
-    }
-    return false;
+    return err == TROUPE_OK || is_valid;
 }
 
 /* ---- the session ----------------------------------------------------------------------------- */
@@ -222,6 +294,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     memcpy(&session->rules, args, sizeof(session->rules));
     trp_guest_init(&session->guest, session_on_answer, session->rules.calls_max);
     session->guest.on_progress = session_pace;
+    session->guest.exposed = session->rules.exposed;
     session->guest.size_max = session->rules.frame_size_max;
     return session->rules.idle_ms != TROUPE_ENDPOINT_NEVER_IDLE
                ? troupe_receive_timeout(self, session->rules.idle_ms)
@@ -236,7 +309,9 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
         return session->guest.is_behind ? session_check_behind(self, session) : TROUPE_OK;
     }
     trp_view_t frame = trp_view_make(message->body, message->size);
-    if (TRP_UNLIKELY(!session->is_known) && !session_admits(self, session, frame)) {
+    if (TRP_UNLIKELY(self->dispatcher->now >= session->login.renew_ns) &&
+        !session_admits(self, session, frame)) {
+        session_pace(self, state);
         return TROUPE_OK;
     }
     troupe_err_t err = trp_forward(self, state, &session->guest, frame);
@@ -286,8 +361,8 @@ static bool options_are_good(const troupe_endpoint_options_t *options)
 {
     const troupe_session_options_t *session = &options->listener.session;
     return TRP_SIZED_IS_CURRENT(&options->listener) && TRP_SIZED_IS_CURRENT(session) &&
-           session->behavior == NULL && session->args == NULL &&
-           session->transport == TROUPE_TRANSPORT_STREAM &&
+           (options->services != NULL || options->service_len == 0) && session->behavior == NULL &&
+           session->args == NULL && session->transport == TROUPE_TRANSPORT_STREAM &&
            session->framing.kind == TROUPE_FRAMING_NONE &&
            session->framing.frame_size_max <= TROUPE_FRAME_SIZE_MAX &&
            session->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST;
@@ -302,7 +377,7 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
         return TROUPE_EINVAL;
     }
     size_t size_max = options->listener.session.framing.frame_size_max;
-    const endpoint_rules_t rules = {
+    endpoint_rules_t rules = {
         .calls_max = options->calls_max != 0 ? options->calls_max : TROUPE_ENDPOINT_CALLS_MAX,
         .idle_ms = options->idle_ms != 0 ? options->idle_ms : TROUPE_ENDPOINT_IDLE_MS,
         .frame_size_max = size_max != 0 ? (uint32_t)size_max : TROUPE_ENDPOINT_FRAME_SIZE,
@@ -310,6 +385,13 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
         .greet = options->greet,
         .greet_context = options->greet_context,
     };
+    if (options->services != NULL) {
+        const troupe_err_t err = trp_exposed_create(trp_node_runtime(node), options->services,
+                                                    options->service_len, &rules.exposed);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
     troupe_listener_options_t listener = options->listener;
     listener.session.behavior = &session_behavior;
     listener.session.args = &rules;

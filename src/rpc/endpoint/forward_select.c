@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "rpc/endpoint/exposed.h"
 
 #define ROUTE_IDLE_NS (60 * TRP_NS_PER_S) /* An unused route is freed after this time. */
 
@@ -94,6 +95,12 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     trp_seek_t seek = {.near = troupe_self(self), .contract = parts->head.contract};
     trp_balancer_choice_t choice;
     parts->key = is_describe ? parts->key : trp_headers_find(parts->headers, TRP_HEADER_KEY);
+    const troupe_err_t err = guest->exposed != NULL ? trp_exposed_admit(self, guest, &parts->head,
+                                                                        parts->body, &parts->key)
+                                                    : TROUPE_OK;
+    if (err != TROUPE_OK) {
+        return err;
+    }
     if (is_describe) {
         guest->unserved = 0; /* The client is renegotiating. */
         seek.purpose = TRP_SEEK_DESCRIPTION;
@@ -111,6 +118,11 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek,
                                     &choice)) {
         return is_describe ? TROUPE_ENOENT : TROUPE_EVERSION;
+    }
+    if (guest->exposed != NULL && !is_describe &&
+        !trp_exposure_check_servant(guest->exposure, choice.instances,
+                                    trp_rpc_shard_of(self->dispatcher)->rpc->log)) {
+        return TROUPE_ECONFIG;
     }
     routes_sweep(guest, self->dispatcher->now);
     parts->route = route_open(guest, &choice, self->dispatcher->now);

@@ -58,7 +58,8 @@ typedef struct trp_forward_parts {
     trp_guest_route_t *route;
 } trp_forward_parts_t;
 
-/* Finds the route and the key for a request. EVERSION, ENOENT, EINVAL, ENOMEM, ESYSTEM. */
+/* Finds the route and the key for a request. EVERSION, ENOENT, EINVAL, ENOMEM, ESYSTEM; with a list of services
+ * also EMETHOD, EPERM and ECONFIG. */
 troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                                 trp_forward_parts_t *parts);
 /* Chooses the servant for the next attempt. False: there is none. */

@@ -7,11 +7,13 @@
 
 #include "actor/api/actor.h"
 #include "base/buf.h"
+#include "rpc/endpoint/exposed.h"
 #include "rpc/internal.h"
 
 #define LIST_SIZE_MAX 60000u
 
 typedef struct list_writer {
+    const trp_exposed_t *exposed; /* May be NULL. */
     trp_buf_t rows;
     troupe_err_t error;
 } list_writer_t;
@@ -42,6 +44,10 @@ static void list_visit(void *context, const troupe_service_info_t *info)
 {
     list_writer_t *writer = context;
     size_t size = strlen(info->name);
+    if (writer->exposed != NULL &&
+        trp_exposed_find(writer->exposed, trp_view_make(info->name, size)) == NULL) {
+        return;
+    }
     if (writer->error == TROUPE_OK && info->is_reachable && !list_has(&writer->rows, info, size)) {
         writer->error = list_add(&writer->rows, info, size);
     }
@@ -50,7 +56,7 @@ static void list_visit(void *context, const troupe_service_info_t *info)
 troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_guest_t *guest,
                                    uint64_t id)
 {
-    list_writer_t writer = {.error = TROUPE_OK};
+    list_writer_t writer = {.exposed = guest->exposed};
     trp_forward_answer_t answer = {.headers = {NULL, 0}};
     trp_buf_init(&writer.rows, LIST_SIZE_MAX);
     trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit,

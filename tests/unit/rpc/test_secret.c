@@ -180,11 +180,122 @@ static void a_call_outlives_a_handshake_that_is_cut(void)
     (void)close(listener);
 }
 
+/* Signs the client's certificate anew, with that many long parts before `name` in its subject. */
+static void client_reissue(size_t padding, const char *name, const char *other_names)
+{
+    static const unsigned char unit[] = "A unit whose name fills nearly all that OpenSSL allows";
+    X509_NAME *subject = X509_NAME_new();
+    if (name != NULL) {
+        (void)X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const unsigned char *)name,
+                                         (int)strlen("ann0"), -1, 0);
+    }
+    for (size_t i = 0; i < padding; i++) {
+        (void)X509_NAME_add_entry_by_txt(subject, "OU", MBSTRING_ASC, unit, -1, -1, 0);
+    }
+    (void)X509_set_subject_name(client.certificate, subject);
+    X509_NAME_free(subject);
+    X509_EXTENSION_free(X509_delete_ext(client.certificate, 0));
+    if (other_names != NULL) {
+        paper_extend(client.certificate, authority.certificate, NID_subject_alt_name, other_names);
+    }
+    REQUIRE(X509_sign(client.certificate, authority.key, EVP_sha256()) > 0);
+    paper_save(&client, "client");
+}
+
+/* Gives the principal that the servant sees, or the error's text. */
+static troupe_err_t client_ask_who(const booth_t *booth, uint32_t wait_ms,
+                                   char ret_text[TROUPE_TLS_SUBJECT_SIZE])
+{
+    const troupe_tls_client_options_t tls = {.size = sizeof(tls),
+                                             .is_unverified = true,
+                                             .certificate_file = client.certificate_file,
+                                             .key_file = client.key_file};
+    const troupe_proxy_options_t options = {.size = sizeof(options),
+                                            .service = &calc_desk_service,
+                                            .address = booth->url,
+                                            .dispatch_timeout_ms = wait_ms,
+                                            .tls = &tls};
+    troupe_proxy_t *proxy = NULL;
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    REQUIRE_OK(troupe_proxy_open(NULL, &options, &proxy));
+    const troupe_request_t request = calc_request(proxy, CALC_ECHO, &(calc_line_t){{"", 0}});
+    const troupe_err_t err = troupe_proxy_call(&request, &result);
+    const troupe_text_t text = err == TROUPE_OK ? ((const calc_line_t *)result.reply)->text
+                                                : troupe_text_from(result.text);
+    (void)snprintf(ret_text, TROUPE_TLS_SUBJECT_SIZE, "%.*s", (int)text.size, text.data);
+    troupe_result_free(&result);
+    troupe_proxy_close(&proxy);
+    return err;
+}
+
+static void different_certificates_are_different_principals(void)
+{
+    static const struct {
+        size_t padding;
+        const char *name; /* Four bytes. */
+        const char *other_names;
+        const char *start;
+    } kinds[] = {
+        {0, NULL, "URI:spiffe://shop/ann", "URI:spiffe://shop/ann"},
+        {0, NULL, "URI:spiffe://shop/bob", "URI:spiffe://shop/bob"},
+        {0, NULL, "DNS:shop,email:ann@shop", "DNS:shop <"},
+        {0, NULL, "DNS:shop,email:bob@shop", "DNS:shop <"},
+        {0, NULL, "DER:30:05:82:03:61:00:62", " <"}, /* DNS:a\0b */
+        {0, NULL, "DER:30:05:82:03:61:00:63", " <"},
+        {0, NULL, "otherName:msUPN;UTF8:ann", " <"},
+        {0, NULL, NULL, ""},
+        {6, "ann1", NULL, "OU=A unit"},
+        {6, "ann2", NULL, "OU=A unit"},
+        {0, "a\0nn", NULL, "CN=a\\00nn"},
+        {0, "a\\00", NULL, "CN=a\\\\00"},
+    };
+    char seen[TRP_ARRAY_LEN(kinds)][TROUPE_TLS_SUBJECT_SIZE];
+    char renewed[TROUPE_TLS_SUBJECT_SIZE];
+    booth_t booth;
+    papers_make();
+    booth_open_secret(&booth);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(kinds); i++) {
+        client_reissue(kinds[i].padding, kinds[i].name, kinds[i].other_names);
+        CHECK_OK(client_ask_who(&booth, 20000, seen[i]));
+        CHECK(seen[i][0] != '\0' && strncmp(seen[i], kinds[i].start, strlen(kinds[i].start)) == 0);
+        for (size_t j = 0; j < i; j++) {
+            CHECK(strcmp(seen[i], seen[j]) != 0);
+        }
+    }
+    client_reissue(0, NULL, kinds[2].other_names);
+    CHECK_OK(client_ask_who(&booth, 20000, renewed));
+    CHECK_EQ_STR(renewed, seen[2]);
+    booth_close(&booth);
+    papers_free();
+}
+
+/* The endpoint's reset may overtake its alert, so not every attempt learns the reason. */
+static bool client_hears_of_expiry(const booth_t *booth)
+{
+    char text[TROUPE_TLS_SUBJECT_SIZE];
+    CHECK_ERR(client_ask_who(booth, 200, text), TROUPE_EUNREACHABLE);
+    return strstr(text, "certificate expired") != NULL;
+}
+
+static void a_client_is_told_that_its_certificate_has_expired(void)
+{
+    booth_t booth;
+    papers_make();
+    booth_open_secret(&booth);
+    (void)X509_gmtime_adj(X509_getm_notAfter(client.certificate), -60);
+    client_reissue(0, "anne", NULL);
+    CHECK_EVENTUALLY(client_hears_of_expiry(&booth), 20000);
+    booth_close(&booth);
+    papers_free();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(calls_are_encrypted_and_known_by_certificate),
     CHECK_CASE(a_server_that_is_somebody_else_gets_no_call),
     CHECK_CASE(a_call_outlives_a_handshake_that_is_cut),
     CHECK_CASE(one_way_calls_over_tls_all_arrive),
+    CHECK_CASE(different_certificates_are_different_principals),
+    CHECK_CASE(a_client_is_told_that_its_certificate_has_expired),
 };
 
 CHECK_MAIN("rpc.secret", cases)

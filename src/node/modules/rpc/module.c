@@ -421,6 +421,29 @@ static troupe_err_t rpc_create(trp_node_t *node)
     return trp_rpc_create(&options, &node->modules.rpc);
 }
 
+/* The node has no contracts, so each name stands for a whole service. */
+static troupe_err_t rpc_open_with_list(trp_node_t *node, troupe_endpoint_options_t options,
+                                       const troupe_string_list_t *names)
+{
+    troupe_service_t *named = trp_calloc(names->len, sizeof(*named));
+    troupe_endpoint_service_t *services = trp_calloc(names->len, sizeof(*services));
+    troupe_ref_t listener;
+    troupe_err_t err = TROUPE_ENOMEM;
+    if (named != NULL && services != NULL) {
+        for (size_t i = 0; i < names->len; i++) {
+            named[i].name = names->items[i];
+            services[i] = (troupe_endpoint_service_t){
+                .service = &named[i], .client_names_key = true, .is_anonymous = true};
+        }
+        options.services = services;
+        options.service_len = names->len;
+        err = troupe_endpoint_open(&node->base, &options, &listener);
+    }
+    trp_free(services);
+    trp_free(named);
+    return err;
+}
+
 static troupe_err_t rpc_open_endpoint(trp_node_t *node)
 {
     const troupe_node_options_t *own = &node->settings.values.node;
@@ -439,7 +462,9 @@ static troupe_err_t rpc_open_endpoint(trp_node_t *node)
     options.unbounded_pacing = own->endpoint_unbounded_pacing;
     options.idle_ms = own->endpoint_idle_ms;
     options.listener.tls = rpc_tls(own, &tls);
-    return troupe_endpoint_open(&node->base, &options, &listener);
+    return own->endpoint_services.len > 0
+               ? rpc_open_with_list(node, options, &own->endpoint_services)
+               : troupe_endpoint_open(&node->base, &options, &listener);
 }
 
 static troupe_err_t rpc_refuse_work(trp_node_t *node, uint64_t deadline_ns)
