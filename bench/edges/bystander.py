@@ -40,6 +40,15 @@ async def flood(bob: Client, method: str, work_us: int) -> None:
         await asyncio.sleep(0)
 
 
+async def flood_keys(bob: Client) -> None:
+    bob.watch()
+    while not bob.writer.is_closing():
+        for key in range(1000):
+            bob.send("report", 5, key=f"truck{key}")
+        await bob.writer.drain()
+        await asyncio.sleep(0)
+
+
 async def abandon(bob: Client) -> None:
     for _ in range(10):
         calls = bob.send("wait", LONG_MS, count=100)
@@ -62,6 +71,7 @@ CASES = {
     "stuck": "asks for the feed, and reads nothing",
     "requests": "reads the feed, and sends calls as fast as it can",
     "one-way": "the same with one-way calls",
+    "keys": "the same with one-way calls to 1,000 keys, whose handlers await 5 ms",
     "costly": "the same with calls that occupy the shared servant for 1 ms",
     "abandon": "begins 1,000 long calls, cancels half of them, and disconnects",
     "churn": "connects, opens a session and disconnects; over NATS it also tries a password",
@@ -76,6 +86,8 @@ async def misbehave(cluster: Cluster, case: str, has_begun: Event) -> None:
         with contextlib.closing(bob), contextlib.suppress(ConnectionError):
             if case in FLOODS:
                 await flood(bob, *FLOODS[case])
+            elif case == "keys":
+                await flood_keys(bob)
             elif case == "abandon":
                 await abandon(bob)
             elif case == "churn":

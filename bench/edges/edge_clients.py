@@ -15,7 +15,9 @@ import socket
 import ssl
 import struct
 
-SERVICES = {"till": ["add"], "desk": ["work", "note", "wait", "fetch", "audit", "count", "publish"], "news": ["watch"]}
+SERVICES = {"till": ["add"], "desk": ["work", "note", "wait", "fetch", "audit", "count", "publish"], "news": ["watch"],
+            "fleet": ["report", "reports"]}
+ONE_WAY = ("note", "report")
 METHODS = {name: (service, number) for service, names in SERVICES.items() for number, name in enumerate(names, 1)}
 CLOSED, DENIED = "closed", "TROUPE_EPERM"
 LONG_MS = 250_000  # A wait that ends only if it is cancelled.
@@ -72,10 +74,10 @@ class Client(abc.ABC):
             self.finish(call, CLOSED)
         return future
 
-    def send(self, method: str, n: int = 0, count: int = 1) -> list[int]:
+    def send(self, method: str, n: int = 0, count: int = 1, **headers: str) -> list[int]:
         """Makes calls whose answers are ignored, and returns their ids."""
         calls = list(itertools.islice(self.ids, count))
-        self.write(b"".join(self.request(call, method, n, {}) for call in calls))
+        self.write(b"".join(self.request(call, method, n, headers) for call in calls))
         return calls
 
     def cancel(self, calls: list[int]) -> None:
@@ -123,7 +125,7 @@ class Endpoint(Client):
 
     @staticmethod
     def frame(kind: int, call: int, contract: int, method: str = "", headers: bytes = b"", body: bytes = b"") -> bytes:
-        head = struct.pack("<BBHIQQQ", kind, method == "note", METHODS[method][1] if method else 0, len(headers),
+        head = struct.pack("<BBHIQQQ", kind, method in ONE_WAY, METHODS[method][1] if method else 0, len(headers),
                            300 * 10**9, contract, call)
         return struct.pack("<I", len(head + headers + body)) + head + headers + body
 

@@ -22,15 +22,15 @@
 
 #define WAIT_MS 30000
 #define REQUEST_SIZE 128
-#define SERVICE_LEN 2
+#define SERVICE_LEN 3
 
 /* The state of a connection, which is a caller of its own. */
 typedef struct client {
     troupe_proxy_t *proxies[SERVICE_LEN];
 } client_t;
 
-static const troupe_service_t *const services[SERVICE_LEN] = {&shop_desk_service,
-                                                              &shop_till_service};
+static const troupe_service_t *const services[SERVICE_LEN] = {
+    &shop_desk_service, &shop_till_service, &shop_fleet_service};
 static const troupe_text_t customers = TROUPE_TEXT("customers");
 static troupe_node_t *own_node;
 static troupe_hub_t *hub;

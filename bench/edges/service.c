@@ -26,6 +26,7 @@ typedef struct news {
 static char filler[1000000];
 static troupe_topic_t feed_topic;
 static troupe_ref_t feed;
+static troupe_ref_t mute; /* It answers no ask. */
 static atomic_uint feed_left;
 static atomic_uint sessions;
 static atomic_uint open_calls;
@@ -199,6 +200,49 @@ static bool desk_permit(void *context, troupe_text_t principal, const char *perm
     return troupe_text_equal(principal, troupe_text_from("CN=ann"));
 }
 
+/* ---- the fleet ------------------------------------------------------------------------------- */
+
+static troupe_err_t mute_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static troupe_err_t fleet_on_timeout(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                     void *context)
+{
+    (void)state;
+    (void)reply;
+    (void)context;
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t fleet_report(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                 const shop_amount_t *amount)
+{
+    ++*(uint32_t *)state;
+    desk_count_call(call);
+    if (amount->n == 0) {
+        return TROUPE_OK;
+    }
+    const troupe_err_t err =
+        troupe_ask(self, mute, TROUPE_TYPE_BYTES, "", 0, amount->n, fleet_on_timeout, NULL);
+    return err == TROUPE_OK ? troupe_hold(self, 0) : err;
+}
+
+static troupe_err_t fleet_reports(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                  const shop_amount_t *amount)
+{
+    (void)self;
+    (void)amount;
+    char text[16];
+    (void)snprintf(text, sizeof(text), "%u", *(const uint32_t *)state);
+    return answer(call, text);
+}
+
 /* ---- the node -------------------------------------------------------------------------------- */
 
 static troupe_err_t on_due(troupe_actor_t *self, void *state, troupe_due_t due,
@@ -235,6 +279,11 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
                                            .receive = news_receive};
     static const troupe_behavior_t till = {sizeof(till), "till", sizeof(uint32_t),
                                            .init = till_init, .stop = till_stop};
+    static const troupe_behavior_t silent = {sizeof(silent), "mute", .receive = mute_receive};
+    static const troupe_behavior_t fleet = {sizeof(fleet), "fleet", sizeof(uint32_t),
+                                            .receive = mute_receive};
+    static const shop_fleet_methods_t fleet_methods = {.report = fleet_report,
+                                                       .reports = fleet_reports};
     static const shop_till_methods_t till_methods = {.add = till_add};
     static const shop_news_methods_t news_methods = {.watch = news_watch};
     static const shop_desk_methods_t desk_methods = {.work = desk_work,
@@ -248,6 +297,10 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     troupe_err_t err = troupe_node_wait_up(node, WAIT_MS);
     err = err == TROUPE_OK ? troupe_topic_open(node, "feed", 4, NULL, &feed_topic) : err;
     err = err == TROUPE_OK ? troupe_node_spawn(node, &publisher, &spawn, &feed) : err;
+    err = err == TROUPE_OK ? troupe_node_spawn(node, &silent, &spawn, &mute) : err;
+    err = err == TROUPE_OK
+              ? serve(node, shop_fleet_servant(&fleet_methods, &fleet), TROUPE_INSTANCE_KEY)
+              : err;
     err = err == TROUPE_OK
               ? serve(node, shop_till_servant(&till_methods, &till), TROUPE_INSTANCE_CALLER)
               : err;

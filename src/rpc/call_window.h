@@ -20,12 +20,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <string.h>
-
-#include <troupe/intercept.h>
 
 #include "base/clock.h"
-#include "rpc/frame.h"
 
 #define TRP_CALL_WINDOW_PROBES 2u
 #define TRP_CALL_WINDOW_PROBE_NS (10 * TRP_NS_PER_S) /* A probe's timeout. */
@@ -86,9 +82,14 @@ static inline void trp_call_window_on_answer(trp_call_window_t *window, trp_call
     window->answers_size += size;
 }
 
+static inline uint32_t trp_call_window_batch_len(const trp_call_window_t *window)
+{
+    return TRP_CALL_WINDOW_BATCH_MIN << window->doublings;
+}
+
 static inline bool trp_call_window_needs_probe(const trp_call_window_t *window)
 {
-    return window->weight >= TRP_CALL_WINDOW_BATCH_MIN << window->doublings;
+    return window->weight >= trp_call_window_batch_len(window);
 }
 
 static inline void trp_call_window_on_probe_sent(trp_call_window_t *window)
@@ -98,15 +99,16 @@ static inline void trp_call_window_on_probe_sent(trp_call_window_t *window)
     window->weight = 0;
 }
 
-static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, bool is_answered,
-                                                  uint64_t sent_ns, uint64_t now_ns)
+/* Adapts the batch to the time that a probe has taken. */
+static inline void trp_call_window_resize(trp_call_window_t *window, bool is_answered,
+                                          uint64_t sent_ns, uint64_t now_ns)
 {
     uint64_t took_ns = now_ns - sent_ns + 1;
     if (is_answered && (window->best_ns == 0 || took_ns < window->best_ns)) {
         window->best_ns = took_ns;
     }
     const uint64_t target_ns = window->best_ns + window->best_ns / 2 + TRP_CALL_WINDOW_DELAY_NS;
-    const uint64_t len = TRP_CALL_WINDOW_BATCH_MIN << window->doublings;
+    const uint64_t len = trp_call_window_batch_len(window);
     if (!is_answered || took_ns > target_ns ||
         window->answers_size > TRP_CALL_WINDOW_ANSWERS_SIZE) {
         do {
@@ -118,25 +120,15 @@ static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, boo
                 len * TRP_CALL_WINDOW_CALL_NS < window->best_ns)) {
         window->doublings++;
     }
-    window->probes--;
     window->answers_size = 0;
     window->sized_ns = now_ns;
 }
 
-#define TRP_PROBE_SIZE_MAX (TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX)
-
-/* Writes the probe that follows the request `last` to its instance, and returns its size. After a two-way call with a
- * key, the host answers instead: one busy key must not stop a client's other keys. */
-static inline size_t trp_probe_put(uint8_t out[TRP_PROBE_SIZE_MAX], const uint8_t *last)
+static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, bool is_answered,
+                                                  uint64_t sent_ns, uint64_t now_ns)
 {
-    trp_request_t head = {
-        .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .contract = TRP_CONTRACT_PROBE};
-    if ((last[TRP_REQUEST_FLAGS_OFFSET] & (TRP_REQUEST_ONEWAY | TRP_REQUEST_OWN_KEY)) != 0) {
-        head.headers_size = trp_load_le32(last + TRP_REQUEST_HEADERS_OFFSET);
-        memcpy(out + TRP_REQUEST_SIZE, last + TRP_REQUEST_SIZE, head.headers_size);
-    }
-    trp_request_put(out, &head);
-    return TRP_REQUEST_SIZE + head.headers_size;
+    trp_call_window_resize(window, is_answered, sent_ns, now_ns);
+    window->probes--;
 }
 
 #endif

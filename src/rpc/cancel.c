@@ -42,7 +42,7 @@ void trp_cancel_sessions(troupe_actor_t *self, troupe_ref_t host, uint64_t own_k
                                           trp_rpc_shard_of(self->dispatcher)->rpc->request_type,
                                           frame, sizeof(frame)};
         trp_request_put(frame, &head);
-        (void)!(trp_session_is_paced(self) ? trp_session_window_send(self, &letter, NULL)
+        (void)!(trp_session_is_paced(self) ? trp_session_window_send(self, &letter, 0, NULL)
                                            : trp_send(self->dispatcher, &letter));
     }
 }

@@ -241,6 +241,25 @@ async def a_busy_servant_holds_up_no_other_call(cluster, ann, bob, bystander):
         assert await bob.call("add", 1) != CLOSED
 
 
+async def one_way_calls_to_many_keys_run_side_by_side(cluster, ann, bob, bystander):
+    """Each key has 1.5 s of work, and all together have over seven minutes."""
+    for i in range(900):
+        bob.send("report", 500, key=f"truck{i % 300}")
+    await until_count(bystander, "bobs_calls", 900)
+
+
+async def a_busy_key_delays_no_other_key_or_caller(cluster, ann, bob, bystander):
+    """The reports are two minutes of work. They stay paced when Bob has left."""
+    bob.send("report", 250, count=480, key="busy")
+    bob.send("report", 1, count=100, key="quiet")
+    equal(await bob.call("reports", key="quiet"), "100")
+    for client in ann, bystander:
+        before = (await counts(client)).bobs_calls - 100
+        assert int(await client.call("reports", key="busy")) < before + 20
+    bob.close()
+    await until_count(bystander, "bobs_calls", (await counts(bystander)).bobs_calls + 4, 579)
+
+
 async def burst(client, count, *request):
     """On a busy machine, a hub refuses the requests that have waited for 5 s. Those are sent again."""
     async def call():
@@ -347,6 +366,16 @@ async def a_stopping_node_passes_on_its_one_way_calls(cluster, ann, bob, bystand
     await until_count(ann, "bobs_calls", 240)
 
 
+async def a_stopping_node_passes_on_calls_to_busy_keys(cluster, ann, bob, bystander):
+    for client in bob, await cluster.connect("bob"):
+        for key in "abc":
+            client.send("report", 10, count=100, key=key)
+        await client.call("reports", key="quiet")
+    bob.close()
+    await cluster.stop(0)
+    await until_count(ann, "bobs_calls", 600)
+
+
 async def a_rolling_restart_fails_and_repeats_no_call(cluster, ann, bob, bystander):
     async def load_arrives():
         for node in (0, 1):
@@ -427,6 +456,8 @@ TABLE = [
     (4, a_flood_of_one_way_calls_leaves_room_for_others, YES,         YES,         YES,         YES),
     (4, the_calls_of_a_departed_client_stay_paced,       YES,         YES,         YES,         YES),
     (4, a_busy_servant_holds_up_no_other_call,           YES,         YES,         YES,         YES),
+    (4, one_way_calls_to_many_keys_run_side_by_side,     YES,         YES,         YES,         YES),
+    (4, a_busy_key_delays_no_other_key_or_caller,        YES,         YES,         YES,         YES),
     (4, a_burst_of_calls_is_answered,                    YES,         YES,         YES,         YES),
     (4, a_burst_of_large_replies_is_delivered,           OWN_POLICY,  YES,         YES,         YES),
     (5, the_calls_of_a_departed_client_end,              YES,         YES,         YES,         YES),
@@ -436,6 +467,7 @@ TABLE = [
     (6, a_stopping_node_answers_each_call_that_ran,      YES,         YES,         YES,         YES),
     (6, a_stopping_node_waits_for_a_slow_call,           YES,         YES,         YES,         YES),
     (6, a_stopping_node_passes_on_its_one_way_calls,     YES,         YES,         YES,         YES),
+    (6, a_stopping_node_passes_on_calls_to_busy_keys,    YES,         YES,         YES,         YES),
     (6, a_rolling_restart_fails_and_repeats_no_call,     NO_CLIENT,   YES,         YES,         NO_CLIENT),
     (6, workers_move_one_after_another,                  NO_SUBJECTS, NO_SUBJECTS, NO_SUBJECTS, YES),
 ]

@@ -62,8 +62,11 @@ TRP_NOINLINE troupe_err_t trp_ask_send(const trp_rpc_request_t *outgoing)
     const trp_letter_spec_t letter = {outgoing->choice.servant, self->id,
                                       trp_rpc_type_of(outgoing->proxy->rpc, outgoing->data),
                                       outgoing->data, outgoing->size};
-    return trp_session_is_paced(self) ? trp_session_window_send(self, &letter, NULL)
-                                      : trp_send(self->dispatcher, &letter);
+    if (!trp_session_is_paced(self)) {
+        return trp_send(self->dispatcher, &letter);
+    }
+    const uint64_t key = trp_balancer_choice_is_keyed(&outgoing->choice) ? outgoing->key_hash : 0;
+    return trp_session_window_send(self, &letter, key, NULL);
 }
 
 /* ---- asking ---------------------------------------------------------------------------------- */
@@ -128,7 +131,7 @@ static TRP_NOINLINE troupe_err_t call_send_paced(troupe_actor_t *self, trp_actor
         return err;
     }
     call->ask = trp_ask_on_abandon(self, call_abandon);
-    err = trp_session_window_send(self, question, &call->charge);
+    err = trp_session_window_send(self, question, call->attempt.key_hash, &call->charge);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, call->ask);
     }

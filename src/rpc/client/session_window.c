@@ -13,7 +13,7 @@
 #define QUEUE_FULL_WEIGHT ((size_t)80 * 1024 * 1024)
 
 typedef struct window_request {
-    trp_node_link_t link;
+    trp_paced_call_t paced;
     trp_letter_spec_t letter;
     trp_call_charge_t *charge;
     uint64_t queued_ns;
@@ -32,9 +32,7 @@ typedef struct session_window {
     window_key_t key;
     troupe_actor_t *self; /* The session, or for an orphan's probes its parent. */
     uint64_t parent;
-    trp_call_window_t calls;
-    uint64_t probes_ns[TRP_CALL_WINDOW_PROBES]; /* When they were sent, the oldest first. */
-    trp_list_t queue;
+    trp_call_pacer_t pacer;
     size_t queue_weight;
     bool is_pausing;
     bool is_orphan;
@@ -54,7 +52,7 @@ static session_window_t *window_find(const troupe_actor_t *self, troupe_ref_t se
 
 static void window_destroy(trp_rpc_shard_t *shard, session_window_t *window)
 {
-    TRP_ASSERT(trp_list_is_empty(&window->queue));
+    trp_call_pacer_fini(&window->pacer);
     trp_alarm_cancel(shard->d, &window->expiry);
     trp_table_remove(&shard->session_windows, &window->entry);
     trp_free(window);
@@ -63,7 +61,7 @@ static void window_destroy(trp_rpc_shard_t *shard, session_window_t *window)
 static void window_on_expiry(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     session_window_t *window = TRP_CONTAINER_OF(alarm, session_window_t, expiry);
-    if (window->is_used || window->calls.probes > 0) {
+    if (window->is_used || window->pacer.probes > 0) {
         window->is_used = false;
         trp_alarm_set(d, alarm, d->now + WINDOW_IDLE_NS);
     } else {
@@ -86,18 +84,24 @@ static session_window_t *window_create(troupe_actor_t *self, troupe_ref_t servan
         trp_free(window);
         return NULL;
     }
-    trp_list_init(&window->queue);
+    trp_call_pacer_init(&window->pacer);
     trp_alarm_set(d, &window->expiry, d->now + WINDOW_IDLE_NS);
     return window;
+}
+
+static window_request_t *window_pop(session_window_t *window, bool is_paced)
+{
+    trp_paced_call_t *call = trp_call_pacer_pop(&window->pacer, is_paced);
+    return call != NULL ? TRP_CONTAINER_OF(call, window_request_t, paced) : NULL;
 }
 
 void trp_session_windows_fini(trp_rpc_shard_t *shard)
 {
     TRP_TABLE_FOREACH (entry, &shard->session_windows) {
         session_window_t *window = TRP_CONTAINER_OF(entry, session_window_t, entry);
-        TRP_LIST_FOREACH_SAFE (link, &window->queue) { /* The node ends without a stop. */
-            trp_list_remove(link);
-            trp_free(TRP_CONTAINER_OF(link, window_request_t, link));
+        window_request_t *request = NULL;
+        while ((request = window_pop(window, false)) != NULL) { /* The node ends without a stop. */
+            trp_free(request);
         }
         window_destroy(shard, window);
     }
@@ -113,7 +117,7 @@ typedef enum window_release {
     WINDOW_RELEASE_REVOKED, /* All calls are dropped, but the ends of per-caller sessions are sent. */
 } window_release_t;
 
-static void window_count(session_window_t *window, const trp_letter_spec_t *letter,
+static void window_count(session_window_t *window, const trp_letter_spec_t *letter, uint64_t key,
                          trp_call_charge_t *charge);
 
 static void window_pace_reading(session_window_t *window)
@@ -134,7 +138,8 @@ static void window_set_weight(trp_dispatcher_t *d, session_window_t *window, siz
 }
 
 static troupe_err_t window_enqueue(trp_dispatcher_t *d, session_window_t *window,
-                                   const trp_letter_spec_t *letter, trp_call_charge_t *charge)
+                                   const trp_letter_spec_t *letter, uint64_t key,
+                                   trp_call_charge_t *charge)
 {
     if (window->queue_weight >= QUEUE_FULL_WEIGHT) {
         return TROUPE_EFULL;
@@ -143,10 +148,10 @@ static troupe_err_t window_enqueue(trp_dispatcher_t *d, session_window_t *window
     if (request == NULL) {
         return TROUPE_ENOMEM;
     }
-    *request =
-        (window_request_t){.letter = *letter, .charge = charge, .queued_ns = trp_clock_now()};
+    *request = (window_request_t){
+        .paced.key = key, .letter = *letter, .charge = charge, .queued_ns = trp_clock_now()};
     request->letter.body = memcpy(request->frame, letter->body, letter->size);
-    trp_list_push_back(&window->queue, &request->link);
+    trp_call_pacer_push(&window->pacer, &request->paced);
     window_set_weight(d, window, window->queue_weight + QUEUE_ENTRY_WEIGHT + letter->size);
     window_pace_reading(window);
     return TROUPE_OK;
@@ -174,19 +179,16 @@ static bool window_send_queued(trp_dispatcher_t *d, window_request_t *request)
 
 static void window_release(trp_dispatcher_t *d, session_window_t *window, window_release_t how)
 {
-    while (!trp_list_is_empty(&window->queue) &&
-           (how != WINDOW_RELEASE_PACED || trp_call_window_is_open(&window->calls))) {
-        window_request_t *request =
-            TRP_CONTAINER_OF(trp_list_first(&window->queue), window_request_t, link);
+    window_request_t *request = NULL;
+    while ((request = window_pop(window, how == WINDOW_RELEASE_PACED)) != NULL) {
         const bool is_wanted = how < WINDOW_RELEASE_ONE_WAY || request->charge == NULL;
-        trp_list_remove(&request->link);
         window_set_weight(d, window,
                           window->queue_weight - QUEUE_ENTRY_WEIGHT - request->letter.size);
         if (is_wanted && how == WINDOW_RELEASE_REVOKED && request->frame[0] != TRP_REQUEST_CANCEL) {
             trp_drop_new(d, TRP_MADE, TROUPE_DROP_STOPPED, request->letter.to,
                          trp_dispatcher_ref(d, request->letter.sender), request->letter.type.id);
         } else if (is_wanted && window_send_queued(d, request) && how == WINDOW_RELEASE_PACED) {
-            window_count(window, &request->letter, request->charge);
+            window_count(window, &request->letter, request->paced.key, request->charge);
         }
         trp_free(request);
     }
@@ -222,7 +224,7 @@ static void window_on_orphan_due(trp_dispatcher_t *d, trp_alarm_t *alarm)
     } else {
         window_release(d, window, WINDOW_RELEASE_ONE_WAY);
     }
-    if (window->calls.probes == 0) {
+    if (window->pacer.probes == 0) {
         window_destroy(trp_rpc_shard_of(d), window);
     }
 }
@@ -259,6 +261,11 @@ void trp_session_windows_flush_orphans(trp_dispatcher_t *d, void *payload TRP_UN
 
 /* ---- probes ---------------------------------------------------------------------------------- */
 
+static session_window_t *window_of(const trp_call_queue_t *queue)
+{
+    return TRP_CONTAINER_OF(queue->pacer, session_window_t, pacer);
+}
+
 static bool window_is_draining(const session_window_t *window)
 {
     return !window->is_orphan &&
@@ -268,11 +275,9 @@ static bool window_is_draining(const session_window_t *window)
 static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                     void *context)
 {
-    session_window_t *window = context;
+    session_window_t *window = window_of(context);
     (void)state;
-    trp_call_window_on_probe_ended(&window->calls, reply->error == TROUPE_OK, window->probes_ns[0],
-                                   trp_clock_now());
-    memmove(window->probes_ns, window->probes_ns + 1, sizeof(window->probes_ns) - sizeof(uint64_t));
+    trp_call_pacer_end_probe(context, reply->error == TROUPE_OK);
     if (window->is_orphan) {
         trp_alarm_set(self->dispatcher, &window->expiry, self->dispatcher->now);
         return TROUPE_OK;
@@ -284,8 +289,8 @@ static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const tro
 
 static void window_on_abandon(trp_dispatcher_t *d, void *context)
 {
-    session_window_t *window = context;
-    window->calls.probes--;
+    session_window_t *window = window_of(context);
+    trp_call_pacer_end_probe(context, false);
     if (!window->is_orphan && trp_gateway_session_of(window->self)->end == TROUPE_SESSION_REVOKED) {
         window_release(d, window, WINDOW_RELEASE_REVOKED);
     }
@@ -296,27 +301,30 @@ static void window_on_abandon(trp_dispatcher_t *d, void *context)
     }
 }
 
-/* Counts a request that was sent. If it needs a probe that cannot be sent, the next request tries again. */
-static void window_count(session_window_t *window, const trp_letter_spec_t *letter,
+static bool window_send_probe(void *context, trp_call_queue_t *queue, uint8_t *frame, size_t size)
+{
+    const session_window_t *window = context;
+    troupe_actor_t *self = window->self;
+    trp_letter_spec_t probe = {window->key.servant, 0,
+                               trp_rpc_shard_of(self->dispatcher)->rpc->request_type, frame, size};
+    if (trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, window_on_probe, queue) !=
+        TROUPE_OK) {
+        return false;
+    }
+    (void)trp_ask_on_abandon(self, window_on_abandon);
+    return true;
+}
+
+/* Counts a request that was sent. */
+static void window_count(session_window_t *window, const trp_letter_spec_t *letter, uint64_t key,
                          trp_call_charge_t *charge)
 {
-    troupe_actor_t *self = window->self;
+    const trp_sent_call_t call = {trp_view_make(letter->body, letter->size), key,
+                                  window_is_draining(window) ? NULL : window_send_probe, window};
     const trp_call_charge_t taken =
-        trp_call_window_on_call(&window->calls, letter->size, self->dispatcher->now);
+        trp_call_pacer_count(&window->pacer, window->self->dispatcher, &call);
     if (charge != NULL) {
         *charge = taken;
-    }
-    if (!trp_call_window_needs_probe(&window->calls) || window_is_draining(window)) {
-        return;
-    }
-    uint8_t frame[TRP_PROBE_SIZE_MAX];
-    trp_letter_spec_t probe = {letter->to, 0, trp_rpc_shard_of(self->dispatcher)->rpc->request_type,
-                               frame, trp_probe_put(frame, letter->body)};
-    if (trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, window_on_probe, window) ==
-        TROUPE_OK) {
-        (void)trp_ask_on_abandon(self, window_on_abandon);
-        window->probes_ns[window->calls.probes] = trp_clock_now();
-        trp_call_window_on_probe_sent(&window->calls);
     }
 }
 
@@ -324,15 +332,16 @@ static void window_count(session_window_t *window, const trp_letter_spec_t *lett
 
 /* A session that is stopping can send no probe. Calls that would need one are left to its parent. */
 static TRP_NOINLINE troupe_err_t window_send_last(troupe_actor_t *self, session_window_t *window,
-                                                  const trp_letter_spec_t *letter,
+                                                  const trp_letter_spec_t *letter, uint64_t key,
                                                   trp_call_charge_t *charge)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    if (trp_list_is_empty(&window->queue) && !trp_call_window_needs_probe(&window->calls)) {
-        (void)trp_call_window_on_call(&window->calls, letter->size, d->now);
+    trp_call_window_t *calls = &window->pacer.servant.window;
+    if (window->queue_weight == 0 && !trp_call_window_needs_probe(calls)) {
+        (void)trp_call_window_on_call(calls, letter->size, d->now);
         return trp_send(d, letter);
     }
-    const troupe_err_t err = window_enqueue(d, window, letter, charge);
+    const troupe_err_t err = window_enqueue(d, window, letter, key, charge);
     window_orphan(self, window);
     if (err != TROUPE_OK) { /* Nobody can send the call again. */
         window_release(d, window, WINDOW_RELEASE_ONE_WAY);
@@ -342,7 +351,7 @@ static TRP_NOINLINE troupe_err_t window_send_last(troupe_actor_t *self, session_
 }
 
 troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter,
-                                     trp_call_charge_t *charge)
+                                     uint64_t key, trp_call_charge_t *charge)
 {
     session_window_t *window = window_find(self, letter->to);
     if ((self->flags & TRP_CELL_CLIENT) == 0) {
@@ -357,14 +366,14 @@ troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec
     }
     window->is_used = true;
     if (TRP_UNLIKELY((self->flags & TRP_CELL_STOPPING) != 0)) {
-        return window_send_last(self, window, letter, charge);
+        return window_send_last(self, window, letter, key, charge);
     }
-    if (!trp_call_window_is_open(&window->calls)) {
-        return window_enqueue(self->dispatcher, window, letter, charge);
+    if (!trp_call_pacer_is_open(&window->pacer, key)) {
+        return window_enqueue(self->dispatcher, window, letter, key, charge);
     }
     const troupe_err_t err = trp_send(self->dispatcher, letter);
     if (err == TROUPE_OK) {
-        window_count(window, letter, charge);
+        window_count(window, letter, key, charge);
     }
     return err;
 }
@@ -373,8 +382,8 @@ void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t serva
                                   trp_call_charge_t charge, size_t size)
 {
     session_window_t *window = window_find(self, servant);
-    if (window != NULL &&
-        charge.weight <= window->calls.weight) { /* The call may be older than the window. */
-        trp_call_window_on_answer(&window->calls, charge, size);
+    /* The call may be older than the window. */
+    if (window != NULL && charge.weight <= window->pacer.servant.window.weight) {
+        trp_call_window_on_answer(&window->pacer.servant.window, charge, size);
     }
 }

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Paces the calls that a gateway, hub or NATS session makes for its client. The session has a window (call_window.h)
- * for each servant. While that is closed, further requests wait in a queue, and the session goes on with all else.
+/* Paces the calls that a gateway, hub or NATS session makes for its client. The session has a window for each
+ * servant, which is a pacer (call_pacer.h). While that is closed, further requests wait in a queue, and the session goes on with all else.
  *
  *     session --> queue --window--> servant
  *
@@ -19,7 +19,7 @@
 
 #include "actor/api/actor.h"
 #include "actor/api/send.h"
-#include "rpc/call_window.h"
+#include "rpc/call_pacer.h"
 #include "rpc/internal.h"
 
 /* Whether the actor is a session, whose calls must use trp_session_window_send. */
@@ -29,9 +29,9 @@ static inline bool trp_session_is_paced(const troupe_actor_t *self)
 }
 
 /* Sends or queues a request. If its sender is an ask, `charge` must live as long as that, and is set when the request
- * is sent. Otherwise `charge` is NULL. The errors of trp_send. */
+ * is sent. Otherwise `charge` is NULL. `key` is as in call_pacer.h. The errors of trp_send. */
 troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter,
-                                     trp_call_charge_t *charge);
+                                     uint64_t key, trp_call_charge_t *charge);
 void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant,
                                   trp_call_charge_t charge, size_t size);
 /* Sends all that waits for the servants of a node. */

@@ -18,6 +18,7 @@
 #include <troupe/error.h>
 #include <troupe/layout.h>
 #include <troupe/ref.h>
+#include <troupe/service.h>
 
 #include "base/hash.h"
 #include "entity/shards.h"
@@ -31,6 +32,12 @@ typedef struct trp_balancer_choice {
     bool is_once; /* Never retry a call that may have started, even if our version allows it. */
     uint16_t first_missing; /* The lowest of our methods that its version lacks; 0: none. */
 } trp_balancer_choice_t;
+
+/* Whether a call's key selects an instance. Otherwise it only selects the servant. */
+static inline bool trp_balancer_choice_is_keyed(const trp_balancer_choice_t *choice)
+{
+    return choice->instances == TROUPE_INSTANCE_KEY || choice->instances == TROUPE_INSTANCE_CALLER;
+}
 
 typedef struct trp_balancer_choice_row trp_balancer_choice_row_t;
 

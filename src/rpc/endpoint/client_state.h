@@ -15,7 +15,7 @@
 #include "base/list.h"
 #include "base/multimap.h"
 #include "base/view.h"
-#include "rpc/call_window.h"
+#include "rpc/call_pacer.h"
 #include "rpc/frame.h"
 
 /* An answer for the client: a rewritten head, and borrowed views of the rest. */
@@ -39,8 +39,7 @@ typedef struct trp_guest_route {
     bool is_home;      /* Such calls still go there. */
     uint32_t forwards; /* The records that point here. */
     uint64_t used_ns;
-    trp_call_window_t window;
-    trp_list_t waiting; /* Calls that wait for the window, the oldest first. */
+    trp_call_pacer_t pacer;
 } trp_guest_route_t;
 
 /* Embedded in the session's state. */

@@ -50,9 +50,7 @@ static void forward_put(trp_forward_t *forward)
         forward_unlink(forward);
         forward->guest->calls--;
     }
-    if (trp_list_is_linked(&forward->wait_link)) {
-        trp_list_remove(&forward->wait_link);
-    }
+    trp_list_unlink(&forward->paced.link);
     forward->guest->oneways -= forward->kind == TRP_FORWARD_ONEWAY ? 1 : 0;
     forward->route->forwards--;
     forward_forget_request(forward);
@@ -191,7 +189,8 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
         message->size < TRP_ANSWER_SIZE) {
         return forward_give_up(self, state, forward, TROUPE_EPROTOCOL);
     }
-    trp_call_window_on_answer(&forward->route->window, forward->charge, message->size);
+    trp_call_window_on_answer(&forward->route->pacer.servant.window, forward->charge,
+                              message->size);
     uint8_t buffer[FORWARD_TERMS_SIZE];
     trp_forward_answer_t answer = {.headers = {NULL, 0}};
     memcpy(answer.head, frame, TRP_ANSWER_SIZE);
@@ -362,44 +361,46 @@ static troupe_err_t forward_on_probe(troupe_actor_t *self, void *state, const tr
     trp_forward_t *probe = context;
     trp_guest_t *guest = probe->guest;
     trp_guest_route_t *route = probe->route;
-    trp_call_window_on_probe_ended(&route->window, reply->error == TROUPE_OK, probe->since_ns,
-                                   trp_clock_now());
+    trp_call_pacer_end_probe(probe->probed, reply->error == TROUPE_OK);
     forward_put(probe);
     return route_resume(self, state, guest, route);
 }
 
-/* If no probe can be sent, the next call tries again. */
-static void forward_send_probe(troupe_actor_t *self, const trp_forward_t *last)
+typedef struct forward_sent {
+    troupe_actor_t *self;
+    const trp_forward_t *forward;
+} forward_sent_t;
+
+static bool forward_send_probe(void *context, trp_call_queue_t *queue, uint8_t *frame, size_t size)
 {
+    const forward_sent_t *sent = context;
+    const trp_forward_t *last = sent->forward;
     trp_forward_t *probe = forward_take(last->shard, last->guest, last->route, TRP_FORWARD_PROBE);
     if (probe == NULL) {
-        return;
+        return false;
     }
-    uint8_t frame[TRP_PROBE_SIZE_MAX];
-    const size_t size = trp_probe_put(frame, last->attempt.request.data);
-    probe->since_ns = trp_clock_now();
+    probe->probed = queue;
     probe->attempt.servant = last->attempt.servant;
-    probe->attempt.deadline_ns = probe->since_ns + TRP_CALL_WINDOW_PROBE_NS;
-    if (forward_ask(self, probe, frame, size, forward_on_probe) == TROUPE_OK) {
-        trp_call_window_on_probe_sent(&probe->route->window);
-    } else {
+    probe->attempt.deadline_ns = trp_clock_now() + TRP_CALL_WINDOW_PROBE_NS;
+    if (forward_ask(sent->self, probe, frame, size, forward_on_probe) != TROUPE_OK) {
         forward_put(probe);
+        return false;
     }
+    return true;
 }
 
 /* Makes a call's first attempt. */
 static troupe_err_t forward_start(troupe_actor_t *self, void *state, trp_forward_t *forward)
 {
-    trp_call_window_t *window = &forward->route->window;
     troupe_err_t err = forward_send(self, forward);
     if (!forward_retry(self, forward, err)) {
         return forward_give_up(self, state, forward, err);
     }
-    forward->charge =
-        trp_call_window_on_call(window, forward->attempt.request.size, self->dispatcher->now);
-    if (trp_call_window_needs_probe(window) && !forward->guest->is_unpaced) {
-        forward_send_probe(self, forward);
-    }
+    const trp_rpc_buffer_t *request = &forward->attempt.request;
+    forward_sent_t sent = {self, forward};
+    const trp_sent_call_t call = {trp_view_make(request->data, request->size), forward->paced.key,
+                                  forward->guest->is_unpaced ? NULL : forward_send_probe, &sent};
+    forward->charge = trp_call_pacer_count(&forward->route->pacer, self->dispatcher, &call);
     if (forward->kind == TRP_FORWARD_ONEWAY) {
         forward_put(forward);
     }
@@ -417,17 +418,14 @@ static troupe_err_t guest_confirm(troupe_actor_t *self, void *state, trp_guest_t
     return guest->on_answer(self, state, &notice);
 }
 
-static bool route_is_open(const trp_guest_t *guest, const trp_guest_route_t *route)
+/* Takes the next call that may go, if any. Its servant may have been withdrawn meanwhile. */
+static trp_forward_t *route_pop(const troupe_actor_t *self, trp_guest_route_t *route, bool is_paced)
 {
-    return !guest->is_behind && (guest->is_unpaced || trp_call_window_is_open(&route->window));
-}
-
-/* Takes the oldest waiting call. Its servant may have been withdrawn meanwhile. */
-static trp_forward_t *route_pop(const troupe_actor_t *self, trp_guest_route_t *route)
-{
-    trp_forward_t *forward =
-        TRP_CONTAINER_OF(trp_list_first(&route->waiting), trp_forward_t, wait_link);
-    trp_list_remove(&forward->wait_link);
+    trp_paced_call_t *call = trp_call_pacer_pop(&route->pacer, is_paced);
+    if (call == NULL) {
+        return NULL;
+    }
+    trp_forward_t *forward = TRP_CONTAINER_OF(call, trp_forward_t, paced);
     (void)trp_forward_choose_again(self, forward, TRP_RETRY_IF_MOVED);
     return forward;
 }
@@ -436,8 +434,10 @@ static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_guest_t 
                                  trp_guest_route_t *route)
 {
     troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && !trp_list_is_empty(&route->waiting) && route_is_open(guest, route)) {
-        err = forward_start(self, state, route_pop(self, route));
+    trp_forward_t *forward = NULL;
+    while (err == TROUPE_OK && !guest->is_behind &&
+           (forward = route_pop(self, route, !guest->is_unpaced)) != NULL) {
+        err = forward_start(self, state, forward);
     }
     if (guest->on_progress != NULL) {
         guest->on_progress(self, state);
@@ -481,6 +481,7 @@ static troupe_err_t forward_admit(troupe_actor_t *self, trp_guest_t *guest,
     forward->id = parts->head.id;
     forward->is_per_caller = parts->is_per_caller;
     forward->attempt.key_hash = parts->key_hash;
+    forward->paced.key = parts->is_keyed ? parts->key_hash : 0;
     forward->attempt.deadline_ns = kind != TRP_FORWARD_ONEWAY ? forward_deadline(&parts->head) : 0;
     forward->attempt.may_repeat =
         kind == TRP_FORWARD_DESCRIBE || (parts->head.flags & TRP_REQUEST_IDEMPOTENT) != 0;
@@ -520,12 +521,13 @@ static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_guest_t 
                    ? forward_drop_oneway(self, state, guest, parts->head.contract, err)
                    : forward_refuse(self, state, guest, parts->head.id, err);
     }
-    if (TRP_LIKELY(trp_list_is_empty(&forward->route->waiting) &&
-                   route_is_open(guest, forward->route))) {
+    trp_guest_route_t *route = forward->route;
+    if (TRP_LIKELY(!guest->is_behind &&
+                   trp_call_pacer_is_open(&route->pacer, forward->paced.key))) {
         return forward_start(self, state, forward);
     }
-    trp_list_push_back(&forward->route->waiting, &forward->wait_link);
-    return TROUPE_OK;
+    trp_call_pacer_push(&route->pacer, &forward->paced);
+    return guest->is_unpaced ? route_resume(self, state, guest, route) : TROUPE_OK;
 }
 
 /* ---- streams and cancelling ------------------------------------------------------------------ */
@@ -599,7 +601,7 @@ static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_
 {
     trp_forward_t *forward = forward_find(guest, &guest->asked, request->contract, request->id);
     if (forward != NULL) {
-        if (!trp_list_is_linked(&forward->wait_link)) {
+        if (!trp_list_is_linked(&forward->paced.link)) {
             forward_send_cancel(self->dispatcher, forward, forward->ask);
             trp_ask_cancel(self->dispatcher, forward->ask);
         }
@@ -634,15 +636,15 @@ static void forward_leave_behind(troupe_actor_t *self, trp_forward_t *forward)
         trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_STOPPED, letter.to, troupe_self(self),
                      letter.type.id);
     } else {
-        (void)!trp_session_window_send(self, &letter, NULL);
+        (void)!trp_session_window_send(self, &letter, forward->paced.key, NULL);
     }
 }
 
 /* A client may leave right after its one-way calls. Nobody waits for its other calls any more. */
 static void route_flush(troupe_actor_t *self, trp_guest_route_t *route)
 {
-    while (!trp_list_is_empty(&route->waiting)) {
-        trp_forward_t *forward = route_pop(self, route);
+    trp_forward_t *forward = NULL;
+    while ((forward = route_pop(self, route, false)) != NULL) {
         if (forward->kind == TRP_FORWARD_ONEWAY) {
             forward_leave_behind(self, forward);
         }
@@ -669,6 +671,7 @@ void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
             trp_cancel_sessions(self, route->servant, guest->own_key);
         }
         trp_list_remove(&route->link);
+        trp_call_pacer_fini(&route->pacer);
         trp_free(route);
     }
     trp_hash_table_fini(&guest->by_id);

@@ -28,7 +28,7 @@ static trp_guest_route_t *route_open(trp_guest_t *guest, const trp_balancer_choi
     if (route != NULL) {
         *route = (trp_guest_route_t){
             .servant = choice->servant, .contract = choice->contract, .used_ns = now_ns};
-        trp_list_init(&route->waiting);
+        trp_call_pacer_init(&route->pacer);
         trp_list_push_back(&guest->routes, &route->link);
     }
     return route;
@@ -44,6 +44,7 @@ static void routes_sweep(trp_guest_t *guest, uint64_t now_ns)
     trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
     trp_list_remove(link);
     if (route->forwards == 0 && !route->is_home && route->used_ns + ROUTE_IDLE_NS < now_ns) {
+        trp_call_pacer_fini(&route->pacer);
         trp_free(route);
     } else {
         trp_list_push_back(&guest->routes, link);
@@ -136,6 +137,7 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     }
     parts->key_hash = seek.key_hash;
     parts->is_per_caller = choice.instances == TROUPE_INSTANCE_CALLER;
+    parts->is_keyed = trp_balancer_choice_is_keyed(&choice);
     return parts->is_per_caller && !is_describe && parts->key.size == 0
                ? forward_use_own_key(guest, parts)
                : TROUPE_OK;

@@ -29,7 +29,7 @@ typedef enum trp_forward_kind {
 struct trp_forward {
     trp_node_link_t
         link; /* In the guest's `asked` or `streams`, if the client expects an answer. */
-    trp_node_link_t wait_link; /* In the route's `waiting`, until it is sent. */
+    trp_paced_call_t paced; /* Linked while it waits in the route's pacer. */
     trp_multimap_link_t by_id, by_number;
     trp_forward_t *next_free;
     trp_forward_t *next; /* In the shard's list of all records. */
@@ -39,12 +39,13 @@ struct trp_forward {
     trp_forward_kind_t kind;
     bool is_per_caller; /* The service has an instance for each caller. */
     trp_call_charge_t charge;
+    trp_call_queue_t *probed; /* Probes only. */
     trp_attempt_t attempt;
     uint64_t id;       /* The client's call id. */
     uint64_t ask;      /* The id by which the servant identifies the call. */
     uint64_t stream;   /* The servant's stream id; 0: not a stream. */
     uint64_t number;   /* The stream id that the client sees. */
-    uint64_t since_ns; /* When the stream became idle, or the probe was sent. */
+    uint64_t since_ns; /* When the stream became idle. */
 };
 
 /* A parsed request. */
@@ -55,6 +56,7 @@ typedef struct trp_forward_parts {
     troupe_text_t key;
     uint64_t key_hash;
     bool is_per_caller;
+    bool is_keyed; /* The key selects an instance. */
     trp_guest_route_t *route;
 } trp_forward_parts_t;
 
