@@ -64,7 +64,7 @@ static void output_ignore(trp_gateway_session_t *session)
     (void)session;
 }
 
-/* The mailbox of a parked actor fills, so flow control slows its publishers for a bounded time. */
+/* The mailbox of a parked actor fills, so flow control slows its publishers while the client keeps up. */
 static void output_pace(trp_nats_client_t *client)
 {
     static const trp_output_hooks_t behind = {output_ignore, output_on_sent, output_ignore};

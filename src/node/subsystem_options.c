@@ -78,6 +78,7 @@ troupe_err_t trp_node_make_runtime(trp_node_t *node)
     options.slice_ns = own->slice_us * TRP_NS_PER_US;
     options.slow_receive_ns = trp_clock_from_ms(own->slow_receive_ms);
     options.stall_ms = own->flow_stall_ms;
+    options.never_wait_for_clients = own->flow_never_wait_for_clients;
     options.offload_threads = own->offload_threads;
     options.offload_queue_max = own->offload_queue_len_max;
     options.pin_threads = own->pin_threads;

@@ -33,15 +33,16 @@ typedef struct trp_runtime_options {
     uint32_t dispatchers;              /* In the default group; 0: one for each processor. */
     const trp_group_options_t *groups; /* Further groups. */
     size_t groups_len;
-    size_t ceiling;             /* Bytes of message memory; 0: 1 GiB. */
-    uint32_t throughput;        /* Messages an activation handles; 0: 64, and overtime. */
-    uint64_t slice_ns;          /* Time an activation may take; 0: 1 ms. */
-    uint64_t slow_receive_ns;   /* The watchdog's bound; 0: 200 ms. */
-    uint32_t stall_ms;          /* How long a stuck receiver may block its senders; 0: 10 s. */
-    uint32_t offload_threads;   /* 0: 4. */
-    uint32_t offload_queue_max; /* 0: 4,096 jobs. */
-    bool pin_threads;           /* Dispatcher i stays on the i-th processor that is allowed. */
-    trp_log_t *log;             /* Borrowed; NULL: none. */
+    size_t ceiling;              /* Bytes of message memory; 0: 1 GiB. */
+    uint32_t throughput;         /* Messages an activation handles; 0: 64, and overtime. */
+    uint64_t slice_ns;           /* Time an activation may take; 0: 1 ms. */
+    uint64_t slow_receive_ns;    /* The watchdog's bound; 0: 200 ms. */
+    uint32_t stall_ms;           /* How long a stuck receiver may block its senders; 0: 10 s. */
+    uint32_t offload_threads;    /* 0: 4. */
+    uint32_t offload_queue_max;  /* 0: 4,096 jobs. */
+    bool pin_threads;            /* Dispatcher i stays on the i-th processor that is allowed. */
+    bool never_wait_for_clients; /* No actor with TRP_CELL_CLIENT slows its senders. */
+    trp_log_t *log;              /* Borrowed; NULL: none. */
 } trp_runtime_options_t;
 
 /* Embedded in memory that any actor may use, and that is therefore freed with the node. */

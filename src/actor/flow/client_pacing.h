@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Bounds the time for which an outside client's session slows its senders.
+/* Decides whether an outside client's session may slow its senders. One clock measures how far the client *lags* behind
+ * a minimum pace.
  *
- *     mailbox:       0 ...... the limit ...... half full ...... the bound
- *     fast client             paces for 10 s                    is closed
- *     slow client             falls behind     paces for 10 s   is closed
- *     stalled client          falls behind     paces for 0.5 s  is closed
+ *     lag:     0 ............... 0.1 s ................................. 2 s ..............
+ *     senders: wait              wait only above half of the mailbox     do not wait
  *
- * The half second lets a healthy client survive a short pause in a large burst. Only the time in which
- * the session waits, or handles its client's frames, counts. Otherwise the node is the bottleneck, and not the client.
+ * The two seconds let a healthy client survive a pause in a large burst. They do not apply to a short backlog, or dead
+ * clients would hold a feed most of the time. Once a client has used them up, new backlogs on its dispatcher do not get
+ * them for a while. Otherwise clients could take turns, or reconnect.
  *
  * Thread rule: pure. */
 
@@ -21,54 +21,39 @@
 #include "base/clock.h"
 #include "base/number.h"
 
-/* A fast client takes 50,000 short messages or 8 MiB in a second. */
+/* The minimum pace is 3.3 MB or 50,000 short messages in a second. */
+#define TRP_CLIENT_BYTE_NS 300u
 #define TRP_CLIENT_MESSAGE_NS 20000u
-#define TRP_CLIENT_BYTE_NS 120u
-#define TRP_CLIENT_LAG_NS                                                                          \
-    (100 * TRP_NS_PER_MS) /* A client is slow if it lags that pace by this much. */
-#define TRP_CLIENT_PACING_NS (10 * TRP_NS_PER_S)
-/* A client has stalled if it lags a quarter of that pace by this much. A socket frees space in steps of megabytes. */
-#define TRP_CLIENT_STALL_NS (500 * TRP_NS_PER_MS)
-#define TRP_CLIENT_STALL_FACTOR 4u
+#define TRP_CLIENT_LAG_NS (100 * TRP_NS_PER_MS)
+#define TRP_CLIENT_LAG_MAX_NS (2 * TRP_NS_PER_S)
+#define TRP_CLIENT_PENALTY_NS (10 * TRP_NS_PER_S)
 
+/* The state of one backlog. */
 typedef struct trp_client_pacing {
     uint64_t lag_ns;
-    uint64_t stall_ns;
-    uint64_t spent_ns; /* The used part of TRP_CLIENT_PACING_NS. */
+    uint64_t penalty_until; /* The end of the dispatcher's penalty when the backlog began. */
 } trp_client_pacing_t;
 
-static inline bool trp_client_pacing_is_slow(const trp_client_pacing_t *pacing)
+/* Adds a sample in which the client has delayed its session for `ns`, and the session has taken `taken` messages. The
+ * lag can exceed its limit, so that a client does not regain its senders with each read. */
+static inline void trp_client_pacing_add(trp_client_pacing_t *pacing, uint64_t ns, uint64_t taken,
+                                         uint64_t mean_size)
 {
-    return pacing->lag_ns >= TRP_CLIENT_LAG_NS;
+    const uint64_t earned_ns = taken * (TRP_CLIENT_MESSAGE_NS + mean_size * TRP_CLIENT_BYTE_NS);
+    const uint64_t lag_ns = pacing->lag_ns + ns;
+    pacing->lag_ns = trp_min(lag_ns - trp_min(lag_ns, earned_ns), 2 * TRP_CLIENT_LAG_MAX_NS);
 }
 
 static inline bool trp_client_pacing_is_spent(const trp_client_pacing_t *pacing)
 {
-    return pacing->spent_ns >= TRP_CLIENT_PACING_NS;
+    return pacing->lag_ns >= TRP_CLIENT_LAG_MAX_NS;
 }
 
-/* Adds a sample in which the client has delayed its session for `ns`, and the session has taken `taken` messages. */
-static inline void trp_client_pacing_add(trp_client_pacing_t *pacing, uint64_t ns, uint64_t taken,
-                                         uint64_t mean_size, bool is_limiting)
+static inline bool trp_client_pacing_may_slow(const trp_client_pacing_t *pacing, bool is_half_full,
+                                              uint64_t now)
 {
-    const uint64_t earned_ns = taken * (TRP_CLIENT_MESSAGE_NS + mean_size * TRP_CLIENT_BYTE_NS);
-    const uint64_t lag_ns = pacing->lag_ns + ns;
-    pacing->lag_ns = trp_min(lag_ns - trp_min(lag_ns, earned_ns), 2 * TRP_CLIENT_LAG_NS);
-    if (is_limiting) {
-        pacing->stall_ns += ns;
-        pacing->stall_ns -= trp_min(pacing->stall_ns, earned_ns * TRP_CLIENT_STALL_FACTOR);
-        pacing->spent_ns =
-            pacing->stall_ns >= TRP_CLIENT_STALL_NS ? TRP_CLIENT_PACING_NS : pacing->spent_ns + ns;
-    }
-}
-
-/* The session has kept up for `ns`. */
-static inline void trp_client_pacing_recover(trp_client_pacing_t *pacing, uint64_t ns)
-{
-    pacing->lag_ns -= trp_min(pacing->lag_ns, ns);
-    pacing->stall_ns -=
-        trp_min(pacing->stall_ns, ns / (TRP_CLIENT_PACING_NS / TRP_CLIENT_STALL_NS));
-    pacing->spent_ns -= trp_min(pacing->spent_ns, ns);
+    const bool gets_long_lag = is_half_full && now >= pacing->penalty_until;
+    return pacing->lag_ns < (gets_long_lag ? TRP_CLIENT_LAG_MAX_NS : TRP_CLIENT_LAG_NS);
 }
 
 #endif

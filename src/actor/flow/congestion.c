@@ -229,25 +229,25 @@ static bool congestion_lacks_memory(const trp_dispatcher_t *d, const trp_congest
 static bool congestion_is_left_behind(const trp_dispatcher_t *d, const trp_congestion_t *congestion)
 {
     return (congestion->cell->flags & TRP_CELL_CLIENT) != 0 &&
-           (congestion->is_stalled || trp_client_pacing_is_spent(&congestion->client) ||
-            (trp_client_pacing_is_slow(&congestion->client) &&
-             (d->now < trp_core(d)->flow.slow_clients_at ||
-              !trp_mailbox_is_half_full(congestion->cell))));
+           (congestion->is_stalled || d->runtime->options.never_wait_for_clients ||
+            !trp_client_pacing_may_slow(&congestion->client,
+                                        trp_mailbox_is_half_full(congestion->cell), d->now));
 }
 
-/* A late alarm is the dispatcher's delay, and does not count. Once a client has spent its time, slow clients get none
- * for a while. Otherwise they could take turns, or reconnect. */
+/* Only the time counts in which the session waits, or handles its client's frames. Otherwise the node is the bottleneck,
+ * and not the client. The same holds for a very late alarm. */
 static void congestion_sample_client(trp_dispatcher_t *d, trp_congestion_t *congestion, uint64_t ns,
                                      uint64_t taken)
 {
     const troupe_actor_t *cell = congestion->cell;
-    const bool is_limiting = !trp_sources_is_empty(&congestion->sources);
     const bool is_delayed = (cell->flags & TRP_CELL_BLOCKED) != 0 ||
                             (cell->head != NULL && (cell->head->flags & TRP_MESSAGE_FRAME) != 0);
-    trp_client_pacing_add(&congestion->client, is_delayed ? trp_min(ns, TRP_CONTROLLER_TICK_NS) : 0,
-                          taken, congestion->controller.mean_size, is_limiting);
-    if (is_limiting && trp_client_pacing_is_spent(&congestion->client)) {
-        trp_core(d)->flow.slow_clients_at = d->now + TRP_CLIENT_PACING_NS;
+    trp_client_pacing_add(&congestion->client,
+                          is_delayed ? trp_min(ns, 2 * congestion->tick_ns) : 0, taken,
+                          congestion->controller.mean_size);
+    if (trp_client_pacing_is_spent(&congestion->client) &&
+        !trp_sources_is_empty(&congestion->sources)) {
+        trp_core(d)->flow.client_penalty_until = d->now + TRP_CLIENT_PENALTY_NS;
     }
     if (congestion_is_left_behind(d, congestion)) {
         trp_sources_lift(d, &congestion->sources, false);
@@ -528,8 +528,8 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
     }
     if (!congestion->is_measured) {
         congestion->is_measured = true;
-        trp_client_pacing_recover(&congestion->client,
-                                  trp_dispatcher_now(d) - congestion->controller.sampled_at);
+        congestion->client =
+            (trp_client_pacing_t){.penalty_until = trp_core(d)->flow.client_penalty_until};
         const trp_controller_params_t params = congestion_params(d, cell);
         trp_controller_start(&congestion->controller, &params, congestion_backlog(cell), d->now);
         (void)congestion_take_freed(congestion);

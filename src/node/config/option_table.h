@@ -184,6 +184,9 @@
     X("flow.stall_ms", U32, node.flow_stall_ms, "10000", 10, TRP_OPTION_MS_MAX, "",                \
       "How long a receiver that makes no progress holds its senders. After that, what its "        \
       "mailbox cannot hold is dropped and counted.")                                               \
+    X("flow.never_wait_for_clients", BOOL, node.flow_never_wait_for_clients, "false", 0, 1, "",    \
+      "No outside client of this node slows a publisher, unless it is trusted. A burst that "      \
+      "exceeds a client's mailbox then disconnects it, however fast it reads.")                    \
     X("link.stall_ms", U32, node.link_stall_ms, "0", 0, TRP_OPTION_MS_MAX, "",                     \
       "A peer that grants no credit for so long no longer slows its senders; messages for it are " \
       "dropped and counted. 0: 10 s, or 2 s if the peer has closed its connections or this node "  \

@@ -8,12 +8,14 @@
 #include "lobby.h"
 
 #define FOREVER_MS 600000u
+#define MINUTE_MS 60000u
 #define BODY_SIZE 32768u
 #define FULL_LEN ((uint32_t)(TRP_MAILBOX_SIZE_MAX / BODY_SIZE))
 
 static lobby_t lobby;
 static lobby_book_t book;
 static latest_t session;
+static bool never_waits;
 
 /* Any frame blocks the session. With "t", its client is trusted. */
 static troupe_err_t busy_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
@@ -42,6 +44,7 @@ static int begin(const char *frame, size_t ceiling)
     lobby_prepare(&lobby, &busy);
     lobby.runtime.stall_ms = FOREVER_MS;
     lobby.runtime.ceiling = ceiling;
+    lobby.runtime.never_wait_for_clients = never_waits;
     lobby_start(&lobby);
     const int client = client_connect(&lobby);
     REQUIRE(client_send(client, frame, 1));
@@ -117,35 +120,46 @@ static void a_hold_does_not_outlast_a_broken_connection(void)
     lobby_close(&lobby);
 }
 
-/* Returns how long a client may pace its senders if it takes that many messages of 1 kB in a millisecond. */
-static uint32_t pacing_ms(trp_client_pacing_t *pacing, uint64_t taken)
+/* How long a client slows its senders, up to a minute, if it takes that many kilobytes at once every `step_ms`. */
+static uint32_t pacing_ms(trp_client_pacing_t pacing, bool is_half_full, uint64_t kb,
+                          uint32_t step_ms)
 {
     uint32_t ms = 0;
-    for (; !trp_client_pacing_is_spent(pacing); ms++) {
-        trp_client_pacing_add(pacing, TRP_NS_PER_MS, taken, 1000, true);
+    while (ms < MINUTE_MS &&
+           trp_client_pacing_may_slow(&pacing, is_half_full, trp_clock_from_ms(ms))) {
+        ms++;
+        trp_client_pacing_add(&pacing, TRP_NS_PER_MS, ms % step_ms == 0 ? kb : 0, 1000);
     }
     return ms;
 }
 
-static void a_fast_client_may_pace_a_long_burst_and_regains_its_time(void)
+static void a_client_slows_its_senders_only_while_it_keeps_the_pace(void)
 {
-    trp_client_pacing_t pacing = {0};
-    CHECK_EQ_U64(pacing_ms(&pacing, 0), 500);
-    trp_client_pacing_recover(&pacing, 2 * TRP_CLIENT_PACING_NS);
-    CHECK_LT_U64(pacing_ms(&pacing, 1), 1200);
-    trp_client_pacing_recover(&pacing, 2 * TRP_CLIENT_PACING_NS);
-    CHECK_EQ_U64(pacing_ms(&pacing, 10), 10000);
-    CHECK_FALSE(trp_client_pacing_is_slow(&pacing));
+    const trp_client_pacing_t fresh = {0};
+    const trp_client_pacing_t punished = {.penalty_until = TRP_CLIENT_PENALTY_NS};
+    CHECK_EQ_U64(pacing_ms(fresh, false, 4, 1), MINUTE_MS);
+    CHECK_EQ_U64(pacing_ms(punished, true, 4, 1), MINUTE_MS);
+    CHECK_EQ_U64(pacing_ms(fresh, false, 0, 1), 100);
+    CHECK_EQ_U64(pacing_ms(fresh, true, 0, 1), 2000);
+    CHECK_EQ_U64(pacing_ms(punished, true, 0, 1), 100);
+    CHECK_LT_U64(pacing_ms(fresh, true, 1, 1), 3000);
 }
 
 /* 6 MB a second, as a socket takes them. */
 static void a_client_that_reads_in_steps_has_not_stalled(void)
 {
-    trp_client_pacing_t pacing = {0};
-    for (uint32_t ms = 1; ms < 9000; ms++) {
-        trp_client_pacing_add(&pacing, TRP_NS_PER_MS, ms % 300 == 0 ? 30 : 0, 60000, true);
-    }
-    CHECK_FALSE(trp_client_pacing_is_spent(&pacing));
+    CHECK_EQ_U64(pacing_ms((trp_client_pacing_t){0}, true, 1800, 300), MINUTE_MS);
+}
+
+/* A sender that had to wait would get EFULL. */
+static void an_owner_can_keep_clients_from_slowing_any_sender(void)
+{
+    never_waits = true;
+    const int client = begin("b", 0);
+    never_waits = false;
+    CHECK_OK(flood(2 * FULL_LEN, 700));
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_SLOW] == 1, STAGE_PATIENCE_MS);
+    finish(client);
 }
 
 static const check_case_t cases[] = {
@@ -155,7 +169,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_reads_in_steps_has_not_stalled),
     CHECK_CASE(a_poison_ends_a_session_whose_mail_waits),
     CHECK_CASE(a_hold_does_not_outlast_a_broken_connection),
-    CHECK_CASE(a_fast_client_may_pace_a_long_burst_and_regains_its_time),
+    CHECK_CASE(a_client_slows_its_senders_only_while_it_keeps_the_pace),
+    CHECK_CASE(an_owner_can_keep_clients_from_slowing_any_sender),
 };
 
 CHECK_MAIN("gateway.pacing", cases)

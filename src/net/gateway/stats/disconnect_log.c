@@ -17,7 +17,10 @@ static void disconnect_write(trp_disconnect_log_t *own, const trp_session_origin
                              const disconnect_t *disconnect)
 {
     trp_log_t *log = own->d->runtime->log;
-    const troupe_log_level_t level = disconnect->is_normal ? TROUPE_LOG_DEBUG : TROUPE_LOG_INFO;
+    troupe_log_level_t level = disconnect->is_normal ? TROUPE_LOG_DEBUG : TROUPE_LOG_INFO;
+    if (disconnect->end == TROUPE_SESSION_SLOW) { /* The client has lost messages. */
+        level = TROUPE_LOG_WARN;
+    }
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     uint64_t suppressed = 0;
     if (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, level) ||
@@ -57,7 +60,8 @@ static const char *end_explain(const trp_disconnect_t *ended)
     case TROUPE_SESSION_FRAME_SLOW:
         return "see frame_ms";
     case TROUPE_SESSION_SLOW:
-        return "see send_size_max, limits.output, troupe_session_trust and a hub's broadcast_ms";
+        return "see send_size_max, limits.output, troupe_session_trust, nats.unbounded_pacing and "
+               "a hub's broadcast_ms";
     case TROUPE_SESSION_REVOKED:
         return "the client's credentials are no longer accepted";
     default:
