@@ -21,7 +21,7 @@
 #define CONNECTION_ANSWER_SIZE ((size_t)1024 * 1024) /* Headers, batches, descriptions. */
 
 /* A close waits for one-way calls until the socket has taken nothing for STALL. Once the endpoint has them all, only
- * their order is at stake, and the close waits for at most ORDER. */
+ * their order is at stake, and the close waits until the endpoint has passed on none for ORDER. */
 #define CONNECTION_STALL_NS (30 * TRP_NS_PER_S)
 #define CONNECTION_ORDER_NS (5 * TRP_NS_PER_S)
 #define CONNECTION_DISCARD_SIZE 16384u
@@ -147,6 +147,7 @@ static void connection_drain(trp_rpc_connection_t *connection)
 void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
 {
     uint64_t last_size = UINT64_MAX;
+    uint32_t last_notices = 0;
     uint64_t deadline = 0;
     for (;;) {
         const uint64_t now = trp_clock_now();
@@ -154,8 +155,10 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
         const bool is_confirmed = trp_rpc_connection_is_confirmed(connection);
         const uint64_t size =
             is_confirmed ? 0 : connection->out.size + trp_bytes_unsent(connection->sock.fd);
+        const uint32_t notices = connection->notices;
         (void)pthread_mutex_unlock(&connection->mutex);
-        if (size != last_size) {
+        if (size != last_size || notices != last_notices) {
+            last_notices = notices;
             last_size = size;
             deadline = now + (size > 0 ? CONNECTION_STALL_NS : CONNECTION_ORDER_NS);
         }

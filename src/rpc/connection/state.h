@@ -92,8 +92,9 @@ struct trp_rpc_connection {
     uint64_t burst_ns;
     uint32_t burst; /* Calls in the coarse tick `burst_ns`; reset when a thread waits. */
     bool is_flood;
-    bool has_oneways;   /* One-way calls were sent after the last request for a confirmation. */
+    bool has_oneways;   /* One-way calls need a new request for a confirmation. */
     bool is_confirming; /* That request has no answer yet. */
+    uint32_t notices;   /* The answers to such requests. Each shows progress. */
     char text[TRP_RPC_CONNECTION_TEXT_SIZE]; /* Why there is no connection. */
     /* For the background thread: see background.c. */
     trp_lazy_thread_t lazy_thread;

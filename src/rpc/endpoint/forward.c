@@ -407,14 +407,18 @@ static troupe_err_t forward_start(troupe_actor_t *self, void *state, trp_forward
     return TROUPE_OK;
 }
 
+/* Sends the notice that the client has asked for. Until then, each request also gets one notice of progress. */
 static troupe_err_t guest_confirm(troupe_actor_t *self, void *state, trp_guest_t *guest)
 {
-    if (!guest->owes_confirmation || guest->oneways > 0) {
+    if (!guest->owes_confirmation ||
+        (guest->oneways > 0 && guest->oneways >= guest->oneways_at_request)) {
         return TROUPE_OK;
     }
     trp_forward_answer_t notice = {.rest = {NULL, 0}};
-    trp_answer_put(notice.head, &(trp_answer_t){.status = TROUPE_OK});
-    guest->owes_confirmation = false;
+    guest->owes_confirmation = guest->oneways > 0;
+    guest->oneways_at_request = 0;
+    trp_answer_put(notice.head,
+                   &(trp_answer_t){.status = guest->oneways > 0 ? TROUPE_EAGAIN : TROUPE_OK});
     return guest->on_answer(self, state, &notice);
 }
 
@@ -712,6 +716,7 @@ troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, 
         (parts.head.flags & TRP_REQUEST_ONEWAY) == 0) {
         if (trp_request_is_probe(&parts.head) && parts.head.id == 0) {
             guest->owes_confirmation = true;
+            guest->oneways_at_request = guest->oneways;
             return guest_confirm(self, state, guest);
         }
         return trp_service_list_send(self, state, guest, parts.head.id);

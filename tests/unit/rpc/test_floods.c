@@ -22,6 +22,7 @@
 #define WAIT_MS 30000
 #define FLOOD_LEN 200u
 #define WINDOW_LEN ((uint64_t)TRP_CALL_WINDOW_PROBES * TRP_CALL_WINDOW_BATCH_MIN)
+#define SLOW_NOTE 77 /* Such a note takes 0.1 s. */
 #define PAGE_SIZE 300000u
 
 static char page[PAGE_SIZE];
@@ -36,6 +37,9 @@ static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *
     (void)state;
     (void)call;
     CHECK_EQ_U64((uint64_t)request->a, atomic_fetch_add(&served, 1));
+    if (request->b == SLOW_NOTE) {
+        (void)usleep(100000);
+    }
     return TROUPE_OK;
 }
 
@@ -238,6 +242,22 @@ static void only_one_way_calls_outlive_their_client(void)
         CHECK_EVENTUALLY(atomic_load(&served) == (method == CALC_NOTE ? FLOOD_LEN : 0), WAIT_MS);
         scene_end(&scene);
     }
+}
+
+/* The calls take longer than a close waits without progress. */
+static void a_close_waits_while_its_one_way_calls_move(void)
+{
+    const uint32_t len = 70;
+    scene_t scene;
+    scene_begin(&scene, false);
+    for (uint32_t i = 0; i < len; i++) {
+        const calc_pair_t pair = {i, SLOW_NOTE};
+        const troupe_request_t request = calc_request(scene.client, CALC_NOTE, &pair);
+        REQUIRE_OK(troupe_proxy_send(&request));
+    }
+    troupe_proxy_close(&scene.client);
+    CHECK_GE_U64(atomic_load(&served), len - 3 * WINDOW_LEN);
+    scene_end(&scene);
 }
 
 static void cancelled_calls_that_wait_never_start(void)
@@ -549,6 +569,7 @@ static void quick_calls_leave_little_room_for_slow_ones(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_bystander_waits_for_one_window_unless_the_flood_is_trusted),
     CHECK_CASE(only_one_way_calls_outlive_their_client),
+    CHECK_CASE(a_close_waits_while_its_one_way_calls_move),
     CHECK_CASE(cancelled_calls_that_wait_never_start),
     CHECK_CASE(a_burst_of_large_calls_closes_no_client),
     CHECK_CASE(a_client_that_never_reads_is_slowed_and_then_closed),
