@@ -166,6 +166,15 @@ troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_
     return err;
 }
 
+troupe_err_t trp_durable_list(troupe_node_t *node, uint32_t timeout_ms, troupe_stored_fn fn,
+                              void *context)
+{
+    troupe_kind_t *kind = NULL;
+    const troupe_err_t err = troupe_kind_open(node, TROUPE_DURABLE_KIND, &kind);
+    return err == TROUPE_OK ? troupe_entity_list(troupe_entity(kind, NULL), timeout_ms, fn, context)
+                            : err;
+}
+
 /* ---- entries --------------------------------------------------------------------------------- */
 
 /* Gives the object, or an aligned copy of the bytes. ENOMEM; any other error: the body does not fit the type. */

@@ -65,6 +65,10 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
 troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_inbox_t *inbox,
                                      const trp_durable_frame_t *frame);
 
+/* From a thread: gives the key of each topic in this node's store, deleted ones included. Fails as troupe_entity_list. */
+troupe_err_t trp_durable_list(troupe_node_t *node, uint32_t timeout_ms, troupe_stored_fn fn,
+                              void *context);
+
 /* One call of an entry's callback. The callback sets the flags through the functions troupe_entry_*. */
 typedef struct trp_durable_delivery {
     bool is_given_up;

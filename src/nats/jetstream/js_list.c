@@ -90,15 +90,13 @@ static troupe_err_t list_on_key(void *context, const troupe_store_row_t *row)
 static troupe_err_t list_run(void *context)
 {
     list_job_t *job = context;
-    troupe_kind_t *kind = NULL;
+    troupe_node_t *node = job->nats->options.node;
     trp_json_init(&job->json, &job->out);
     trp_js_write_begin(&job->json, job->request.call);
     trp_json_array_begin(&job->json, "streams");
-    troupe_err_t err = troupe_kind_open(job->nats->options.node, TROUPE_DURABLE_KIND, &kind);
-    err = err == TROUPE_OK ? troupe_inbox_open(job->nats->options.node, NULL, &job->inbox) : err;
+    troupe_err_t err = troupe_inbox_open(node, NULL, &job->inbox);
     if (err == TROUPE_OK) {
-        err = troupe_entity_list(troupe_entity(kind, NULL), trp_clock_left_ms(job->deadline_ns),
-                                 list_on_key, job);
+        err = trp_durable_list(node, trp_clock_left_ms(job->deadline_ns), list_on_key, job);
     }
     troupe_inbox_close(&job->inbox);
     trp_json_array_end(&job->json);

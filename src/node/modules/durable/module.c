@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "durable/client.h"
 #include "durable/durable.h"
 #include "durable/owner/topic.h"
 #include "durable/producer.h"
@@ -336,17 +337,13 @@ static troupe_err_t durable_on_key(void *context, const troupe_store_row_t *row)
 static troupe_err_t durable_list(durable_sub_t *sub)
 {
     trp_admin_session_t *session = sub->session;
-    troupe_kind_t *kind = NULL;
     troupe_store_info_t store = {.size = sizeof(store)};
     if (troupe_store_info(&session->node->base, &store) != TROUPE_OK) {
         return trp_admin_refuse(session, TROUPE_ENOENT,
                                 "only a node with store.url can list the topics");
     }
-    troupe_err_t err = troupe_kind_open(&session->node->base, TROUPE_DURABLE_KIND, &kind);
-    if (err == TROUPE_OK) {
-        err = troupe_entity_list(troupe_entity(kind, NULL), sub->request->timeout_ms,
-                                 durable_on_key, sub);
-    }
+    const troupe_err_t err =
+        trp_durable_list(&session->node->base, sub->request->timeout_ms, durable_on_key, sub);
     if (sub->error == TROUPE_OK && (err == TROUPE_EUNREACHABLE || err == TROUPE_ETIMEOUT)) {
         return durable_refuse_unanswered(session, err, "this node cannot read its store");
     }
