@@ -192,6 +192,7 @@ void trp_call_pacer_send_probes(trp_call_pacer_t *pacer, trp_dispatcher_t *d,
         queue_send_probe(&pacer->servant, call, has_own_key);
     }
     if (call->key != 0 && !has_own_key && (flags & TRP_REQUEST_ONEWAY) != 0) {
+        pacer->servant.window.is_at_host = true;
         key_count(pacer, d, call);
     }
 }

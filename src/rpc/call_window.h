@@ -27,7 +27,7 @@
 #define TRP_CALL_WINDOW_PROBE_NS (10 * TRP_NS_PER_S) /* A probe's timeout. */
 #define TRP_CALL_WINDOW_BATCH_MIN 2u
 /* Slow calls may follow quick ones at any time, so a batch grows beyond NEAR only to cover a long round trip: by one
- * call for each CALL_NS. */
+ * call for each CALL_NS. The window in front of a host is exempt once its keys have windows of their own. */
 #define TRP_CALL_WINDOW_BATCH_NEAR 64u
 #define TRP_CALL_WINDOW_BATCH_MAX 1024u
 #define TRP_CALL_WINDOW_CALL_NS (40 * TRP_NS_PER_US)
@@ -45,6 +45,7 @@ typedef struct trp_call_window {
     uint32_t weight;     /* The unanswered calls in the open batch. */
     size_t answers_size; /* Since the last probe returned. */
     uint64_t best_ns;    /* The quickest probe's round trip; 0: none yet. */
+    bool is_at_host;     /* The keys behind it are paced too. */
     uint64_t sized_ns;   /* When `doublings` was last set. */
 } trp_call_window_t;
 
@@ -117,7 +118,7 @@ static inline void trp_call_window_resize(trp_call_window_t *window, bool is_ans
         } while (took_ns > target_ns);
     } else if (len < TRP_CALL_WINDOW_BATCH_NEAR ||
                (len < TRP_CALL_WINDOW_BATCH_MAX &&
-                len * TRP_CALL_WINDOW_CALL_NS < window->best_ns)) {
+                (window->is_at_host || len * TRP_CALL_WINDOW_CALL_NS < window->best_ns))) {
         window->doublings++;
     }
     window->answers_size = 0;
