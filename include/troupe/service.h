@@ -120,7 +120,8 @@ typedef enum troupe_instances {
 /* Whether the principal may call a method with that permission. On the servant's dispatcher. */
 typedef bool (*troupe_permit_fn)(void *context, troupe_text_t principal, const char *permission);
 
-/* The same with the call's key. It is asked for every call; `permission` is "" if the method has none. Since 0.5. */
+/* The same with the call's key. It is asked for every call; `permission` is "" if the method has none. A session
+ * whose caller has named no key has a random one. Since 0.5. */
 typedef bool (*troupe_permit_key_fn)(void *context, troupe_text_t principal, const char *permission,
                                      troupe_text_t key);
 

@@ -139,6 +139,15 @@ static bool call_is_awaited(const troupe_call_t *call)
     return false;
 }
 
+/* A call that has expired during its instance's start was not refused. The instance stays, or one that starts slowly
+ * would never serve. If interceptors may set the principal, the permission is not known here. */
+static TRP_NOINLINE void call_note_dropped(const troupe_call_t *call)
+{
+    trp_instance_t *instance = call->instance;
+    instance->is_used =
+        instance->is_used || instance->served->interceptor_len > 0 || call_is_permitted(call);
+}
+
 /* Counts a call, and starts timing it if it is sampled. */
 static void call_count(troupe_call_t *call, size_t size)
 {
@@ -363,6 +372,7 @@ static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_req
         return TROUPE_OK;
     }
     if (call->deadline_ns != 0 && !call_is_awaited(call)) {
+        call_note_dropped(call);
         return TROUPE_OK;
     }
     call_count(call, body.size);

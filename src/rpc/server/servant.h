@@ -64,9 +64,9 @@ typedef struct trp_instance {
     const trp_served_t *served;
     trp_list_t dues; /* Deferred calls. */
     uint32_t due_len;
-    bool is_leaving;            /* The instance stops once `dues` is empty. */
-    bool is_used;               /* It has run a method, or got a message other than a request. */
-    uint16_t refused_len;       /* The requests that it has taken before that; wraps. */
+    bool is_leaving;      /* The instance stops once `dues` is empty. */
+    bool is_used;         /* It has had a permitted call, or a message other than a request. */
+    uint16_t refused_len; /* The requests that it has taken before that; wraps. */
     trp_rpc_buffer_t principal; /* Per caller: the principal that an interceptor has named. */
     trp_alarm_t last;           /* Forces a leaving instance to stop. */
 } trp_instance_t;

@@ -22,6 +22,8 @@ static struct scene {
     troupe_node_t *node;
     char url[NODES_URL_SIZE];
     _Atomic int instances;
+    _Atomic int starts;
+    _Atomic bool is_slow; /* A start waits meanwhile. */
     _Atomic int open_calls;
     _Atomic uint64_t expires_ms;
 } scene;
@@ -67,6 +69,8 @@ static troupe_err_t on_init(troupe_actor_t *self, void *state, const void *args)
 {
     (void)self, (void)state, (void)args;
     scene.instances++;
+    scene.starts++;
+    CHECK_EVENTUALLY(!scene.is_slow, PATIENCE_MS);
     return TROUPE_OK;
 }
 
@@ -353,6 +357,30 @@ static void a_refused_call_leaves_no_instance(void)
     }
 }
 
+/* The first call expires during the start. Another start would be as slow, so the instance would never serve. */
+static void only_a_permitted_call_that_expires_keeps_its_instance(void)
+{
+    const troupe_instances_t kinds[] = {TROUPE_INSTANCE_KEY, TROUPE_INSTANCE_CALLER};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(kinds); i++) {
+        scene_open((troupe_serve_options_t){.instances = kinds[i], .permit_key = permit_own});
+        scene.is_slow = true;
+        troupe_proxy_t *proxy = node_proxy(scene.node);
+        for (int round = 0; round < 2; round++) {
+            const troupe_call_options_t hasty = {
+                .size = sizeof(hasty), .key = {&"ab"[round], 1}, .timeout_ms = 50};
+            troupe_request_t request = calc_request(proxy, CALC_ADD, &(calc_pair_t){1, 0});
+            request.options = &hasty;
+            CHECK_ERR(troupe_proxy_call(&request, NULL), TROUPE_ETIMEOUT);
+        }
+        scene.is_slow = false;
+        CHECK_EQ_STR(call(proxy, CALC_ADD, "", "a"), "1");
+        CHECK_EVENTUALLY(scene.starts >= 2 && scene.instances == 1, PATIENCE_MS);
+        CHECK_EQ_I64(scene.starts, 2);
+        troupe_proxy_close(&proxy);
+        node_end(&scene.node);
+    }
+}
+
 static void a_call_right_behind_a_refused_one_keeps_its_state(void)
 {
     const troupe_instances_t kinds[] = {TROUPE_INSTANCE_KEY, TROUPE_INSTANCE_CALLER};
@@ -403,6 +431,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_is_to_try_later_stays_connected),
     CHECK_CASE(a_login_ends_unless_it_is_renewed),
     CHECK_CASE(a_refused_call_leaves_no_instance),
+    CHECK_CASE(only_a_permitted_call_that_expires_keeps_its_instance),
     CHECK_CASE(a_call_right_behind_a_refused_one_keeps_its_state),
     CHECK_CASE(a_refused_call_stops_no_entity_that_a_message_has_changed),
 };
