@@ -46,6 +46,7 @@ export class HubClient {
     #state = "idle";
     #connection;
     #connectedAtMs;
+    #isOffline = false;
     #failures = 0;
 
     constructor(options) {
@@ -188,14 +189,17 @@ export class HubClient {
     }
 
     // The browser's events are only hints: a hub on this machine is reachable offline, too.
-    #onNetwork = () => {
+    // A probe could fail an open request, which only the end of an outage is worth.
+    #onNetwork = ({ type }) => {
         const connection = this.#connection;
+        const hasReturned = this.#isOffline && type === "online";
+        this.#isOffline = type === "offline";
         this.#failures = 0;
-        if (connection.isOpen) {
-            connection.probe();
-        } else {
+        if (!connection.isOpen) {
             this.#dial(0);
             connection.end(new HubError("connection", "the network has changed"));
+        } else if (hasReturned || !this.#outbox.awaitsAnswer) {
+            connection.probe();
         }
     };
 

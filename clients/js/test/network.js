@@ -59,13 +59,30 @@ for (const type of ["offline", "online"]) {
 
     scene(`a silent connection is replaced a second after ${type}`, patient, async (stage) => {
         await stage.accept();
-        const request = held(stage.client.request("a"));
         announce(type);
         await stage.clock.pass(1000);
-        await rejects(request, { phase: "pong", sent: true });
         deepEqual([stage.client.state, stage.peers.length], ["reconnecting", 2]);
     });
+
+    scene(`a slow answer outlasts ${type}`, {}, async ({ client, accept, clock }) => {
+        const peer = await accept();
+        const answer = client.request("fetch");
+        announce(type);
+        await clock.pass(5000);
+        await peer.say({ id: peer.hear("fetch")[0].id, data: 7 });
+        equal(await answer, 7);
+    });
 }
+
+scene("an open request does not keep a connection that an outage has ended", patient, async (stage) => {
+    await stage.accept();
+    const request = held(stage.client.request("a"));
+    announce("offline");
+    announce("online");
+    await stage.clock.pass(1000);
+    await rejects(request, { phase: "pong", sent: true });
+    deepEqual([stage.client.state, stage.peers.length], ["reconnecting", 2]);
+});
 
 scene("online ends the back-off, and resets it", {}, async ({ accept, clock, peers }) => {
     for (let i = 0; i < 6; i++) {
