@@ -22,7 +22,7 @@ const names = new Map();
 
 /** @param {string} selector @param {ParentNode} parent */
 const $ = (selector, parent = document) => /** @type {HTMLInputElement} */ (parent.querySelector(selector));
-/** @param {import("./shop.troupe.js").Int64} cents */
+/** @param {import("./shop.troupe.js").Int64_Value} cents */
 const money = (cents) => (Number(cents) / 100).toLocaleString("en", { style: "currency", currency: "EUR" });
 
 /** @param {string[]} texts */
