@@ -178,6 +178,7 @@ def test_a_deleted_consumer_ends_its_pulls_and_can_begin_again(owner, edge):
 def test_lists_and_deletions_follow_the_rights(*_):
     users = {"old": ("publish >\nconsume >", "abc"), "none": ("", ""), "writer": ("publish troupe.append.a", "a"),
              "reader": ("consume >\ndeny-consume b\ndeny-publish $JS.API.STREAM.*.c", "a"),
+             "blind": ("consume >\ndeny-publish $JS.API.STREAM.INFO.c", "ab"),
              "half": ("allow-delete >", ""), "barred": ("consume >\ndeny-consume a.c\nallow-delete >", "abc"),
              "owner": ("consume a.*\nallow-delete a.c", "a")}
     text = "".join(f"user {name}\ntoken {name}\nsubscribe >\n{rules}\n" for name, (rules, _) in users.items())

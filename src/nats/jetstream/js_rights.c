@@ -82,8 +82,11 @@ const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_reque
     if (user == NULL || reason != NULL) {
         return reason;
     }
-    const bool is_denied = request->call == TRP_JS_NEXT
-                               ? !trp_js_may_pull(user, &request->names)
-                               : trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject);
+    bool is_denied = request->call == TRP_JS_NEXT
+                         ? !trp_js_may_pull(user, &request->names)
+                         : trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject);
+    if (request->call == TRP_JS_STREAM_UPDATE) { /* Its reply is that of an info. */
+        is_denied = is_denied || !trp_js_may_see(user, &request->names);
+    }
     return is_denied ? "a `deny-publish` or `deny-subscribe` line forbids this" : NULL;
 }
