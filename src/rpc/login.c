@@ -23,7 +23,6 @@ bool trp_login_is_unchecked(troupe_err_t error)
     case TROUPE_ENODE:
     case TROUPE_ENOSUBSCRIBER:
     case TROUPE_EUNREACHABLE:
-    case TROUPE_EVERSION:
     case TROUPE_ENOMEM:
     case TROUPE_ESYSTEM:
     case TROUPE_EINTERNAL:
@@ -36,7 +35,7 @@ bool trp_login_is_unchecked(troupe_err_t error)
 bool trp_login_schedule(uint64_t expires_ms, trp_login_times_t *ret_times)
 {
     if (expires_ms == 0) {
-        *ret_times = (trp_login_times_t){TRP_CLOCK_NEVER, TRP_CLOCK_NEVER};
+        *ret_times = (trp_login_times_t){TRP_CLOCK_NEVER, TRP_CLOCK_NEVER, 0};
         return true;
     }
     const uint64_t now_ms = trp_clock_wall_ms();
@@ -45,6 +44,7 @@ bool trp_login_schedule(uint64_t expires_ms, trp_login_times_t *ret_times)
     }
     const uint64_t left_ns = trp_clock_from_ms(expires_ms - now_ms);
     const uint64_t end_ns = trp_clock_add(trp_clock_now(), left_ns);
-    *ret_times = (trp_login_times_t){end_ns - trp_min(left_ns / 2, LOGIN_RENEW_NS), end_ns};
+    *ret_times =
+        (trp_login_times_t){end_ns - trp_min(left_ns / 2, LOGIN_RENEW_NS), end_ns, expires_ms};
     return true;
 }

@@ -15,6 +15,7 @@
 typedef struct trp_login_times {
     uint64_t renew_ns;
     uint64_t end_ns;
+    uint64_t expires_ms; /* As the program has given it. */
 } trp_login_times_t;
 
 /* Whether a check that ended with this error has said nothing about the client. Programs reject a token with all kinds

@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "suppo
 from fleet import SLOWNESS, run, wait  # noqa: E402
 from gate import certificate  # noqa: E402
 from hubgate import Hubgate, request  # noqa: E402
-from rawsocket import BINARY, PING, TEXT, check, frame  # noqa: E402
+from rawsocket import BINARY, CLOSE, PING, TEXT, check, frame  # noqa: E402
 
 BEAT_MS = int(500 * SLOWNESS)
 MESSAGE = bytes(20000)
@@ -63,6 +63,9 @@ def each_disconnect_has_a_close_frame_and_a_logged_reason():
     with Hubgate(ping_ms=100) as gate, gate.echo() as client:
         check((client.read()[0], client.closed()), (PING, 1001))
         is_logged(gate, 'reason="no answer"')
+    with Hubgate() as gate, gate.client(token="bob") as client, gate.client() as boss:
+        boss.call("test:ban", {"session": "s-bob"})
+        check(client.read(), (CLOSE, (1008).to_bytes(2, "big") + b"revoked"))
 
 
 def a_client_that_a_drain_cuts_off_gets_its_close_frame():

@@ -6,6 +6,7 @@
 
 import os
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import SLOWNESS, run  # noqa: E402
@@ -55,5 +56,16 @@ def a_login_ends_unless_it_is_renewed() -> None:
         check(leaving.command("ping"), "pong")
 
 
+def the_same_token_brings_no_second_notice() -> None:
+    """Libraries for logins often return their cached token until it has expired."""
+    with Hubgate() as gate:
+        token = f"until:{int(time.time()) + LIFE_MS // 1000 + 1}:ann"
+        with gate.client(token=token) as client:
+            check(client.event()["action"], "@expiring")
+            check(client.command(f"auth:{token}"), "auth:success")
+            check(client.closed(), 1008)
+
+
 if __name__ == "__main__":
-    sys.exit(run([only_a_check_without_a_verdict_means_try_later, a_login_ends_unless_it_is_renewed]))
+    sys.exit(run([only_a_check_without_a_verdict_means_try_later, a_login_ends_unless_it_is_renewed,
+                  the_same_token_brings_no_second_notice]))

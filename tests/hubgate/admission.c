@@ -51,6 +51,9 @@ static troupe_err_t admission_admit(troupe_hub_request_t *request, troupe_text_t
         expires_ms = (uint64_t)(now.tv_sec * 1000 + now.tv_nsec / 1000000);
         expires_ms += admission_cut_delay(&token);
     }
+    if (text_begins(token, "until:")) {
+        expires_ms = UINT64_C(1000) * admission_cut_delay(&token);
+    }
     char id[TROUPE_HUB_NAME_SIZE_MAX + 1];
     troupe_text_t groups[TROUPE_HUB_GROUPS_MAX];
     troupe_hub_session_t session = {.user = text_cut(&token, ','), .groups = groups};

@@ -58,6 +58,7 @@
  *     fail, never                the authenticator fails; it does not answer
  *     error:NUMBER               the authenticator fails with that error
  *     expires:MS:USER            the login expires after so long
+ *     until:S:USER               the login expires at that second since 1970
  *     later:MS:TOKEN             as TOKEN, after so long
  *     USER[,GROUP...]            the session "s-USER", in these groups
  *

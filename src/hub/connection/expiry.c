@@ -9,24 +9,28 @@
 typedef struct trp_hub_expiry {
     trp_alarm_t alarm;
     trp_hub_connection_t *connection;
-    uint64_t end_ns;
+    trp_login_times_t times;
 } expiry_t;
 
 static void expiry_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     const expiry_t *expiry = TRP_CONTAINER_OF(alarm, expiry_t, alarm);
     const uint64_t now = trp_dispatcher_now_exact(d);
-    if (now >= expiry->end_ns) {
+    if (now >= expiry->times.end_ns) {
         trp_hub_output_revoke(expiry->connection, "the login has expired");
         return;
     }
-    trp_alarm_set(d, alarm, expiry->end_ns);
+    trp_alarm_set(d, alarm, expiry->times.end_ns);
     trp_hub_output_notice(expiry->connection, "@expiring", "ms",
-                          (expiry->end_ns - now) / TRP_NS_PER_MS);
+                          (expiry->times.end_ns - now) / TRP_NS_PER_MS);
 }
 
+/* A client may renew with the token that it has cached. Further notices would only bring that token again. */
 troupe_err_t trp_hub_expiry_set(trp_hub_connection_t *connection, trp_login_times_t times)
 {
+    if (connection->expiry != NULL && connection->expiry->times.expires_ms == times.expires_ms) {
+        return TROUPE_OK;
+    }
     trp_hub_expiry_cancel(connection);
     if (times.end_ns == TRP_CLOCK_NEVER) {
         return TROUPE_OK;
@@ -35,7 +39,7 @@ troupe_err_t trp_hub_expiry_set(trp_hub_connection_t *connection, trp_login_time
     if (expiry == NULL) {
         return TROUPE_ENOMEM;
     }
-    *expiry = (expiry_t){{.fn = expiry_on_alarm}, connection, times.end_ns};
+    *expiry = (expiry_t){{.fn = expiry_on_alarm}, connection, times};
     trp_alarm_set(connection->shard->d, &expiry->alarm, times.renew_ns);
     connection->expiry = expiry;
     return TROUPE_OK;

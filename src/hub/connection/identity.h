@@ -16,7 +16,7 @@
 typedef struct trp_hub_identity {
     troupe_hub_session_t session;
     size_t refs;
-    trp_login_times_t times; /* Of the login that has made it. */
+    trp_login_times_t times; /* From the login that has made it. */
     troupe_text_t groups[];  /* Followed by all the texts. */
 } trp_hub_identity_t;
 

@@ -2,7 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Paces the calls that a gateway, hub or NATS session makes for its client. The session has a window for each
- * servant, which is a pacer (call_pacer.h). While that is closed, further requests wait in a queue, and the session goes on with all else.
+ * servant, which is a pacer (call_pacer.h). While that is closed, further requests wait in a queue, and the session
+ * goes on with all else.
  *
  *     session --> queue --window--> servant
  *
