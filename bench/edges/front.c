@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <troupe/troupe.h>
@@ -174,8 +175,13 @@ static troupe_err_t hub_authenticate(troupe_hub_request_t *request)
     troupe_tls_info_t tls = {.size = sizeof(tls)};
     const troupe_err_t err = troupe_session_get_tls(request->self, &tls);
     const troupe_text_t user = troupe_text_from(tls.subject);
+    struct timespec now;
+    (void)timespec_get(&now, TIME_UTC);
+    /* Any token asks for a login that expires in one to two seconds. */
+    const uint64_t expires_ms = request->data.size > 0 ? (uint64_t)(now.tv_sec + 2) * 1000 : 0;
     return err == TROUPE_OK
-               ? troupe_hub_admit(request, &(troupe_hub_session_t){user, user, &customers, 1})
+               ? troupe_hub_admit_until(request, &(troupe_hub_session_t){user, user, &customers, 1},
+                                        expires_ms)
                : err;
 }
 

@@ -186,7 +186,8 @@ static size_t order_read(troupe_text_t data, char *texts,
 static void order_disconnect(trp_hub_connection_t *connection, void *context)
 {
     (void)context;
-    trp_hub_output_revoke(connection, troupe_session_end_name(TROUPE_SESSION_REVOKED));
+    trp_hub_output_abort(connection, TROUPE_SESSION_REVOKED,
+                         troupe_session_end_name(TROUPE_SESSION_REVOKED));
 }
 
 /* Every shard actor gets the order. The first one refreshes the whole node. */

@@ -46,10 +46,19 @@ extern char **environ;
 extern size_t size, seeds_len;
 extern uint64_t order_id;
 
+typedef struct my_claims {
+    troupe_text_t user;
+    uint64_t expires_s;
+} my_claims_t;
+
 troupe_err_t charge(const void *body, size_t body_size);
 void finish_order(uint64_t id, troupe_err_t error, const troupe_message_t *answer);
 void handle(const char *name, const troupe_message_t *received);
 bool is_good(troupe_text_t ticket);
+bool my_is_member(void *context, troupe_text_t principal, troupe_text_t key);
+bool my_is_staff(void *context, troupe_text_t principal);
+bool my_keys_are_loaded(void);
+bool my_verify(troupe_text_t signed_claims, my_claims_t *ret_claims);
 bool my_quota_take(void *context, troupe_text_t tenant, char *ret_left);
 bool orders_add_up(void);
 void process(void *work);

@@ -180,6 +180,15 @@ async def a_revocation_drops_the_queued_calls(cluster, ann, bob, bystander):
     assert (await counts(bystander)).bobs_calls == (await counts(bystander)).bobs_calls < 240
 
 
+async def an_expiry_keeps_the_queued_calls(cluster, ann, bob, bystander):
+    """The reports are a minute of work. Bob made them while his login was valid."""
+    bob.send("report", 250, count=240, key="busy")
+    await bob.call("add", 1)
+    bob.write(b"\x81\x8a\0\0\0\0auth:short")
+    await bob.reading
+    await until_count(bystander, "bobs_calls", (await counts(bystander)).bobs_calls + 12)
+
+
 async def a_ban_closes_the_connection(cluster, ann, bob, bystander):
     async with revocation(cluster, bob, bystander, CLOSED):
         await (reload_users(cluster, None) if cluster.edge == "nats" else cluster.tool(0, "tell", "/user/admin", "ban"))
@@ -432,6 +441,7 @@ YES = None
 # Why a cell does not apply.
 NO_SUBJECTS = "its clients name no reply subjects, and join no queue groups"
 ONLY_CRL = "an endpoint has no list of users; a CRL bans a client"
+STAYS_OPEN = "no expiry closes its connections"
 PER_CALL = "it keeps no rights; the service's `permit` is asked for each call"
 OWN_POLICY = "the program sends the output, and chooses `slow_client`"
 NO_CANCEL = "the protocol is the program's, and this one has no cancel"
@@ -449,6 +459,7 @@ TABLE = [
     (2, a_user_can_be_kept_out_of_groups,                NO_SUBJECTS, NO_SUBJECTS, NO_SUBJECTS, YES),
     (3, a_new_crl_closes_the_connection,                 YES,         YES,         YES,         YES),
     (3, a_revocation_drops_the_queued_calls,             YES,         YES,         YES,         YES),
+    (3, an_expiry_keeps_the_queued_calls,                STAYS_OPEN,  STAYS_OPEN,  YES,         STAYS_OPEN),
     (3, a_ban_closes_the_connection,                     YES,         ONLY_CRL,    YES,         YES),
     (3, a_lost_right_applies_to_the_connection,          PER_CALL,    PER_CALL,    YES,         YES),
     (4, a_slow_reader_falls_behind_alone_and_is_closed,  YES,         YES,         YES,         YES),

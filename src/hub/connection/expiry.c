@@ -17,7 +17,7 @@ static void expiry_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     const expiry_t *expiry = TRP_CONTAINER_OF(alarm, expiry_t, alarm);
     const uint64_t now = trp_dispatcher_now_exact(d);
     if (now >= expiry->times.end_ns) {
-        trp_hub_output_revoke(expiry->connection, "the login has expired");
+        trp_hub_output_abort(expiry->connection, TROUPE_SESSION_BY_ACTOR, "the login has expired");
         return;
     }
     trp_alarm_set(d, alarm, expiry->times.end_ns);

@@ -62,11 +62,12 @@ void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t 
     troupe_stop(connection->self);
 }
 
-void trp_hub_output_revoke(trp_hub_connection_t *connection, const char *reason)
+void trp_hub_output_abort(trp_hub_connection_t *connection, troupe_session_end_t end,
+                          const char *reason)
 {
     if (connection->socket != NULL) {
         trp_ws_set_close(connection->socket, TROUPE_CLOSE_POLICY, trp_view_from_string(reason));
-        trp_gateway_session_abort(connection->socket, TROUPE_SESSION_REVOKED);
+        trp_gateway_session_abort(connection->socket, end);
     } else {
         trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0,
                         NULL, 0);

@@ -46,7 +46,9 @@ void trp_hub_output_tell_drain(trp_hub_connection_t *connection);
 void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action, const char *member,
                            uint64_t value);
 
-/* Ends the connection with 1008, whatever mail waits for it. Also outside its callbacks. */
-void trp_hub_output_revoke(trp_hub_connection_t *connection, const char *reason);
+/* Ends the connection with 1008, whatever mail waits for it. Also outside its callbacks. With
+ * TROUPE_SESSION_REVOKED, its waiting one-way calls are dropped. */
+void trp_hub_output_abort(trp_hub_connection_t *connection, troupe_session_end_t end,
+                          const char *reason);
 
 #endif
