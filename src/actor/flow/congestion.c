@@ -234,8 +234,8 @@ static bool congestion_is_left_behind(const trp_dispatcher_t *d, const trp_conge
                                         trp_mailbox_is_half_full(congestion->cell), d->now));
 }
 
-/* Only the time counts in which the session waits, or handles its client's frames. Otherwise the node is the bottleneck,
- * and not the client. The same holds for a very late alarm. */
+/* Only the time counts in which the session waits, or handles its client's frames. Otherwise the node is the
+ * bottleneck, and not the client. The same holds for a very late alarm. */
 static void congestion_sample_client(trp_dispatcher_t *d, trp_congestion_t *congestion, uint64_t ns,
                                      uint64_t taken)
 {

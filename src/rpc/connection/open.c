@@ -9,6 +9,7 @@
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "net/gateway/session/bytes_readable.h"
 #include "rpc/connection/state.h"
@@ -21,7 +22,8 @@
 #define CONNECTION_ANSWER_SIZE ((size_t)1024 * 1024) /* Headers, batches, descriptions. */
 
 /* A close waits for one-way calls until the socket has taken nothing for STALL. Once the endpoint has them all, only
- * their order is at stake, and the close waits until the endpoint has passed on none for ORDER. */
+ * their order is at stake, and the close waits until the endpoint has passed on none for ORDER. It waits no
+ * longer than STALL for that, or it would last as long as the work. */
 #define CONNECTION_STALL_NS (30 * TRP_NS_PER_S)
 #define CONNECTION_ORDER_NS (5 * TRP_NS_PER_S)
 #define CONNECTION_DISCARD_SIZE 16384u
@@ -148,6 +150,7 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
 {
     uint64_t last_size = UINT64_MAX;
     uint32_t last_notices = 0;
+    uint64_t end_ns = TRP_CLOCK_NEVER;
     uint64_t deadline = 0;
     for (;;) {
         const uint64_t now = trp_clock_now();
@@ -162,7 +165,10 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
             last_size = size;
             deadline = now + (size > 0 ? CONNECTION_STALL_NS : CONNECTION_ORDER_NS);
         }
-        if (is_confirmed || now >= deadline) {
+        if (size == 0) {
+            end_ns = trp_min(end_ns, now + CONNECTION_STALL_NS);
+        }
+        if (is_confirmed || now >= trp_min(deadline, end_ns)) {
             return;
         }
         trp_latch_t latch;

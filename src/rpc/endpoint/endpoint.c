@@ -248,11 +248,11 @@ static void session_refuse_call(troupe_actor_t *self, endpoint_session_t *sessio
         err = session_refuse(self, request->id, error,
                              is_unchecked ? "the endpoint could not check this client; try later"
                                           : "the endpoint doesn't let this client call");
-    } else if (is_unchecked) {
-        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_OVERLOAD, troupe_ref_none(),
-                     troupe_self(self), trp_rpc_shard_of(self->dispatcher)->rpc->request_type.id);
     } else {
-        err = error; /* Only the close can tell the client. */
+        trp_drop_new(self->dispatcher, TRP_MADE,
+                     is_unchecked ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED, troupe_ref_none(),
+                     troupe_self(self), trp_rpc_shard_of(self->dispatcher)->rpc->request_type.id);
+        err = is_unchecked ? TROUPE_OK : error; /* Only a close can tell the client. */
     }
     session->refusals += !is_unchecked;
     if (err != TROUPE_OK || session->refusals >= TROUPE_ENDPOINT_REFUSALS_MAX) {

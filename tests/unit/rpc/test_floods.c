@@ -256,7 +256,11 @@ static void a_close_waits_while_its_one_way_calls_move(void)
         REQUIRE_OK(troupe_proxy_send(&request));
     }
     troupe_proxy_close(&scene.client);
-    CHECK_GE_U64(atomic_load(&served), len - 3 * WINDOW_LEN);
+    scene.client = node_proxy(scene.node);
+    const troupe_request_t next = calc_request(scene.client, CALC_ADD, &(calc_pair_t){0, 0});
+    CHECK_OK(troupe_proxy_call(&next, NULL));
+    const uint64_t before = atomic_load(&served);
+    CHECK_EQ_U64(before, len);
     scene_end(&scene);
 }
 
