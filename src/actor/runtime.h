@@ -56,6 +56,7 @@ typedef struct trp_runtime_core {
     trp_names_t names;
     trp_throttles_t throttles;
     trp_budget_t budget;
+    _Atomic uint64_t client_penalty_until; /* See flow/client_pacing.h. It orders nothing. */
     trp_link_wait_t link_wait;
     trp_poll_t *_Atomic shared_poll; /* See trp_dispatcher_share_poll. */
     trp_event_hub_t *events;

@@ -8,7 +8,7 @@
  *     senders: wait              wait only above half of the mailbox     do not wait
  *
  * The two seconds let a healthy client survive a pause in a large burst. They do not apply to a short backlog, or dead
- * clients would hold a feed most of the time. Once a client has used them up, new backlogs on its dispatcher do not get
+ * clients would hold a feed most of the time. Once a client has used them up, new backlogs on its node do not get
  * them for a while. Otherwise clients could take turns, or reconnect.
  *
  * Thread rule: pure. */
@@ -31,7 +31,7 @@
 /* The state of one backlog. */
 typedef struct trp_client_pacing {
     uint64_t lag_ns;
-    uint64_t penalty_until; /* The end of the dispatcher's penalty when the backlog began. */
+    uint64_t penalty_until; /* The end of the node's penalty when the backlog began. */
 } trp_client_pacing_t;
 
 /* Adds a sample in which the client has delayed its session for `ns`, and the session has taken `taken` messages. The

@@ -247,7 +247,8 @@ static void congestion_sample_client(trp_dispatcher_t *d, trp_congestion_t *cong
                           congestion->controller.mean_size);
     if (trp_client_pacing_is_spent(&congestion->client) &&
         !trp_sources_is_empty(&congestion->sources)) {
-        trp_core(d)->flow.client_penalty_until = d->now + TRP_CLIENT_PENALTY_NS;
+        atomic_store_explicit(&trp_runtime_core(d->runtime)->client_penalty_until,
+                              d->now + TRP_CLIENT_PENALTY_NS, memory_order_relaxed);
     }
     if (congestion_is_left_behind(d, congestion)) {
         trp_sources_lift(d, &congestion->sources, false);
@@ -528,8 +529,9 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
     }
     if (!congestion->is_measured) {
         congestion->is_measured = true;
-        congestion->client =
-            (trp_client_pacing_t){.penalty_until = trp_core(d)->flow.client_penalty_until};
+        congestion->client = (trp_client_pacing_t){
+            .penalty_until = atomic_load_explicit(
+                &trp_runtime_core(d->runtime)->client_penalty_until, memory_order_relaxed)};
         const trp_controller_params_t params = congestion_params(d, cell);
         trp_controller_start(&congestion->controller, &params, congestion_backlog(cell), d->now);
         (void)congestion_take_freed(congestion);

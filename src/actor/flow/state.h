@@ -113,7 +113,6 @@ typedef struct trp_flow_control {
     /* congestion.c */
     uint32_t congested_len;
     trp_list_t congestions;
-    uint64_t client_penalty_until; /* See client_pacing.h. */
     /* scheduler/lap.c */
     uint64_t lap_at;    /* When the last lap of a dispatcher that is behind began. */
     uint64_t lap_taken; /* The count of taken messages at that time. */
