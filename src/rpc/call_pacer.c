@@ -120,7 +120,7 @@ trp_paced_call_t *trp_call_pacer_pop(trp_call_pacer_t *pacer, bool is_paced)
 {
     if (!is_paced) {
         trp_list_append(&pacer->ready, &pacer->blocked);
-    } else if (!trp_call_window_is_open(&pacer->servant.window)) {
+    } else if (!trp_call_pacer_has_room(pacer)) {
         return NULL;
     }
     while (!trp_list_is_empty(&pacer->ready)) {
@@ -154,9 +154,13 @@ static void queue_send_probe(trp_call_queue_t *queue, const trp_sent_call_t *cal
     trp_request_put(probe, &head);
     if (trp_call_window_is_open(&queue->window) &&
         call->send_probe(call->context, queue, probe, TRP_REQUEST_SIZE + head.headers_size)) {
-        queue->probes_ns[queue->window.probes] = trp_clock_now();
+        trp_call_pacer_t *pacer = queue->pacer;
+        const size_t size = queue != &pacer->servant ? pacer->unprobed_size : 0;
+        queue->probes[queue->window.probes] = (trp_probe_t){trp_clock_now(), size};
         trp_call_window_on_probe_sent(&queue->window);
-        queue->pacer->probes++;
+        pacer->probes++;
+        pacer->probed_size += size;
+        pacer->unprobed_size -= size;
     }
 }
 
@@ -166,6 +170,7 @@ static void key_count(trp_call_pacer_t *pacer, trp_dispatcher_t *d, const trp_se
     trp_call_queue_t *queue = key_find(pacer, call->key);
     trp_call_window_t *window = queue != NULL ? &queue->window : &pacer->sampler;
     (void)trp_call_window_on_call(window, call->frame.size, d->now);
+    pacer->unprobed_size += call->frame.size;
     if (queue != NULL) {
         if (trp_call_window_needs_probe(window)) {
             queue_send_probe(queue, call, true);
@@ -200,9 +205,10 @@ void trp_call_pacer_send_probes(trp_call_pacer_t *pacer, trp_dispatcher_t *d,
 void trp_call_pacer_end_probe(trp_call_queue_t *queue, bool is_answered)
 {
     trp_call_pacer_t *pacer = queue->pacer;
-    const uint64_t sent_ns = queue->probes_ns[0];
+    const uint64_t sent_ns = queue->probes[0].sent_ns;
     const uint64_t now_ns = trp_clock_now();
-    memmove(queue->probes_ns, queue->probes_ns + 1, sizeof(queue->probes_ns) - sizeof(uint64_t));
+    pacer->probed_size -= queue->probes[0].calls_size;
+    memmove(queue->probes, queue->probes + 1, sizeof(queue->probes) - sizeof(trp_probe_t));
     trp_call_window_on_probe_ended(&queue->window, is_answered, sent_ns, now_ns);
     pacer->probes--;
     if (queue != &pacer->servant) {

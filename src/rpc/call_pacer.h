@@ -13,6 +13,9 @@
  * that is behind keeps it, and any other loses it at once. The gap between two samples follows the window's rule: it is
  * at most 4 calls, and grows while the keys answer as quickly as their host.
  *
+ * Many keys may be behind at once, so the probes of keys together may stand for only TRP_CALL_PACER_SIZE_MAX bytes of
+ * calls. Then all calls wait.
+ *
  * The calls to one key keep their order. A key is the hash of its name, and 0 stands for none.
  *
  * Thread rule: the session's dispatcher. */
@@ -28,6 +31,7 @@
 #include "rpc/call_window.h"
 #include "rpc/frame.h"
 
+#define TRP_CALL_PACER_SIZE_MAX ((size_t)32 * 1024 * 1024)
 #define TRP_PROBE_SIZE_MAX (TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX)
 
 /* Part of the owner's record of a call. The owner may unlink a waiting call. */
@@ -36,11 +40,16 @@ typedef struct trp_paced_call {
     uint64_t key;
 } trp_paced_call_t;
 
+typedef struct trp_probe {
+    uint64_t sent_ns;
+    size_t calls_size; /* The one-way calls to keys that it stands for. */
+} trp_probe_t;
+
 /* A window, and the calls that wait for it, the oldest first. */
 typedef struct trp_call_queue {
     struct trp_call_pacer *pacer;
     trp_call_window_t window;
-    uint64_t probes_ns[TRP_CALL_WINDOW_PROBES]; /* When they were sent, the oldest first. */
+    trp_probe_t probes[TRP_CALL_WINDOW_PROBES]; /* The oldest first. */
     trp_list_t calls;
     trp_multimap_link_t by_key; /* Only a key's queue has these two. */
     trp_node_link_t link;
@@ -48,7 +57,9 @@ typedef struct trp_call_queue {
 
 typedef struct trp_call_pacer {
     trp_call_queue_t servant;
-    size_t probes; /* In flight, for all windows. */
+    size_t probes;        /* In flight, for all windows. */
+    size_t probed_size;   /* The sum of their `calls_size`. */
+    size_t unprobed_size; /* The one-way calls to keys since the last probe of a key. */
     trp_multimap_t by_key;
     /* The queue of a key is in one of these lists. */
     trp_list_t empty;
@@ -76,11 +87,16 @@ void trp_call_pacer_fini(trp_call_pacer_t *pacer);
 
 bool trp_call_pacer_holds_key(const trp_call_pacer_t *pacer, uint64_t key);
 
+static inline bool trp_call_pacer_has_room(const trp_call_pacer_t *pacer)
+{
+    return trp_call_window_is_open(&pacer->servant.window) &&
+           pacer->probed_size < TRP_CALL_PACER_SIZE_MAX;
+}
+
 /* Whether a new call may be sent at once. Otherwise it must be pushed. */
 static inline bool trp_call_pacer_is_open(const trp_call_pacer_t *pacer, uint64_t key)
 {
-    return trp_list_is_empty(&pacer->servant.calls) &&
-           trp_call_window_is_open(&pacer->servant.window) &&
+    return trp_list_is_empty(&pacer->servant.calls) && trp_call_pacer_has_room(pacer) &&
            (key == 0 || !trp_call_pacer_holds_key(pacer, key));
 }
 

@@ -24,6 +24,7 @@ typedef struct scene {
     trp_call_pacer_t pacer;
     call_t calls[CALLS_LEN];
     uint32_t calls_len;
+    size_t call_size;
     uint32_t made[KEYS_LEN + 1];
     uint32_t sent[KEYS_LEN + 1];
     trp_call_queue_t *probes[2 * (KEYS_LEN + 1)];
@@ -45,7 +46,7 @@ static void send_call(const call_t *call, bool is_paced)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     trp_request_put(frame, &(trp_request_t){.kind = TRP_REQUEST_CALL, .flags = TRP_REQUEST_ONEWAY});
-    const trp_sent_call_t sent = {trp_view_make(frame, sizeof(frame)), call->paced.key,
+    const trp_sent_call_t sent = {trp_view_make(frame, scene.call_size), call->paced.key,
                                   is_paced ? on_probe : NULL, NULL};
     CHECK_EQ_U64(call->number, scene.sent[call->paced.key]++);
     (void)trp_call_pacer_count(&scene.pacer, &scene.d, &sent);
@@ -94,6 +95,7 @@ static void end_probes_except_for(uint64_t key)
 static void begin(uint64_t seed)
 {
     memset(&scene, 0, sizeof(scene));
+    scene.call_size = TRP_REQUEST_SIZE;
     trp_random_seed(&scene.d.random, seed);
     trp_call_pacer_init(&scene.pacer);
 }
@@ -140,6 +142,25 @@ static void the_calls_to_a_key_keep_their_order_however_probes_end(void)
     }
 }
 
+/* The pacer reads only the head of a call. */
+static void the_calls_to_all_busy_keys_have_one_bound(void)
+{
+    begin(1);
+    scene.call_size = TRP_CALL_PACER_SIZE_MAX / 8;
+    for (uint64_t key = 1; key <= KEYS_LEN; key++) {
+        make_call(key);
+    }
+    for (uint32_t i = 0; i < scene.probes_len; i++) {
+        while (i < scene.probes_len && scene.probes[i] == &scene.pacer.servant) {
+            end_probe(i);
+        }
+    }
+    CHECK_EQ_U64(scene.sent[8], 1);
+    CHECK_EQ_U64(scene.sent[9], 0);
+    end_probes_except_for(UINT64_MAX);
+    finish();
+}
+
 static void no_call_is_lost_without_memory(void)
 {
     for (uint64_t len = 0, failures = 1; failures > 0; len++) {
@@ -157,6 +178,7 @@ static void no_call_is_lost_without_memory(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_busy_key_gets_few_calls_and_holds_up_no_other),
     CHECK_CASE(the_calls_to_a_key_keep_their_order_however_probes_end),
+    CHECK_CASE(the_calls_to_all_busy_keys_have_one_bound),
     CHECK_CASE(no_call_is_lost_without_memory),
 };
 
