@@ -15,6 +15,7 @@ import struct
 import subprocess
 import sys
 import tempfile
+import time
 from typing import Iterator
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
@@ -209,6 +210,18 @@ def a_rolling_restart_fails_no_call(kind: str, is_tcp: bool) -> None:
                 assert hubs[index] in places_of_new_clients(), "nginx avoids the node"
 
 
+def a_client_behind_an_http_proxy_hears_of_a_drain_before_the_close() -> None:
+    """The proxy would reset a client that is still writing, which would then miss the notice."""
+    with node() as gate, Client(gate.address).open("/", {"X-Forwarded-For": "192.0.2.1"}) as client:
+        client.call("test:echo")
+        begin = time.monotonic()
+        gate.stop()
+        check((client.event()["action"], client.closed()), ("@drain", 1001))
+        assert time.monotonic() - begin > 0.9
+        client.close()
+        gate.code = gate.process.wait()
+
+
 def a_rolling_restart_behind_nginx_with_http() -> None:
     a_rolling_restart_fails_no_call("nginx", False)
 
@@ -314,6 +327,7 @@ if __name__ == "__main__":
         haproxy_with_version_2_and_tls, a_rolling_restart_behind_nginx_with_http,
         a_rolling_restart_behind_nginx_with_tcp, a_rolling_restart_behind_haproxy_with_http,
         a_rolling_restart_behind_haproxy_with_tcp, each_form_of_the_proxy_header_is_read,
+        a_client_behind_an_http_proxy_hears_of_a_drain_before_the_close,
         a_trusted_proxy_must_send_a_good_header_and_nobody_else_may,
         the_client_is_the_last_forwarded_address_that_is_no_proxy,
         an_address_at_its_limit_still_gets_health_checks_within_a_bound, a_wrong_list_is_refused_and_named,

@@ -60,12 +60,17 @@ static bool session_has_more(const trp_gateway_session_t *session)
 }
 
 /* Whether the actor still has asks, owed replies or mail. Mail counts only briefly, because others may keep sending,
- * and the poison queues behind it anyway. A held actor ends when it is released. */
+ * and the poison queues behind it anyway. A held actor ends when it is released.
+ *
+ * An HTTP proxy closes both sides at our end of output, and resets a client that is still writing. That client would
+ * lose its last input, so it gets the same brief time to hear of the drain first. */
 static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
+    const bool is_warning =
+        session->is_forwarded && session->tells_drain && !drain_is_late(session->source);
     return trp_cell_has_asks(cell) || session->is_owing ||
-           (cell->head != NULL && session->shard->d->now < session->drain_limit);
+           ((cell->head != NULL || is_warning) && session->shard->d->now < session->drain_limit);
 }
 
 static void session_stop_reading(trp_gateway_session_t *session)
