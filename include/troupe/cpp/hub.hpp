@@ -104,15 +104,15 @@ private:
         troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
         options.context = reinterpret_cast<void *>(authenticate);
         options.authenticate = [](troupe_hub_request_t *request) noexcept {
-            const auto decide = [&] {
+            if (request->data.size == 0) {
+                return TROUPE_OK;
+            }
+            return detail::guard(troupe_actor_node(request->self), [&] {
                 const auto found = reinterpret_cast<decltype(authenticate)>(request->context)(
                     {request->data.data, request->data.size});
                 check(found ? admit(request, *found)
                             : troupe_hub_reject(request, "refused", troupe_hub_no_data()));
-            };
-            return request->data.size == 0
-                       ? TROUPE_OK
-                       : detail::guard(troupe_actor_node(request->self), decide);
+            });
         };
         return options;
     }
