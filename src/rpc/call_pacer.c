@@ -156,7 +156,7 @@ static void queue_send_probe(trp_call_queue_t *queue, const trp_sent_call_t *cal
         call->send_probe(call->context, queue, probe, TRP_REQUEST_SIZE + head.headers_size)) {
         trp_call_pacer_t *pacer = queue->pacer;
         const size_t size = queue != &pacer->servant ? pacer->unprobed_size : 0;
-        queue->probes[queue->window.probes] = (trp_probe_t){trp_clock_now(), size};
+        queue->probes[queue->window.probes] = (trp_call_probe_t){trp_clock_now(), size};
         trp_call_window_on_probe_sent(&queue->window);
         pacer->probes++;
         pacer->probed_size += size;
@@ -208,7 +208,7 @@ void trp_call_pacer_end_probe(trp_call_queue_t *queue, bool is_answered)
     const uint64_t sent_ns = queue->probes[0].sent_ns;
     const uint64_t now_ns = trp_clock_now();
     pacer->probed_size -= queue->probes[0].calls_size;
-    memmove(queue->probes, queue->probes + 1, sizeof(queue->probes) - sizeof(trp_probe_t));
+    memmove(queue->probes, queue->probes + 1, sizeof(queue->probes) - sizeof(trp_call_probe_t));
     trp_call_window_on_probe_ended(&queue->window, is_answered, sent_ns, now_ns);
     pacer->probes--;
     if (queue != &pacer->servant) {

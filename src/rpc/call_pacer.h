@@ -40,16 +40,16 @@ typedef struct trp_paced_call {
     uint64_t key;
 } trp_paced_call_t;
 
-typedef struct trp_probe {
+typedef struct trp_call_probe {
     uint64_t sent_ns;
     size_t calls_size; /* The one-way calls to keys that it stands for. */
-} trp_probe_t;
+} trp_call_probe_t;
 
 /* A window, and the calls that wait for it, the oldest first. */
 typedef struct trp_call_queue {
     struct trp_call_pacer *pacer;
     trp_call_window_t window;
-    trp_probe_t probes[TRP_CALL_WINDOW_PROBES]; /* The oldest first. */
+    trp_call_probe_t probes[TRP_CALL_WINDOW_PROBES]; /* The oldest first. */
     trp_list_t calls;
     trp_multimap_link_t by_key; /* Only a key's queue has these two. */
     trp_node_link_t link;
