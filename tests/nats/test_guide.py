@@ -73,7 +73,7 @@ def check_guide(suffix):
 
 def check_streams(suffix):
     command = build("manage." + suffix, pathlib.Path(HERE, "programs", "manage." + suffix).read_text())
-    for server in jetstream_server(), Node(f"--store.url={scratch_file()}.db"):
+    for server in jetstream_server(), Node(f"--store.url={scratch_file()}.db", allow_delete="true"):
         equal(subprocess.check_output([*command, f"127.0.0.1:{server.port}"], text=True, timeout=WAIT_S).splitlines(),
               ["state 1 1", f"name {suffix}", f"listed {suffix} 1", "deleted"])
 

@@ -175,6 +175,13 @@ def test_a_deleted_consumer_ends_its_pulls_and_can_begin_again(owner, edge):
     equal(tries(worker.create().next()), ("a", 1))
 
 
+def test_a_consumer_is_not_deleted_by_default(*_):
+    """Libraries ask for that when a worker unsubscribes, and programs for release 0.4.0 rely on the refusal."""
+    worker = Worker(Node(f"--store.url={scratch_file()}.db"), "kept").create("a")
+    assert "nats.allow_delete" in worker.api("CONSUMER.DELETE.kept.c")["error"]["description"]
+    equal(worker.state()["num_pending"], 1)
+
+
 def test_lists_and_deletions_follow_the_rights(*_):
     users = {"old": ("publish >\nconsume >", "abc"), "none": ("", ""), "writer": ("publish troupe.append.a", "a"),
              "reader": ("consume >\ndeny-consume b\ndeny-publish $JS.API.STREAM.*.c", "a"),
@@ -524,8 +531,8 @@ def test_the_counts_balance(*nodes):
 
 
 def cluster():
-    owner = Node(f"--store.url={scratch_file()}.db", program=ACTORS, seed=True)
-    return owner, Node(seed=owner)
+    owner = Node(f"--store.url={scratch_file()}.db", program=ACTORS, seed=True, allow_delete="true")
+    return owner, Node(seed=owner, allow_delete="true")
 
 
 run(globals(), cluster)

@@ -857,6 +857,13 @@ bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_messag
         jetstream_refuse(client, message, request.call, TROUPE_EPERM, reason);
         return true;
     }
+    /* Libraries delete a consumer when its worker unsubscribes, so nobody has that right by default. */
+    if (request.call == TRP_JS_CONSUMER_DELETE && client->user == NULL &&
+        !client->nats->options.settings->nats_allow_delete) {
+        jetstream_refuse(client, message, request.call, TROUPE_EINVAL,
+                         "deleting a consumer needs the option nats.allow_delete");
+        return true;
+    }
     if (client->is_stopping && request.call != TRP_JS_ACK) {
         return true;
     }

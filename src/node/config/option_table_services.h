@@ -76,6 +76,8 @@
       "Clients begin with the TLS handshake, instead of waiting for INFO.")                        \
     X("nats.stall_ms", U32, node.nats_stall_ms, "10000", 100, 30000, "",                           \
       "A client that is 1 MiB behind and reads nothing for so long is disconnected.")              \
+    X("nats.allow_delete", BOOL, node.nats_allow_delete, "false", 0, 1, "",                        \
+      "Without a users file: every client may delete consumers of durable topics.")                \
     X("nats.unbounded_pacing", BOOL, node.nats_unbounded_pacing, "false", 0, 1, "",                \
       "For trusted clients: a slow one slows its publishers for as long as it reads at all.")      \
     X("nats.lame_duck_ms", U32, node.nats_lame_duck_ms, "500", 1, TRP_OPTION_MS_MAX, "",           \
