@@ -111,8 +111,8 @@ _Static_assert(
     "senders would wait for the ack timer, because the receiver keeps too much credit back");
 /* Bytes of bulk chunks under way to a peer. */
 #define TRP_LINK_BULK_WINDOW (1024u * 1024u)
-/* The same with large chunks. They are used while the peer releases TRP_LINK_BULK_WINDOW within that time: on a slower
- * lane, credit for them would come so rarely that the peer could seem stalled. */
+/* The same with large chunks. They are used if the peer has last released TRP_LINK_BULK_WINDOW within that time: on a
+ * slower lane, credit for them would come so rarely that the peer could seem stalled. */
 #define TRP_LINK_LARGE_BULK_WINDOW(chunk_size) (4u * (chunk_size))
 #define TRP_LINK_BULK_FAST_MS 50u
 /* The chunk credit at which an ack is due, and the most bodies that can be completed before that. */

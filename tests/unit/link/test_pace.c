@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "net/link/peer/credit.h"
+#include "net/link/send/transmit.h"
 #include "puppeteer.h"
 #include "scene.h"
 
@@ -69,6 +70,49 @@ static void an_older_peer_gets_only_small_chunks(void)
     CHECK_EQ_U64(largest_chunk(TRP_LINK_CAP_LARGE_CHUNKS), TRP_LINK_CHUNK_SIZE);
 }
 
+/* Sends a body to a peer without sockets. Its acks come `step_ms` apart, whenever one is due. Returns the verdict. */
+static bool is_fast_after_body(trp_peer_t *peer, uint64_t pause_ms, uint64_t size, uint64_t step_ms)
+{
+    trp_link_t *link = peer->link;
+    trp_session_t *session = &peer->session;
+    link->now += trp_clock_from_ms(pause_ms);
+    trp_credit_before_chunks(link, session);
+    session->bulk_sent += size;
+    while (session->bulk_sent - session->bulk_released >= TRP_LINK_BULK_ACK_SIZE) {
+        const trp_link_ack_t ack = {.bulk_released =
+                                        session->bulk_released + TRP_LINK_BULK_ACK_SIZE};
+        link->now += trp_clock_from_ms(step_ms);
+        CHECK_OK(trp_credit_on_ack(link, peer, &ack));
+    }
+    return session->is_bulk_fast;
+}
+
+static void only_a_slow_lap_ends_large_chunks(void)
+{
+    static trp_link_t link;
+    const uint64_t image_size = 640u * 480u * 3u; /* Its end waits for the next image's ack. */
+    trp_list_init(&link.transmit);
+    trp_peer_t *peer = trp_peer_new(&link, PEER, 1);
+    REQUIRE(peer != NULL);
+    CHECK(!is_fast_after_body(peer, 1000, image_size, 1));
+    for (int i = 0; i < 10; i++) {
+        CHECK(is_fast_after_body(peer, 1000, image_size, 1));
+    }
+    CHECK(!is_fast_after_body(peer, 1000, image_size, TRP_LINK_BULK_FAST_MS / 2));
+    /* A timed ack for a small body says nothing about the lane's speed. */
+    for (int i = 0; i < 100; i++) {
+        trp_credit_before_chunks(&link, &peer->session);
+        const trp_link_ack_t ack = {.bulk_released = peer->session.bulk_sent + 1000};
+        peer->session.bulk_sent = ack.bulk_released;
+        CHECK_OK(trp_credit_on_ack(&link, peer, &ack));
+        peer->session.bulk_sent += 2u * TRP_LINK_CHUNK_SIZE;
+    }
+    CHECK(!peer->session.is_bulk_fast);
+    CHECK(is_fast_after_body(peer, 1000, 3 * image_size, 1));
+    trp_transmit_remove(peer);
+    trp_peer_unref(&peer);
+}
+
 /* The mark of a peer with that window, after a ping that has taken at least that long. */
 static uint64_t mark_after_ping(uint64_t window, uint64_t rtt_us)
 {
@@ -97,6 +141,7 @@ static void only_senders_to_a_near_peer_are_parked_at_half_its_window(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_fast_peer_gets_large_chunks),
     CHECK_CASE(an_older_peer_gets_only_small_chunks),
+    CHECK_CASE(only_a_slow_lap_ends_large_chunks),
     CHECK_CASE(only_senders_to_a_near_peer_are_parked_at_half_its_window),
 };
 

@@ -550,16 +550,22 @@ static void credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
     }
 }
 
+/* A lap counts only the waits for acks that were due. Pauses and timed acks say nothing about the lane's speed. */
 static void credit_grant_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t released)
 {
     trp_session_t *session = &peer->session;
-    const uint64_t fast_ns = trp_clock_from_ms(TRP_LINK_BULK_FAST_MS);
-    session->bulk_released = released;
-    if (released - session->lap_released >= TRP_LINK_BULK_WINDOW) {
-        session->bulk_fast_ns = link->now - session->lap_ns < fast_ns ? link->now + fast_ns : 0;
-        session->lap_released = released;
-        session->lap_ns = link->now;
+    if (trp_credit_is_bulk_ack_due(session)) {
+        session->lap_size += released - session->bulk_released;
+        session->lap_ns += link->now - session->bulk_due_ns;
     }
+    const bool is_slow = session->lap_ns >= trp_clock_from_ms(TRP_LINK_BULK_FAST_MS);
+    if (is_slow || session->lap_size >= TRP_LINK_BULK_WINDOW) {
+        session->is_bulk_fast = !is_slow;
+        session->lap_size = 0;
+        session->lap_ns = 0;
+    }
+    session->bulk_due_ns = link->now;
+    session->bulk_released = released;
     credit_moves(link, peer, TRP_PARK_BULK);
 }
 

@@ -198,4 +198,18 @@ void trp_credit_dequeue(trp_peer_t *peer, trp_park_t wait, uint64_t size);
 /* Resumes parked senders if there is space again, or if waiting is pointless. */
 void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer);
 
+/* Whether so many chunks are outstanding that the peer acknowledges them on arrival, and not by its timer. */
+static inline bool trp_credit_is_bulk_ack_due(const trp_session_t *session)
+{
+    return session->bulk_sent - session->bulk_released >= TRP_LINK_BULK_ACK_SIZE;
+}
+
+/* Call it before chunks are sent, so that a pause does not count as the lane's time. */
+static inline void trp_credit_before_chunks(const trp_link_t *link, trp_session_t *session)
+{
+    if (!trp_credit_is_bulk_ack_due(session)) {
+        session->bulk_due_ns = link->now;
+    }
+}
+
 #endif

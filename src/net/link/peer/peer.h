@@ -101,12 +101,12 @@ typedef struct trp_session {
     uint64_t window;         /* Bytes that the peer grants. */
     uint64_t sent, released; /* Frame bytes sent, and released by the peer. */
     uint64_t bulk_sent, bulk_released;
-    uint64_t lap_released,
-        lap_ns;            /* `bulk_released` and the time when its last window was complete. */
-    uint64_t bulk_fast_ns; /* Until then the bulk lane counts as fast. */
-    bool keeps_bulk;       /* The peer withholds chunk credit because of a backlog. */
-    uint64_t heard_ns;     /* When the last frame came on the control lane. */
-    int control_fd;        /* The connection on which that frame came. */
+    uint64_t lap_size, lap_ns; /* The bulk lane's current lap: bytes released, and time taken. */
+    uint64_t bulk_due_ns;      /* Since then an ack for chunks is due, if one is. */
+    bool is_bulk_fast;         /* The verdict of the last lap. */
+    bool keeps_bulk;           /* The peer withholds chunk credit because of a backlog. */
+    uint64_t heard_ns;         /* When the last frame came on the control lane. */
+    int control_fd;            /* The connection on which that frame came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
     uint64_t tcp_acked[TRP_PARK_LEN]; /* On the data lanes, at the last check for a stall. */
     uint64_t slow_ns[TRP_PARK_LEN];   /* How far a slow link has advanced `credit_ns`. */

@@ -46,8 +46,7 @@ void trp_bulk_lane_push(trp_link_t *link, trp_bulk_out_t *out)
 /* With keys, an I/O thread of ZeroMQ would hold up its other lanes while it encrypts a large chunk. */
 static bool bulk_lane_takes_large_chunks(const trp_link_t *link, trp_peer_t *peer)
 {
-    return link->now < peer->session.bulk_fast_ns && !link->has_curve &&
-           atomic_load(&peer->takes_large_chunks);
+    return peer->session.is_bulk_fast && !link->has_curve && atomic_load(&peer->takes_large_chunks);
 }
 
 /* Sends up to BULK_LANE_TURNS chunks, as credit allows. */

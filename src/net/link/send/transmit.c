@@ -234,6 +234,7 @@ bool trp_transmit_run(trp_link_t *link)
             if (trp_direct_is_used(peer)) {
                 trp_direct_write(link, peer);
             }
+            trp_credit_before_chunks(link, &peer->session);
             trp_bulk_lane_transmit(link, peer);
         }
     }
