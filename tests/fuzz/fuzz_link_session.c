@@ -261,7 +261,8 @@ static void fuzz_send_bulk(size_t size)
     trp_body_t *body = trp_body_new(runtime->depot, size + 1, false);
     must(out != NULL && body != NULL);
     uint64_t id = atomic_fetch_add(&peer->bulk_next, 1);
-    *out = (trp_bulk_out_t){{NULL, TRP_WORK_ITEM_BULK}, NULL, trp_peer_ref(peer), body, id, 0};
+    *out = (trp_bulk_out_t){
+        .item = {NULL, TRP_WORK_ITEM_BULK}, .peer = trp_peer_ref(peer), .body = body, .id = id};
     atomic_fetch_add(&peer->bulk_outstanding, body->size);
     trp_bulk_lane_push(fuzzed, out);
 }

@@ -150,7 +150,7 @@ struct troupe_body {
     };
     union {
         void *object;
-        size_t headers_size; /* Bytes only: a publish's headers, which follow in `data`. */
+        size_t headers_size; /* Bytes only: a publish's headers, which are last in `data`. */
     };
     void (*release)(void *context); /* Releases `external`. May be NULL. */
     union {
@@ -175,9 +175,11 @@ static inline trp_view_t trp_body_headers(const trp_body_t *body)
     if (body->has_headers) {
         return trp_view_make(body->data + sizeof(uint16_t), trp_load_le16(body->data));
     }
-    return body->is_object || body->headers_size == 0
-               ? trp_view_make(NULL, 0)
-               : trp_view_make(body->data + body->size, body->headers_size);
+    if (body->is_object || body->headers_size == 0) {
+        return trp_view_make(NULL, 0);
+    }
+    return trp_view_make(body->external != NULL ? body->data : body->data + body->size,
+                         body->headers_size);
 }
 
 /* The bytes that a body counts for in a mailbox. An object's `size` is 0. */
@@ -201,7 +203,9 @@ trp_body_t *trp_body_with_headers(trp_depot_t *depot, uint16_t type, trp_view_t 
 /* The same for more than TRP_POOL_BLOCK_MAX bytes that are stored elsewhere. They still count towards the ceiling.
  * `data` gets `own_size` bytes for use by `release`. Also NULL while the node has a backlog: copy the bytes then. */
 trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size);
-/* The same with a copy of a user message's bytes. */
+/* A body that refers to the first `size` bytes of `whole`, and has a copy of the headers. NULL at the ceiling. */
+trp_body_t *trp_body_slice(trp_body_t *whole, uint16_t type, size_t size, trp_view_t headers);
+/* A body with a copy of a user message's bytes. NULL at the ceiling. */
 trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size);
 /* Attaches an object to an empty body, and charges its weight. The caller owns the object until it
  * sets `free_object`. Returns false at the memory limit, and then changes nothing. */

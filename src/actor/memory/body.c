@@ -55,6 +55,33 @@ trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t o
     return body;
 }
 
+static void body_release_whole(void *whole)
+{
+    trp_body_unref(whole);
+}
+
+trp_body_t *trp_body_slice(trp_body_t *whole, uint16_t type, size_t size, trp_view_t headers)
+{
+    TRP_ASSERT(size <= whole->size && sizeof(trp_body_t) + headers.size <= TRP_POOL_BLOCK_MAX);
+    trp_body_t *body = trp_body_new(whole->depot, headers.size, false);
+    if (body != NULL) {
+        body->type = type;
+        body->size = size;
+        body->headers_size = headers.size;
+        body->external = trp_body_bytes(whole);
+        body->release = body_release_whole;
+        body->release_context = trp_body_ref(whole);
+        trp_copy(body->data, headers.data, headers.size);
+    }
+    return body;
+}
+
+/* Returns the body that is charged for the bytes. */
+static trp_body_t *body_whole(trp_body_t *body)
+{
+    return body->release == body_release_whole ? body->release_context : body;
+}
+
 bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)
 {
     TRP_ASSERT(body->size == 0 && !body->is_object);
@@ -70,6 +97,7 @@ bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)
 
 bool trp_body_enter_output(trp_body_t *body)
 {
+    body = body_whole(body);
     bool is_first = atomic_fetch_add_explicit(&body->clients, 1, memory_order_relaxed) == 0;
     if (is_first) {
         trp_depot_count_output(body->depot, body->charge);
@@ -79,6 +107,7 @@ bool trp_body_enter_output(trp_body_t *body)
 
 void trp_body_leave_output(trp_body_t *body)
 {
+    body = body_whole(body);
     /* Release and acquire: the subtraction must follow the first client's addition. */
     if (atomic_fetch_sub_explicit(&body->clients, 1, memory_order_acq_rel) == 1) {
         trp_depot_count_output(body->depot, 0 - body->charge);

@@ -87,7 +87,20 @@ static troupe_drop_t incoming_body(trp_outbox_t *outbox, const trp_envelope_in_t
                : TROUPE_DROP_LEN;
 }
 
-/* The same for a body that ends in headers. */
+/* Returns a slice of a large body of plain bytes that arrived with headers behind them. NULL: they must be copied. */
+static trp_body_t *incoming_slice(const trp_outbox_t *outbox, const trp_envelope_in_t *whole,
+                                  size_t size, trp_view_t headers)
+{
+    if (whole->shared == NULL || size <= TRP_LINK_ORDINARY_SIZE_MAX) {
+        return NULL;
+    }
+    const uint16_t id = whole->envelope->type;
+    const trp_type_t *type = trp_types_at(outbox->d->types, id);
+    return type != NULL && type->decode == NULL ? trp_body_slice(whole->shared, id, size, headers)
+                                                : NULL;
+}
+
+/* As incoming_body, for a body that ends in headers. */
 static troupe_drop_t incoming_body_with_headers(trp_outbox_t *outbox,
                                                 const trp_envelope_in_t *whole,
                                                 trp_body_t **ret_body)
@@ -105,6 +118,11 @@ static troupe_drop_t incoming_body_with_headers(trp_outbox_t *outbox,
     if (!is_object && !trp_types_fits(outbox->d->types, (troupe_type_t){whole->envelope->type},
                                       incoming.body.size)) {
         return incoming_body(outbox, &incoming, ret_body); /* A drop. */
+    }
+    *ret_body = incoming_slice(outbox, whole, incoming.body.size,
+                               trp_view_make(whole->body.data + incoming.body.size, size));
+    if (*ret_body != NULL) {
+        return TROUPE_DROP_LEN;
     }
     troupe_drop_t reason = incoming_copy(outbox->d, whole->envelope->type, whole->body, ret_body);
     if (reason == TROUPE_DROP_LEN) {
@@ -170,10 +188,15 @@ static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
     trp_envelope_in_t incoming = *whole;
     trp_link_topic_in_t in = trp_envelope_in_topic(whole);
     bool is_sound = true;
+    trp_body_t *slice = NULL;
     if (TRP_UNLIKELY((in.route & (TRP_LINK_ROUTE_TRAILER | TRP_LINK_ROUTE_NO_TRAILER)) ==
                      TRP_LINK_ROUTE_TRAILER)) {
         is_sound = trp_wire_take_trailer(&incoming.body, &in.trailer) || incoming.is_lost;
-        incoming.shared = NULL;
+        slice = incoming_slice(outbox, whole, incoming.body.size, in.trailer.headers);
+        if (slice != NULL) {
+            in.trailer.headers.size = 0; /* The slice has them. */
+        }
+        incoming.shared = slice;
         in.body = incoming.body;
         in.route &= (uint8_t)~TRP_LINK_ROUTE_TRAILER;
     }
@@ -186,6 +209,7 @@ static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
     const trp_link_topic_hooks_t *hooks = &outbox->link->topics;
     bool is_seen = hooks->deliver(hooks->context, outbox->d, &in);
     trp_body_unref(body);
+    troupe_body_unref(&slice);
     return is_seen;
 }
 

@@ -38,27 +38,29 @@ void trp_bulk_queue_push(trp_bulk_queue_t *queue, trp_bulk_out_t *out)
 static trp_bulk_out_t *bulk_queue_turn(trp_bulk_queue_t *queue)
 {
     trp_bulk_out_t *open = queue->first;
-    while (open != NULL && (open->offset == 0 || open->offset == open->body->size)) {
+    while (open != NULL && (open->offset == 0 || open->offset == trp_bulk_out_size(open))) {
         open = open->next;
     }
     queue->extra_size = open != NULL ? queue->extra_size : 0;
-    const uint64_t extra_max = open != NULL ? BULK_EXTRA_SIZE + open->body->size / 4 : UINT64_MAX;
+    const uint64_t extra_max =
+        open != NULL ? BULK_EXTRA_SIZE + trp_bulk_out_size(open) / 4 : UINT64_MAX;
     trp_bulk_out_t *found = NULL;
     bool is_after = queue->turn == NULL || open == NULL;
     uint32_t turns = 0;
     for (trp_bulk_out_t *out = queue->first; out != NULL && turns < TRP_BULK_TURNS_MAX;
          out = out->next) {
-        const bool may_send = out->offset > 0 ? out->offset < out->body->size
-                                              : queue->extra_size + out->body->size <= extra_max;
+        const bool may_send = out->offset > 0
+                                  ? out->offset < trp_bulk_out_size(out)
+                                  : queue->extra_size + trp_bulk_out_size(out) <= extra_max;
         found = may_send && (is_after || found == NULL) ? out : found;
         if (may_send && is_after) {
             break;
         }
-        turns += out->offset < out->body->size ? 1 : 0;
+        turns += out->offset < trp_bulk_out_size(out) ? 1 : 0;
         is_after = is_after || out == queue->turn;
     }
     queue->extra_size +=
-        open != NULL && found != NULL && found->offset == 0 ? found->body->size : 0;
+        open != NULL && found != NULL && found->offset == 0 ? trp_bulk_out_size(found) : 0;
     return found;
 }
 
@@ -78,9 +80,13 @@ bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_ou
     if (out == NULL) {
         return false;
     }
-    uint64_t left = out->body->size - out->offset;
+    /* A chunk with a part of the tail is copied, so it gets as little of the body as possible. */
+    const uint64_t cut = out->body->size - out->body->size % TRP_LINK_CHUNK_SIZE;
+    const uint64_t end = out->tail.size > 0 && out->offset < cut ? cut : trp_bulk_out_size(out);
+    const uint64_t left = end - out->offset;
     uint32_t size = left < size_max ? (uint32_t)left : size_max;
-    *ret_chunk = (trp_chunk_t){out->id, out->body->size, out->offset, bulk_queue_floor(queue)};
+    *ret_chunk =
+        (trp_chunk_t){out->id, trp_bulk_out_size(out), out->offset, bulk_queue_floor(queue)};
     *ret_bulk = out;
     *ret_size = size;
     out->offset += size;

@@ -34,7 +34,14 @@ typedef struct trp_bulk_out {
     trp_body_t *body; /* Encoded bytes. Reference. */
     uint64_t id;
     uint64_t offset; /* Where the next chunk starts on this session. */
+    trp_view_t tail; /* Headers or a trailer, sent after the body. Allocated with this struct. */
 } trp_bulk_out_t;
+
+/* The size that the peer receives. */
+static inline uint64_t trp_bulk_out_size(const trp_bulk_out_t *out)
+{
+    return out->body->size + out->tail.size;
+}
 
 /* Bodies not yet confirmed, oldest first. */
 typedef struct trp_bulk_queue {

@@ -24,7 +24,7 @@
 
 static void bulk_lane_free(trp_peer_t *peer, trp_bulk_out_t *out)
 {
-    trp_credit_dequeue(peer, TRP_PARK_BULK, out->body->size);
+    trp_credit_dequeue(peer, TRP_PARK_BULK, trp_bulk_out_size(out));
     trp_body_unref(out->body);
     trp_peer_unref(&out->peer);
     trp_free(out);
@@ -80,7 +80,7 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
             session->credit_ns[TRP_PARK_BULK] = link->now; /* The stall timeout starts now. */
         }
         session->bulk_sent += size;
-        if (!trp_socket_send_chunk(socket, &chunk, out->body, size)) {
+        if (!trp_socket_send_chunk(socket, &chunk, out, size)) {
             trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the bulk connection was lost");
             return;
         }

@@ -168,12 +168,15 @@ static inline bool send_admit(trp_outbox_t *outbox, trp_out_t *out, const trp_ou
 typedef struct send_bytes {
     trp_view_t view;
     trp_body_t *body; /* Reference to the bytes' owner; NULL if the caller owns them. */
+    /* These follow a large body, which is not copied for them. */
+    const trp_link_trailer_t *trailer;
+    trp_view_t headers;
 } send_bytes_t;
 
 static troupe_drop_t send_gather(trp_outbox_t *outbox, const trp_outgoing_t *what,
                                  send_bytes_t *bytes)
 {
-    *bytes = (send_bytes_t){trp_view_make(what->data, what->size), NULL};
+    *bytes = (send_bytes_t){.view = trp_view_make(what->data, what->size)};
     if (what->shared != NULL) {
         if (what->shared->is_object) {
             troupe_drop_t reason = send_encode(outbox, what->shared, &bytes->body);
@@ -202,19 +205,33 @@ static trp_body_t *send_bulk_body(trp_outbox_t *outbox, const send_bytes_t *byte
 static troupe_drop_t send_bulk(trp_outbox_t *outbox, trp_out_t *out, const send_bytes_t *bytes,
                                uint8_t standin[TRP_WIRE_STANDIN_SIZE])
 {
+    const size_t tail_size =
+        bytes->trailer != NULL ? trp_wire_trailer_size(bytes->trailer) : bytes->headers.size;
+    const size_t size = bytes->view.size + tail_size;
+    if (size > TROUPE_BULK_SIZE_MAX) {
+        return TROUPE_DROP_OVERSIZE;
+    }
     trp_body_t *body = send_bulk_body(outbox, bytes);
-    trp_bulk_out_t *bulk = trp_alloc(sizeof(*bulk));
+    trp_bulk_out_t *bulk = trp_alloc(sizeof(*bulk) + tail_size);
     if (bulk == NULL || body == NULL) {
         trp_body_unref(body);
         trp_free(bulk);
         return TROUPE_DROP_OVERLOAD;
     }
+    uint8_t *tail = (uint8_t *)(bulk + 1);
+    if (bytes->trailer != NULL) {
+        trp_wire_put_with_trailer(tail, trp_view_make(NULL, 0), bytes->trailer);
+    } else {
+        trp_copy(tail, bytes->headers.data, tail_size);
+    }
     uint64_t id = atomic_fetch_add_explicit(&out->peer->bulk_next, 1, memory_order_relaxed);
-    *bulk =
-        (trp_bulk_out_t){{NULL, TRP_WORK_ITEM_BULK}, NULL, trp_peer_ref(out->peer), body, id, 0};
-    trp_standin_t what = {id, body->size};
-    trp_wire_put_standin(standin, &what);
-    atomic_fetch_add_explicit(&out->peer->bulk_outstanding, body->size, memory_order_relaxed);
+    *bulk = (trp_bulk_out_t){.item = {NULL, TRP_WORK_ITEM_BULK},
+                             .peer = trp_peer_ref(out->peer),
+                             .body = body,
+                             .id = id,
+                             .tail = trp_view_make(tail, tail_size)};
+    trp_wire_put_standin(standin, &(trp_standin_t){id, size});
+    atomic_fetch_add_explicit(&out->peer->bulk_outstanding, size, memory_order_relaxed);
     trp_work_queue_push(&outbox->link->work_queue, &bulk->item);
     return TROUPE_DROP_LEN;
 }
@@ -264,9 +281,18 @@ static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
         atomic_load(&out->peer->takes_requests)) {
         envelope->flags |= TRP_ENVELOPE_TOKEN;
         envelope->token = size;
-        bytes->view.size += size;
-        troupe_body_unref(&bytes->body);
+        if (bytes->view.size > TRP_LINK_ORDINARY_SIZE_MAX) {
+            bytes->headers = trp_body_headers(bytes->body);
+        } else {
+            bytes->view.size += size;
+            troupe_body_unref(&bytes->body);
+        }
     }
+}
+
+static inline bool send_has_trailer(const trp_link_publish_t *publish)
+{
+    return publish->trailer.keys.size + publish->trailer.headers.size > 0;
 }
 
 /* Writes the definitions and the envelope into the open frame. Cannot fail. */
@@ -310,6 +336,10 @@ static TRP_NOINLINE troupe_drop_t send_any(trp_outbox_t *outbox, trp_out_t *out,
     uint8_t standin[TRP_WIRE_STANDIN_SIZE];
     trp_view_t body = bytes.view;
     if (bytes.view.size > TRP_LINK_ORDINARY_SIZE_MAX) {
+        if (publish != NULL && send_has_trailer(publish) &&
+            (envelope->flags & TRP_WIRE_TRAILER_FLAG) != 0) {
+            bytes.trailer = &publish->trailer;
+        }
         envelope->flags |= TRP_ENVELOPE_STANDIN;
         body = trp_view_make(standin, sizeof(standin));
         err = send_bulk(outbox, out, &bytes, standin);
@@ -500,7 +530,7 @@ static bool send_count_lossy(trp_outbox_t *outbox, trp_out_t *out,
         return false;
     }
     size_t size = bytes.view.size;
-    if (publish->trailer.keys.size + publish->trailer.headers.size > 0) {
+    if (send_has_trailer(publish)) {
         size += trp_wire_trailer_size(&publish->trailer);
     }
     if (!send_knows_name(out, &publish->topic)) {
@@ -583,7 +613,8 @@ static trp_remote_verdict_t send_publish_slow(trp_outbox_t *outbox, trp_out_t *o
     return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
 }
 
-/* Writes body and trailer straight into the frame if possible, and otherwise joins them first. */
+/* Writes body and trailer straight into the frame if possible. Otherwise a small body is joined with its trailer
+ * first, and a large one gets it as a tail. */
 static trp_remote_verdict_t send_with_trailer(trp_outbox_t *outbox, trp_out_t *out,
                                               const trp_link_publish_t *publish,
                                               trp_envelope_t *envelope,
@@ -607,6 +638,9 @@ static trp_remote_verdict_t send_with_trailer(trp_outbox_t *outbox, trp_out_t *o
     if (reason != TROUPE_DROP_LEN) {
         return send_refused(reason);
     }
+    if (gathered.view.size > TRP_LINK_ORDINARY_SIZE_MAX) {
+        return send_publish_slow(outbox, out, publish, envelope, verdict);
+    }
     size += gathered.view.size - bytes.size;
     trp_link_publish_t joined = *publish;
     joined.body.size = size;
@@ -616,8 +650,8 @@ static trp_remote_verdict_t send_with_trailer(trp_outbox_t *outbox, trp_out_t *o
     }
     trp_wire_put_with_trailer(joined.body.shared->data, gathered.view, &publish->trailer);
     /* The trailer may have moved the publish to the bulk lane. */
-    if (size <= TRP_LINK_ORDINARY_SIZE_MAX || gathered.view.size > TRP_LINK_ORDINARY_SIZE_MAX ||
-        send_admit_publish(outbox, out, &joined, &verdict)) {
+    if (size <= TRP_LINK_ORDINARY_SIZE_MAX || send_admit_publish(outbox, out, &joined, &verdict)) {
+        joined.trailer = (trp_link_trailer_t){{NULL, 0}, {NULL, 0}};
         verdict = send_publish_slow(outbox, out, &joined, envelope, verdict);
     }
     trp_body_unref(joined.body.shared);
@@ -696,8 +730,7 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
     };
     send_set_sender(outbox, &envelope, publish->body.sender);
     send_set_deadline(outbox, out, &envelope, publish->body.deadline);
-    if (publish->trailer.keys.size + publish->trailer.headers.size > 0 &&
-        atomic_load(&out->peer->takes_trailers)) {
+    if (send_has_trailer(publish) && atomic_load(&out->peer->takes_trailers)) {
         return send_with_trailer(outbox, out, publish, &envelope, verdict);
     }
     trp_view_t bytes;

@@ -277,8 +277,34 @@ static void socket_free_body(void *data, void *hint)
     trp_body_unref(hint);
 }
 
-bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk, trp_body_t *body,
-                           uint32_t size)
+/* Refers to the bytes if the body has them all. Otherwise copies them from the body and its tail. */
+static bool socket_init_chunk(zmq_msg_t *bytes, const trp_bulk_out_t *out, size_t offset,
+                              size_t size)
+{
+    trp_body_t *body = out->body;
+    const size_t body_offset = trp_min(offset, body->size);
+    const size_t body_part = trp_min(size, body->size - body_offset);
+    /* ZeroMQ only reads it, but has no const. */
+    uint8_t *data = (uint8_t *)(uintptr_t)trp_body_bytes(body) + body_offset;
+    if (body_part < size) {
+        if (zmq_msg_init_size(bytes, size) != 0) {
+            return false;
+        }
+        uint8_t *to = zmq_msg_data(bytes);
+        memcpy(to, data, body_part);
+        memcpy(to + body_part, out->tail.data + (offset - body_offset), size - body_part);
+        return true;
+    }
+    if (zmq_msg_init_data(bytes, data, size, socket_free_body, trp_body_ref(body)) != 0) {
+        trp_body_unref(body);
+        return false;
+    }
+    TRP_TSAN_GIVE(body);
+    return true;
+}
+
+bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk,
+                           const trp_bulk_out_t *out, uint32_t size)
 {
     zmq_msg_t head;
     zmq_msg_t bytes;
@@ -286,15 +312,10 @@ bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk, trp_b
         return false;
     }
     trp_wire_put_chunk(zmq_msg_data(&head), chunk);
-    /* ZeroMQ only reads it, but has no const. */
-    uint8_t *data = (uint8_t *)(uintptr_t)trp_body_bytes(body) + chunk->offset;
-    (void)trp_body_ref(body);
-    if (zmq_msg_init_data(&bytes, data, size, socket_free_body, body) != 0) {
-        trp_body_unref(body);
+    if (!socket_init_chunk(&bytes, out, (size_t)chunk->offset, size)) {
         (void)zmq_msg_close(&head);
         return false;
     }
-    TRP_TSAN_GIVE(body);
     if (!socket_send_message(socket, &head, ZMQ_SNDMORE)) {
         (void)zmq_msg_close(&bytes);
         return false;

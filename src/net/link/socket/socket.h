@@ -32,8 +32,8 @@ bool trp_socket_send(trp_socket_t *socket, const void *data, size_t size);
 /* Sends a frame without copying it; ZeroMQ holds a reference meanwhile. */
 bool trp_socket_send_frame(trp_socket_t *socket, trp_frame_t *frame);
 /* Sends a chunk's header and bytes. ZeroMQ holds a reference to the body meanwhile. */
-bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk, trp_body_t *body,
-                           uint32_t size);
+bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk,
+                           const trp_bulk_out_t *out, uint32_t size);
 
 /* ---- the listening socket -------------------------------------------------------------------- */
 
