@@ -211,7 +211,8 @@ typedef struct troupe_node_options {
     uint32_t bind_port; /* Without `bind`: the port, whose interface the node chooses. Since 0.5. */
     bool flow_never_wait_for_clients; /* Since 0.5. */
     bool nats_allow_delete;           /* Since 0.5. */
-    uint8_t flow_reserved[2];
+    bool link_shared_memory;          /* Since 0.5. */
+    uint8_t flow_reserved[1];
 
     troupe_string_list_t endpoint_services; /* Names; empty: all services. Since 0.5. */
 } troupe_node_options_t;

@@ -122,6 +122,7 @@ troupe_err_t trp_node_make_link(trp_node_t *node)
     options.queue_size_max = (uint32_t)own->link_queue_size_max;
     options.stall_ms = own->link_stall_ms;
     options.is_direct = own->link_direct;
+    options.shares_memory = own->link_shared_memory;
     options.direct_port = (uint16_t)own->link_direct_port;
     options.connections_max = own->link_connections_max;
     troupe_err_t err = trp_link_create(&options, &node->link);

@@ -59,13 +59,21 @@ tool_exit_t tool_run_members(const tool_args_t *args)
 tool_exit_t tool_run_links(const tool_args_t *args)
 {
     static const print_column_t columns[] = {
-        {"ADDRESS", "address", false},    {"UID", "uid", false},
-        {"STATE", "state", false},        {"STALLED", "is_stalled", false},
-        {"RTT us", "rtt_us", true},       {"OUT msgs", "messages_out", true},
-        {"OUT bytes", "bytes_out", true}, {"IN msgs", "messages_in", true},
-        {"IN bytes", "bytes_in", true},   {"QUEUED", "queue_bytes", true},
-        {"SESSIONS", "sessions", true},   {"DROPPED", "queue_full", true},
-        {"LANE", "lane", false},          {"REFUSED BY", "refused_by", false},
+        {"ADDRESS", "address", false},
+        {"UID", "uid", false},
+        {"STATE", "state", false},
+        {"STALLED", "is_stalled", false},
+        {"RTT us", "rtt_us", true},
+        {"OUT msgs", "messages_out", true},
+        {"OUT bytes", "bytes_out", true},
+        {"IN msgs", "messages_in", true},
+        {"IN bytes", "bytes_in", true},
+        {"QUEUED", "queue_bytes", true},
+        {"SESSIONS", "sessions", true},
+        {"DROPPED", "queue_full", true},
+        {"LANE", "lane", false},
+        {"LARGE BODIES", "large_bodies", false},
+        {"REFUSED BY", "refused_by", false},
         {"REASON", "reason", false},
     };
     return query_rows(args, tool_request("links"), "links", columns, TRP_ARRAY_LEN(columns));

@@ -31,6 +31,8 @@ void trp_depot_discharge(trp_depot_t *depot, size_t size);
 /* A charged block of more than TRP_POOL_BLOCK_MAX bytes. NULL at the ceiling or without memory. */
 void *trp_depot_take_large(trp_depot_t *depot, size_t size, bool is_system);
 void trp_depot_put_large(trp_depot_t *depot, void *block, size_t size);
+/* Counts the peers that read shared memory. While there are any, trp_body_new_shareable uses it. */
+void trp_depot_count_readers(trp_depot_t *depot, int more);
 size_t trp_depot_used(const trp_depot_t *depot);
 /* The part of the used bytes that is queued for gateway clients. To subtract, let `more` wrap around. */
 size_t trp_depot_output(const trp_depot_t *depot);
@@ -197,7 +199,11 @@ static inline trp_body_t *trp_body_ref(trp_body_t *body)
 
 /* Allocates a body of `size` bytes with one reference. NULL at the ceiling or without memory. */
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system);
-/* A body with copies of the bytes and of their encoded headers. NULL at the ceiling. */
+/* The same for a user's body that may go to other nodes. A large one is put in shared memory if possible. */
+trp_body_t *trp_body_new_shareable(trp_depot_t *depot, size_t size);
+/* Returns the descriptor of the shared memory that holds the bytes, and their offset in it. -1: they are elsewhere. */
+int trp_body_shared_fd(const trp_body_t *body, size_t *ret_offset);
+/* A shareable body with copies of the bytes and of their encoded headers. NULL at the ceiling. */
 trp_body_t *trp_body_with_headers(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
                                   trp_view_t headers);
 /* The same for more than TRP_POOL_BLOCK_MAX bytes that are stored elsewhere. They still count towards the ceiling.

@@ -5,11 +5,21 @@
 
 #include "actor/api/marks.h"
 #include "actor/api/message.h"
-#include "actor/memory/pool.h"
+#include "actor/memory/shared_block.h"
 #include "base/assert.h"
 #include "base/copy.h"
 #include "base/memory.h"
 #include "base/tsan.h"
+
+static trp_body_t *body_init(trp_body_t *body, trp_depot_t *depot, size_t size, size_t charge)
+{
+    memset(body, 0, sizeof(*body));
+    atomic_init(&body->refs, 1);
+    body->depot = depot;
+    body->size = size;
+    body->charge = charge;
+    return body;
+}
 
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
 {
@@ -22,15 +32,24 @@ trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
     } else {
         body = trp_depot_take_large(depot, need, is_system);
     }
-    if (body == NULL) {
-        return NULL;
+    return body != NULL ? body_init(body, depot, size, need) : NULL;
+}
+
+trp_body_t *trp_body_new_shareable(trp_depot_t *depot, size_t size)
+{
+    const size_t need = sizeof(trp_body_t) + size;
+    trp_body_t *body = size > TRP_POOL_BLOCK_MAX ? trp_shared_block_take(depot, need) : NULL;
+    return body != NULL ? body_init(body, depot, size, need) : trp_body_new(depot, size, false);
+}
+
+int trp_body_shared_fd(const trp_body_t *body, size_t *ret_offset)
+{
+    if (body->charge <= TRP_POOL_BLOCK_MAX || body->external != NULL) {
+        return -1;
     }
-    memset(body, 0, sizeof(*body));
-    atomic_init(&body->refs, 1);
-    body->depot = depot;
-    body->size = size;
-    body->charge = need;
-    return body;
+    const trp_large_t *large = (const trp_large_t *)(const void *)body - 1;
+    *ret_offset = sizeof(*large) + offsetof(trp_body_t, data);
+    return large->is_shared ? large->fd : -1;
 }
 
 trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size)
@@ -135,11 +154,18 @@ static void body_free(trp_body_t *body)
     size_t charge = body->charge;
     if (charge <= TRP_POOL_BLOCK_MAX) {
         trp_depot_put(depot, trp_pool_class(charge), body);
-    } else if (body->external == NULL) {
-        trp_depot_put_large(depot, body, charge);
-    } else {
+        return;
+    }
+    if (body->external != NULL) {
         trp_free(body);
         trp_depot_discharge(depot, charge);
+        return;
+    }
+    trp_large_t *large = (trp_large_t *)(void *)body - 1;
+    if (large->is_shared) {
+        trp_shared_block_put(depot, large);
+    } else {
+        trp_depot_put_large(depot, body, charge);
     }
 }
 
@@ -153,7 +179,7 @@ void trp_body_unref(trp_body_t *body)
 trp_body_t *trp_body_with_headers(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
                                   trp_view_t headers)
 {
-    trp_body_t *body = trp_body_new(depot, bytes.size + headers.size, false);
+    trp_body_t *body = trp_body_new_shareable(depot, bytes.size + headers.size);
     if (body != NULL) {
         body->type = type;
         body->size = bytes.size;

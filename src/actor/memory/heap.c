@@ -9,6 +9,7 @@
 
 #include "base/memory.h"
 #include "base/number.h"
+#include "base/shared_memory.h"
 
 #define HEAP_PAGES 64u /* In a slab. */
 #define HEAP_PAGE_SIZE (TRP_SLAB_SIZE / HEAP_PAGES)
@@ -112,6 +113,8 @@ void trp_heap_init(trp_heap_t *heap)
     trp_list_init(&heap->empty);
     trp_list_init(&heap->idle_slabs);
     trp_list_init(&heap->cache);
+    trp_list_init(&heap->shared.cache);
+    trp_list_init(&heap->shared.lent);
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
         trp_list_init(&heap->partial[i]);
     }
@@ -126,7 +129,10 @@ void trp_heap_fini(trp_heap_t *heap)
         heap_free_region(heap, TRP_CONTAINER_OF(link, heap_region_t, link));
     }
     for (trp_large_t *large = NULL; (large = trp_heap_evict_large(heap)) != NULL;) {
-        trp_free_large(large, large->size);
+        trp_heap_free_large(heap, large);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &heap->shared.lent) {
+        trp_heap_free_large(heap, TRP_CONTAINER_OF(link, trp_large_t, link));
     }
     trp_map_fini(&heap->slabs);
 }
@@ -242,10 +248,11 @@ static trp_large_t *heap_uncache(trp_heap_t *heap, trp_node_link_t *link)
     return large;
 }
 
-trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size)
+trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size, bool is_shared)
 {
+    trp_list_t *cache = is_shared ? &heap->shared.cache : &heap->cache;
     uint32_t tries = 0;
-    TRP_LIST_FOREACH (link, &heap->cache) {
+    TRP_LIST_FOREACH (link, cache) {
         const size_t own = TRP_CONTAINER_OF(link, trp_large_t, link)->size;
         if (own >= size && own - size <= size / HEAP_SLACK_SHARE) {
             return heap_uncache(heap, link);
@@ -259,7 +266,7 @@ trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size)
 
 void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
 {
-    trp_list_push_front(&heap->cache, &large->link);
+    trp_list_push_front(large->is_shared ? &heap->shared.cache : &heap->cache, &large->link);
     heap->cache_size += large->size;
     heap_count_idle(heap, large->size);
 }
@@ -267,5 +274,22 @@ void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
 trp_large_t *trp_heap_evict_large(trp_heap_t *heap)
 {
     trp_node_link_t *oldest = trp_list_last(&heap->cache);
+    return oldest != NULL ? heap_uncache(heap, oldest) : trp_heap_evict_shared(heap);
+}
+
+trp_large_t *trp_heap_evict_shared(trp_heap_t *heap)
+{
+    trp_node_link_t *oldest = trp_list_last(&heap->shared.cache);
     return oldest != NULL ? heap_uncache(heap, oldest) : NULL;
+}
+
+void trp_heap_free_large(trp_heap_t *heap, trp_large_t *large)
+{
+    if (!large->is_shared) {
+        trp_free_large(large, large->size);
+        return;
+    }
+    atomic_fetch_sub_explicit(&heap->shared.len, 1, memory_order_relaxed);
+    atomic_fetch_sub_explicit(&heap->shared.size, large->size, memory_order_relaxed);
+    trp_shared_memory_destroy(large, large->size, large->fd);
 }

@@ -24,8 +24,20 @@
 /* Precedes a large block. */
 typedef struct trp_large {
     _Alignas(TRP_CACHE_LINE) trp_node_link_t link;
-    size_t size; /* Including this header. */
+    size_t size;    /* Including this header. */
+    bool is_shared; /* The block is in shared memory (shared_block.h), and the next fields apply. */
+    int fd;
+    size_t charge;
 } trp_large_t;
+
+/* The blocks in shared memory. The atomics only count, and are relaxed. */
+typedef struct trp_shared_blocks {
+    trp_list_t cache;         /* Idle blocks. */
+    trp_list_t lent;          /* Their bodies are freed here, but other processes may read them. */
+    _Atomic uint32_t readers; /* Peers that take such blocks. */
+    _Atomic size_t len;       /* All blocks, in any state. */
+    _Atomic size_t size;
+} trp_shared_blocks_t;
 
 /* Each list begins with its most recently used member. */
 typedef struct trp_heap {
@@ -35,7 +47,8 @@ typedef struct trp_heap {
     trp_list_t empty;
     trp_list_t idle_slabs; /* Slabs with idle pages. */
     trp_list_t cache;      /* Idle large blocks. */
-    size_t cache_size;
+    trp_shared_blocks_t shared;
+    size_t cache_size;   /* Of both caches. */
     size_t pages_size;   /* The resident bytes of all slabs. */
     _Atomic size_t idle; /* Bytes. Relaxed: it orders nothing. */
     size_t idle_low;     /* The lowest `idle` since the depot has reset this. */
@@ -56,9 +69,12 @@ void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, u
 size_t trp_heap_release_pages(trp_heap_t *heap);
 
 /* Takes a cached block of at least `size` bytes, and not much more. NULL if there is none. */
-trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size);
+trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size, bool is_shared);
 void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large);
-/* Takes the oldest cached block, or NULL. */
+/* Takes the oldest cached block, or NULL. Shared blocks cost more to make, so they come last. */
 trp_large_t *trp_heap_evict_large(trp_heap_t *heap);
+trp_large_t *trp_heap_evict_shared(trp_heap_t *heap);
+/* Returns a block that is in no list to the system. It needs no mutex. */
+void trp_heap_free_large(trp_heap_t *heap, trp_large_t *large);
 
 #endif

@@ -111,7 +111,7 @@ static troupe_err_t object_encode(trp_depot_t *depot, const trp_type_t *type, co
     if (err != TROUPE_OK || size > type->size_max) {
         return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
     }
-    trp_body_t *bytes = trp_body_new(depot, size + headers.size, false);
+    trp_body_t *bytes = trp_body_new_shareable(depot, size + headers.size);
     if (bytes == NULL) {
         return TROUPE_EOVERLOAD;
     }

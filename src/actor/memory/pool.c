@@ -108,7 +108,7 @@ size_t trp_depot_release(trp_depot_t *depot)
     const size_t size = large != NULL ? large->size : trp_heap_release_pages(&depot->heap);
     pthread_mutex_unlock(&depot->mutex);
     if (large != NULL) {
-        trp_free_large(large, size);
+        trp_heap_free_large(&depot->heap, large);
     }
     return size;
 }
@@ -342,7 +342,7 @@ static void depot_cache(trp_depot_t *depot, trp_large_t *large)
 void *trp_depot_take_large(trp_depot_t *depot, size_t size, bool is_system)
 {
     pthread_mutex_lock(&depot->mutex);
-    trp_large_t *large = trp_heap_take_large(&depot->heap, sizeof(*large) + size);
+    trp_large_t *large = trp_heap_take_large(&depot->heap, sizeof(*large) + size, false);
     if (large == NULL) {
         depot_flush_if_short(depot, size);
     }

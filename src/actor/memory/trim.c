@@ -6,6 +6,7 @@
 #include "actor/memory/trim.h"
 
 #include "actor/api/marks.h"
+#include "actor/memory/shared_block.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/array.h"
 #include "base/memory.h"
@@ -30,6 +31,7 @@ static void trim_flush_pool(trp_dispatcher_t *d, void *payload, size_t size)
 static void trim_begin_period(trp_dispatcher_t *d, trp_trim_t *trim)
 {
     trp_depot_t *depot = d->runtime->depot;
+    trp_shared_block_reclaim(depot);
     if (trp_depot_kept(depot) <= TRIM_KEEP_SIZE) {
         return;
     }

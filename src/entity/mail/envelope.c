@@ -39,7 +39,7 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
 trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size)
 {
     trp_body_t *body =
-        size <= ENVELOPE_SIZE_MAX ? trp_body_new(local->d->runtime->depot, size, false) : NULL;
+        size <= ENVELOPE_SIZE_MAX ? trp_body_new_shareable(local->d->runtime->depot, size) : NULL;
     trp_message_t *message =
         body != NULL ? trp_message_take(&local->d->pool, words, sizeof(trp_body_t *), false) : NULL;
     if (message == NULL) {

@@ -210,6 +210,9 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     info->credit_bytes = trp_counter_get(&peer->credit);
     info->is_direct = atomic_load_explicit(&peer->is_direct, memory_order_relaxed);
     info->direct_fallbacks = trp_counter_get(&peer->direct_fallbacks);
+    info->shares_memory = atomic_load_explicit(&peer->shares_memory, memory_order_relaxed);
+    info->bodies_shared = trp_counter_get(&peer->bodies_shared);
+    info->bodies_chunked = trp_counter_get(&peer->bodies_chunked);
     info->rtt_ns = trp_counter_get(&peer->rtt_ns);
     info->sessions = trp_counter_get(&peer->sessions);
     info->unknown_types = trp_counter_get(&peer->unknown_types);

@@ -33,6 +33,7 @@ typedef enum trp_watch_kind {
     TRP_WATCH_MONITOR, /* A DEALER's monitor. */
     TRP_WATCH_REPLY,   /* A DEALER on which a refusal may come. */
     TRP_WATCH_DIRECT,  /* A direct lane, or the listener for them. */
+    TRP_WATCH_SHM,     /* The sockets for offers of shared memory. */
 } trp_watch_kind_t;
 
 typedef struct trp_socket trp_socket_t;

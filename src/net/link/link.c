@@ -25,6 +25,7 @@
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/send/outbox.h"
+#include "net/link/shm/shm.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
 #include "net/link/socket/outbound.h"
@@ -285,7 +286,11 @@ static troupe_err_t link_open(trp_link_t *link)
     if (err == TROUPE_OK) {
         err = trp_router_bind(link);
     }
-    return err == TROUPE_OK ? trp_direct_open(link) : err;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_shm_open(link);
+    return trp_direct_open(link);
 }
 
 static void link_close(trp_link_t *link)
@@ -293,6 +298,7 @@ static void link_close(trp_link_t *link)
     trp_tsan_hide(true);
     trp_inbound_drop_peer(link, NULL);
     trp_direct_close(link);
+    trp_shm_close(link);
     trp_router_close(link);
     trp_tsan_hide(false);
     trp_connection_slots_fini(&link->connection_slots);

@@ -95,15 +95,17 @@ typedef struct trp_link_peer_info {
     char address[304];
     bool is_stalled;
     bool is_direct;      /* Frames for it use a direct lane. */
+    bool shares_memory;  /* Large bodies are offered to it as shared memory. */
     bool takes_requests; /* It takes a wish to leave, among others. */
     bool has_entities;   /* It has greeted with that capability. */
     uint64_t bytes_out, frames_out, messages_out;
     uint64_t bytes_in, frames_in, messages_in;
-    uint64_t queue_bytes;             /* Accepted and not yet released by the peer. */
-    uint64_t credit_bytes;            /* What may be sent before the peer must release something. */
-    uint64_t rtt_ns;                  /* Of the last ping; 0 before the first. */
-    uint64_t sessions;                /* That were up, ever. */
-    uint64_t direct_fallbacks;        /* Open direct lanes to it that have failed. */
+    uint64_t queue_bytes;      /* Accepted and not yet released by the peer. */
+    uint64_t credit_bytes;     /* What may be sent before the peer must release something. */
+    uint64_t rtt_ns;           /* Of the last ping; 0 before the first. */
+    uint64_t sessions;         /* That were up, ever. */
+    uint64_t direct_fallbacks; /* Open direct lanes to it that have failed. */
+    uint64_t bodies_shared, bodies_chunked; /* Large bodies that it has received, by their way. */
     uint64_t unknown_types;           /* Messages refused because their type isn't known here. */
     uint64_t queue_full;              /* Messages dropped for want of room. */
     uint64_t protocol_errors, strays; /* Frames in its name on no session of its own. */

@@ -234,6 +234,9 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
     case TRP_WATCH_DIRECT:
         trp_direct_on_event(link, watch);
         break;
+    case TRP_WATCH_SHM:
+        trp_bulk_lane_on_shm(link);
+        break;
     case TRP_WATCH_REPLY:
         (void)trp_outbound_on_reply(link, watch->socket);
         break;

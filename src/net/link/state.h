@@ -135,6 +135,7 @@ struct trp_link {
     trp_watch_t waker_watch, router_watch, listener_watch, zap_watch;
     int epoll_fd;
     trp_direct_t *direct; /* NULL without direct lanes. */
+    trp_shm_t *shm;       /* NULL without shared memory. */
     trp_shared_read_t shared_read;
     bool is_ending;        /* Shutting down: no new sessions. */
     uint64_t monitor_next; /* For monitors' names. */

@@ -44,19 +44,20 @@ typedef struct trp_link_options {
     const trp_link_key_t *secret_key;
     const trp_link_allow_t *allow; /* Whose keys are let in. */
     size_t allow_len;
-    bool insecure_ok;                    /* Listens beyond loopback without CURVE. */
-    bool is_direct;                      /* Uses direct lanes with the peers that do so too. */
-    uint16_t direct_port;                /* 0: any free one. */
-    uint32_t window;                     /* Bytes; 0: TRP_LINK_WINDOW. */
-    uint32_t queue_size_max;             /* Bytes; 0: TRP_LINK_QUEUE_SIZE_MAX. */
-    uint32_t stall_ms;                   /* 0: TRP_LINK_STALL_MS and TRP_LINK_HOLD_MS. */
-    uint32_t io_threads;                 /* ZeroMQ's; 0: by the number of dispatchers. */
-    uint32_t connections_max;            /* Inbound; 0: by the descriptor limit. */
-    uint32_t version;                    /* Protocol version to claim; 0: ours. For tests. */
-    uint32_t version_min;                /* Oldest to accept; 0: ours. For tests. */
-    uint32_t silent_ms;                  /* 0: TRP_LINK_SILENT_MS. For tests. */
-    uint32_t unverified_peer_ms;         /* 0: TRP_LINK_UNVERIFIED_PEER_MS. For tests. */
-    uint32_t tries_max;                  /* 0: TRP_LINK_TRIES_MAX. For tests. */
+    bool insecure_ok;            /* Listens beyond loopback without CURVE. */
+    bool is_direct;              /* Uses direct lanes with the peers that do so too. */
+    bool shares_memory;          /* Passes large bodies as shared memory to peers that do so too. */
+    uint16_t direct_port;        /* 0: any free one. */
+    uint32_t window;             /* Bytes; 0: TRP_LINK_WINDOW. */
+    uint32_t queue_size_max;     /* Bytes; 0: TRP_LINK_QUEUE_SIZE_MAX. */
+    uint32_t stall_ms;           /* 0: TRP_LINK_STALL_MS and TRP_LINK_HOLD_MS. */
+    uint32_t io_threads;         /* ZeroMQ's; 0: by the number of dispatchers. */
+    uint32_t connections_max;    /* Inbound; 0: by the descriptor limit. */
+    uint32_t version;            /* Protocol version to claim; 0: ours. For tests. */
+    uint32_t version_min;        /* Oldest to accept; 0: ours. For tests. */
+    uint32_t silent_ms;          /* 0: TRP_LINK_SILENT_MS. For tests. */
+    uint32_t unverified_peer_ms; /* 0: TRP_LINK_UNVERIFIED_PEER_MS. For tests. */
+    uint32_t tries_max;          /* 0: TRP_LINK_TRIES_MAX. For tests. */
     char program[TRP_LINK_PROGRAM_SIZE]; /* The program's version, for peers to show. */
 } trp_link_options_t;
 

@@ -420,7 +420,7 @@ static bool credit_owes(const trp_link_t *link, trp_peer_t *peer, trp_park_t wai
 {
     const trp_session_t *session = &peer->session;
     if (wait == TRP_PARK_BULK) {
-        return session->bulk_sent > session->bulk_released &&
+        return trp_credit_bulk_in_flight(peer) > 0 &&
                trp_credit_is_short(link, peer, TRP_PARK_BULK);
     }
     bool is_waited_for = atomic_load(&peer->outstanding) > trp_credit_park_low(link, peer) ||
@@ -535,7 +535,7 @@ troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordina
     return err != TROUPE_OK ? err : urgent_err;
 }
 
-static void credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+void trp_credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     peer->session.credit_ns[wait] = link->now;
     peer->session.slow_ns[wait] = 0;
@@ -566,7 +566,7 @@ static void credit_grant_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t relea
     }
     session->bulk_due_ns = link->now;
     session->bulk_released = released;
-    credit_moves(link, peer, TRP_PARK_BULK);
+    trp_credit_moves(link, peer, TRP_PARK_BULK);
 }
 
 static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
@@ -578,7 +578,7 @@ static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
     uint64_t used = session->sent - released; /* The last frame may go beyond the window. */
     atomic_store_explicit(&peer->credit, used < session->window ? session->window - used : 0,
                           memory_order_relaxed);
-    credit_moves(link, peer, TRP_PARK_FRAMES);
+    trp_credit_moves(link, peer, TRP_PARK_FRAMES);
 }
 
 troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_link_ack_t *ack)
@@ -738,7 +738,7 @@ void trp_credit_end(trp_link_t *link, trp_peer_t *peer)
 {
     const trp_session_t *session = &peer->session;
     credit_keep_clock(link, peer, TRP_PARK_FRAMES, session->sent > session->released);
-    credit_keep_clock(link, peer, TRP_PARK_BULK, session->bulk_sent > session->bulk_released);
+    credit_keep_clock(link, peer, TRP_PARK_BULK, trp_credit_bulk_in_flight(peer) > 0);
     trp_timer_cancel(link, &peer->ack_timer);
     trp_timer_cancel(link, &peer->gather_timer);
     trp_timer_cancel(link, &peer->ping_timer);

@@ -34,6 +34,15 @@ static inline bool trp_credit_has(const trp_session_t *session)
     return session->sent - session->released < session->window;
 }
 
+/* The bytes of chunks without credit, and of offers without an answer. */
+static inline uint64_t trp_credit_bulk_in_flight(const trp_peer_t *peer)
+{
+    return peer->session.bulk_sent - peer->session.bulk_released + peer->bulk_out.offered_size;
+}
+
+/* The peer has taken something, so it is not stalled. */
+void trp_credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait);
+
 /* Starts the stall timer, because the peer owes credit. */
 void trp_credit_wait(trp_link_t *link, trp_peer_t *peer);
 

@@ -36,6 +36,8 @@ typedef struct trp_outbound trp_outbound_t;
 typedef struct trp_out trp_out_t;
 typedef struct trp_direct trp_direct_t;
 typedef struct trp_direct_lane trp_direct_lane_t;
+typedef struct trp_shm trp_shm_t;
+typedef struct trp_shm_socket trp_shm_socket_t;
 
 /* A timer of the link thread. */
 typedef struct trp_timer {
@@ -125,6 +127,7 @@ typedef struct trp_session {
     uint64_t ends[TRP_LINK_BULK_ENDS_MAX]; /* Bodies whose BULK_END goes with the next ack. */
     uint64_t first_ordinary;               /* Earlier sessions took the sequences below it. */
     trp_direct_session_t direct;
+    trp_shm_socket_t *shm_out, *shm_in; /* Owned; may be NULL (shm/shm.h). */
 } trp_session_t;
 
 struct trp_peer {
@@ -169,7 +172,9 @@ struct trp_peer {
     _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
     _Atomic uint64_t credit;
     _Atomic uint64_t direct_fallbacks;
-    _Atomic bool is_direct;        /* Its outbound direct lane is open. */
+    _Atomic uint64_t bodies_shared, bodies_chunked; /* Large bodies that it has confirmed. */
+    _Atomic bool shares_memory;                     /* It has accepted the socket for offers. */
+    _Atomic bool is_direct;                         /* Its outbound direct lane is open. */
     _Atomic bool is_blocked;       /* A lane stays silent, although it has a new connection. */
     _Atomic uint64_t overdraft;    /* `outstanding` when user messages last exceeded the bound. */
     _Atomic uint64_t charged_size; /* The part of `outstanding` in frames with `is_charged`. */

@@ -216,7 +216,6 @@ static void session_close(trp_link_t *link, trp_peer_t *peer)
     TRP_ASSERT(unreleased >= again);
     trp_credit_dequeue(peer, TRP_PARK_FRAMES, unreleased - again);
     trp_direct_end_session(link, peer);
-    trp_bulk_lane_end_session(link, peer);
     peer->generation = session->generation + 1;
     trp_inbound_drop_session(link, session->id);
     session->is_up = false;
@@ -224,6 +223,7 @@ static void session_close(trp_link_t *link, trp_peer_t *peer)
     conn->is_session = false;
     trp_outbound_close(link, conn);
     trp_credit_end(link, peer);
+    trp_bulk_lane_end_session(link, peer); /* It forgets the offers that the credit counts. */
 }
 
 void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, const char *text)

@@ -15,6 +15,7 @@
 #include "net/link/receive/deliver.h"
 #include "net/link/receive/frame_scan.h"
 #include "net/link/send/bulk_lane.h"
+#include "net/link/shm/shm.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
 #include "net/link/socket/zmq_calls.h"
@@ -272,8 +273,10 @@ static troupe_err_t receive_control(trp_link_t *link, trp_peer_t *peer, trp_view
     case TRP_FRAME_ACK:
         return receive_ack(link, peer, frame);
     case TRP_FRAME_PING:
+        trp_shm_connect(link, peer);
         return trp_credit_on_ping(link, peer, header->sequence);
     case TRP_FRAME_PONG:
+        trp_shm_connect(link, peer);
         trp_credit_on_pong(link, peer, header->sequence);
         return TROUPE_OK;
     case TRP_FRAME_BULK_END:

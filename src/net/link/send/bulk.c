@@ -96,8 +96,29 @@ bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_ou
     return true;
 }
 
+void trp_bulk_queue_offer(trp_bulk_queue_t *queue, trp_bulk_out_t *out)
+{
+    out->way = TRP_BULK_OFFERED;
+    out->offset = trp_bulk_out_size(out);
+    queue->offered_size += out->offset;
+}
+
+void trp_bulk_queue_decline(trp_bulk_queue_t *queue, const uint64_t *id)
+{
+    for (trp_bulk_out_t *out = queue->first; out != NULL; out = out->next) {
+        if (out->way == TRP_BULK_OFFERED && (id == NULL || out->id == *id)) {
+            queue->offered_size -= trp_bulk_out_size(out);
+            out->way = TRP_BULK_CHUNKS;
+            out->offset = 0;
+        }
+    }
+}
+
 static void bulk_queue_remove(trp_bulk_queue_t *queue, trp_bulk_out_t *before, trp_bulk_out_t *out)
 {
+    if (out->way == TRP_BULK_OFFERED) {
+        queue->offered_size -= trp_bulk_out_size(out);
+    }
     if (before != NULL) {
         before->next = out->next;
     } else {
@@ -136,7 +157,9 @@ trp_bulk_out_t *trp_bulk_queue_pop(trp_bulk_queue_t *queue)
 void trp_bulk_queue_rewind(trp_bulk_queue_t *queue)
 {
     queue->turn = NULL;
+    queue->offered_size = 0;
     for (trp_bulk_out_t *out = queue->first; out != NULL; out = out->next) {
+        out->way = TRP_BULK_UNSENT;
         out->offset = 0;
     }
 }
@@ -263,8 +286,8 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
                                 trp_bulk_in_t **ret_bulk)
 {
     *ret_bulk = NULL;
-    if (bytes.size == 0 || bytes.size > TRP_LINK_LARGE_CHUNK_SIZE || bytes.size > chunk->size ||
-        chunk->offset > chunk->size - bytes.size) {
+    if (bytes.size == 0 || (whole == NULL && bytes.size > TRP_LINK_LARGE_CHUNK_SIZE) ||
+        bytes.size > chunk->size || chunk->offset > chunk->size - bytes.size) {
         return TROUPE_EPROTOCOL;
     }
     bulk_set_forget(set, budget, chunk->floor < chunk->bulk_id ? chunk->floor : chunk->bulk_id);

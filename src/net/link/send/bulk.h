@@ -27,14 +27,21 @@ typedef struct trp_peer trp_peer_t;
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
+typedef enum trp_bulk_way {
+    TRP_BULK_UNSENT = 0,
+    TRP_BULK_OFFERED, /* As shared memory. The peer has not answered yet. */
+    TRP_BULK_CHUNKS,
+} trp_bulk_way_t;
+
 typedef struct trp_bulk_out {
     trp_work_item_t item; /* On the way to the link thread. */
     struct trp_bulk_out *next;
     trp_peer_t *peer; /* Reference. */
     trp_body_t *body; /* Encoded bytes. Reference. */
     uint64_t id;
-    uint64_t offset; /* Where the next chunk starts on this session. */
-    trp_view_t tail; /* Headers or a trailer, sent after the body. Allocated with this struct. */
+    uint64_t offset;    /* Where the next chunk starts on this session. */
+    trp_view_t tail;    /* Headers or a trailer, sent after the body. Allocated with this struct. */
+    trp_bulk_way_t way; /* On this session. */
 } trp_bulk_out_t;
 
 /* The size that the peer receives. */
@@ -52,6 +59,7 @@ typedef struct trp_bulk_queue {
     uint64_t marked_end; /* Bodies with lower ids are marked: see trp_link_count_marked. */
     uint32_t round_len;  /* Chunks sent in this round-robin pass. */
     uint64_t extra_size; /* Bodies that began beside unfinished ones, since none was unfinished. */
+    uint64_t offered_size; /* The bodies whose way is TRP_BULK_OFFERED. */
 } trp_bulk_queue_t;
 
 void trp_bulk_queue_init(trp_bulk_queue_t *queue);
@@ -60,6 +68,11 @@ void trp_bulk_queue_push(trp_bulk_queue_t *queue, trp_bulk_out_t *out);
 /* Picks the next chunk of up to `size_max` bytes, and advances its body's offset. Returns false if there is none. */
 bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_out_t **ret_bulk,
                          trp_chunk_t *ret_chunk, uint32_t *ret_size);
+
+/* Notes that the body whose first chunk was just picked has been offered instead. */
+void trp_bulk_queue_offer(trp_bulk_queue_t *queue, trp_bulk_out_t *out);
+/* Restarts an offered body, in chunks. If `id` is NULL, restarts all of them. */
+void trp_bulk_queue_decline(trp_bulk_queue_t *queue, const uint64_t *id);
 
 /* Removes and returns a body that the receiver has confirmed, or NULL. */
 trp_bulk_out_t *trp_bulk_queue_end(trp_bulk_queue_t *queue, uint64_t id);
@@ -127,7 +140,7 @@ void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed);
 void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget);
 
 /* Adds a chunk, and sets `ret_bulk` if the body is no longer open. If the chunk is the entire body, `whole` may hold
- * its bytes to avoid a copy. EPROTOCOL: inconsistent chunk; EFULL: too many bodies. */
+ * its bytes to avoid a copy, and then any size is allowed. EPROTOCOL: inconsistent chunk; EFULL: too many bodies. */
 troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
                                 const trp_chunk_t *chunk, trp_view_t bytes, trp_body_t *whole,
                                 trp_bulk_in_t **ret_bulk);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Sends and receives chunks. */
+/* Sends and receives large bodies, as chunks or as shared memory. */
 
 #include "net/link/send/bulk_lane.h"
 
@@ -14,6 +14,7 @@
 #include "net/link/peer/session.h"
 #include "net/link/receive/deliver.h"
 #include "net/link/send/transmit.h"
+#include "net/link/shm/shm.h"
 #include "net/link/socket/socket.h"
 
 /* Chunks per call, for fairness to other peers and lanes. */
@@ -61,7 +62,7 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
     if (peer->has_bulk_window && atomic_load(&peer->near_mark) == 0) {
         window = trp_max(window, session->window);
     }
-    for (uint32_t turns = 0; session->bulk_sent - session->bulk_released < window; turns++) {
+    for (uint32_t turns = 0; trp_credit_bulk_in_flight(peer) < window; turns++) {
         if (turns == BULK_LANE_TURNS) {
             trp_transmit_add(link, peer);
             return;
@@ -72,12 +73,17 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
         if (!trp_bulk_queue_next(&peer->bulk_out, size_max, &out, &chunk, &size)) {
             return;
         }
+        if (trp_credit_bulk_in_flight(peer) == 0) {
+            session->credit_ns[TRP_PARK_BULK] = link->now; /* The stall timeout starts now. */
+        }
+        if (out->way == TRP_BULK_UNSENT && trp_shm_offer(peer, &chunk, out)) {
+            trp_bulk_queue_offer(&peer->bulk_out, out);
+            continue;
+        }
+        out->way = TRP_BULK_CHUNKS;
         trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);
         if (socket == NULL) {
             return;
-        }
-        if (session->bulk_sent == session->bulk_released) {
-            session->credit_ns[TRP_PARK_BULK] = link->now; /* The stall timeout starts now. */
         }
         session->bulk_sent += size;
         if (!trp_socket_send_chunk(socket, &chunk, out, size)) {
@@ -91,8 +97,7 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 void trp_bulk_lane_transmit(trp_link_t *link, trp_peer_t *peer)
 {
     bulk_lane_send(link, peer);
-    const trp_session_t *session = &peer->session;
-    if (session->is_up && session->bulk_sent > session->bulk_released) {
+    if (peer->session.is_up && trp_credit_bulk_in_flight(peer) > 0) {
         trp_credit_wait(link, peer);
     }
 }
@@ -100,11 +105,19 @@ void trp_bulk_lane_transmit(trp_link_t *link, trp_peer_t *peer)
 void trp_bulk_lane_on_end(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id)
 {
     trp_bulk_out_t *out = trp_bulk_queue_end(&peer->bulk_out, bulk_id);
-    if (out != NULL) {
-        bulk_lane_free(peer, out);
-        trp_credit_unpark(link, peer);
-        trp_transmit_add(link, peer);
+    if (out == NULL) {
+        return;
     }
+    if (out->way == TRP_BULK_OFFERED) {
+        trp_counter_add(&peer->bodies_shared, 1);
+        trp_counter_add(&peer->bytes_out, trp_bulk_out_size(out));
+        trp_credit_moves(link, peer, TRP_PARK_BULK);
+    } else {
+        trp_counter_add(&peer->bodies_chunked, 1);
+    }
+    bulk_lane_free(peer, out);
+    trp_credit_unpark(link, peer);
+    trp_transmit_add(link, peer);
 }
 
 void trp_bulk_lane_clear(trp_link_t *link, trp_peer_t *peer)
@@ -282,8 +295,53 @@ troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view
     return is_dense && trp_credit_fits_chunks(link, peer) ? TROUPE_OK : TROUPE_EPROTOCOL;
 }
 
+/* An offer is taken only if nothing would have to wait. Otherwise its chunks come, and credit slows them down. */
+static bool bulk_lane_take_offer(trp_link_t *link, const trp_shm_event_t *offer)
+{
+    trp_peer_t *peer = offer->peer;
+    trp_bulk_budget_t *budget = &link->budget;
+    const size_t size = (size_t)offer->chunk.size;
+    if (peer->waiting.first != NULL ||
+        peer->bulk_in.whole + atomic_load(&peer->late.size) >
+            TRP_LINK_BULK_WAIT_MAX(budget->size_max) ||
+        !trp_fair_share_allows(peer->bulk_in.size, budget->used, budget->size_max, size)) {
+        return false;
+    }
+    trp_body_t *whole = trp_shm_map(link, offer);
+    trp_bulk_in_t *bulk = NULL;
+    const bool is_taken =
+        whole != NULL &&
+        trp_bulk_set_chunk(&peer->bulk_in, budget, &offer->chunk,
+                           trp_view_make(trp_body_bytes(whole), size), whole, &bulk) == TROUPE_OK;
+    trp_body_unref(whole);
+    if (is_taken) {
+        trp_counter_add(&peer->bytes_in, size);
+    }
+    if (bulk != NULL && bulk->state != TRP_BULK_DONE) {
+        bulk_lane_finish(link, peer, bulk);
+    }
+    return is_taken;
+}
+
+void trp_bulk_lane_on_shm(trp_link_t *link)
+{
+    trp_shm_event_t event;
+    for (uint32_t turns = 0; turns < BULK_LANE_TURNS && trp_shm_poll(link, &event); turns++) {
+        if (event.kind == TRP_SHM_OFFER) {
+            trp_shm_answer(link, &event, bulk_lane_take_offer(link, &event));
+        } else if (event.kind == TRP_SHM_TAKEN) {
+            trp_bulk_lane_on_end(link, event.peer, event.chunk.bulk_id);
+        } else {
+            trp_bulk_queue_decline(&event.peer->bulk_out,
+                                   event.kind == TRP_SHM_DECLINED ? &event.chunk.bulk_id : NULL);
+            trp_transmit_add(link, event.peer);
+        }
+    }
+}
+
 void trp_bulk_lane_end_session(trp_link_t *link, trp_peer_t *peer)
 {
+    trp_shm_end_session(link, peer);
     trp_bulk_queue_rewind(&peer->bulk_out);
     while (peer->waiting.first != NULL) {
         trp_waiting_chunk_t *first = bulk_lane_pop_waiting(&peer->waiting);

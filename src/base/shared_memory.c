@@ -1,0 +1,123 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The system calls for shared memory. */
+
+#include "base/shared_memory.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#ifndef F_SEAL_FUTURE_WRITE
+#define F_SEAL_FUTURE_WRITE 0x0010
+#endif
+
+/* Nobody can change the size, and only the mapping that exists already can write. */
+#define SHARED_MEMORY_SEALS (F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL)
+
+void *trp_shared_memory_create(size_t size, int *ret_fd)
+{
+    const size_t file_size = size + TRP_SHARED_MEMORY_TAIL_MAX;
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur < file_size) {
+        return NULL; /* A larger file would raise SIGXFSZ. */
+    }
+    const int fd = memfd_create("troupe", MFD_CLOEXEC | MFD_ALLOW_SEALING);
+    if (fd < 0) {
+        return NULL;
+    }
+    void *bytes = MAP_FAILED;
+    /* Allocate now, because a page that cannot be had at a write raises SIGBUS. */
+    if (ftruncate(fd, (off_t)file_size) == 0 && fallocate(fd, 0, 0, (off_t)size) == 0) {
+        bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, fd, 0);
+    }
+    if (bytes == MAP_FAILED) {
+        (void)close(fd);
+        return NULL;
+    }
+    if (fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
+        trp_shared_memory_destroy(bytes, size, fd);
+        return NULL;
+    }
+    *ret_fd = fd;
+    return bytes;
+}
+
+void trp_shared_memory_destroy(void *bytes, size_t size, int fd)
+{
+    (void)munmap(bytes, size);
+    (void)close(fd);
+}
+
+/* A copy by dup would share its locks with `fd`, so the file is opened again. */
+int trp_shared_memory_lend(int fd)
+{
+    char path[sizeof("/proc/thread-self/fd/-2147483648")];
+    (void)snprintf(path, sizeof(path), "/proc/thread-self/fd/%d", fd);
+    const int loan = open(path, O_RDONLY | O_CLOEXEC);
+    if (loan >= 0 && fcntl(loan, F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK}) != 0) {
+        (void)close(loan);
+        return -1;
+    }
+    return loan;
+}
+
+bool trp_shared_memory_is_lent(int fd)
+{
+    struct flock lock = {.l_type = F_WRLCK};
+    return fcntl(fd, F_OFD_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
+}
+
+const uint8_t *trp_shared_memory_map(int loan, size_t size, trp_view_t tail)
+{
+    const size_t whole = size + tail.size;
+    const int seals = fcntl(loan, F_GET_SEALS);
+    struct stat about;
+    /* A read beyond the end of the file raises SIGBUS. */
+    if (seals < 0 || (seals & SHARED_MEMORY_SEALS) != SHARED_MEMORY_SEALS ||
+        fstat(loan, &about) != 0 || (uint64_t)about.st_size < whole) {
+        return NULL;
+    }
+    /* A private mapping copies only the pages that the tail is written to. */
+    uint8_t *bytes =
+        mmap(NULL, whole, PROT_READ | (tail.size > 0 ? PROT_WRITE : 0), MAP_PRIVATE, loan, 0);
+    if (bytes == MAP_FAILED) {
+        return NULL;
+    }
+    if (tail.size > 0) {
+        memcpy(bytes + size, tail.data, tail.size);
+        (void)mprotect(bytes, whole, PROT_READ);
+    }
+    return bytes;
+}
+
+void trp_shared_memory_unmap(const uint8_t *bytes, size_t size)
+{
+    (void)munmap((void *)(uintptr_t)bytes, size);
+}
+
+bool trp_shared_memory_works(void)
+{
+    int fd = -1;
+    void *bytes = trp_shared_memory_create(1, &fd);
+    if (bytes == NULL) {
+        return false;
+    }
+    const uint8_t *view = NULL;
+    const int loan = trp_shared_memory_lend(fd);
+    if (loan >= 0) {
+        view = trp_shared_memory_map(loan, 1, trp_view_make(NULL, 0));
+        (void)close(loan);
+    }
+    const bool works = view != NULL && trp_shared_memory_is_lent(fd);
+    if (view != NULL) {
+        trp_shared_memory_unmap(view, 1);
+    }
+    trp_shared_memory_destroy(bytes, 1, fd);
+    return works;
+}

@@ -1,0 +1,411 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The Unix sockets that carry offers of shared memory. */
+
+#include "net/link/shm/shm.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "base/memory.h"
+#include "base/shared_memory.h"
+#include "net/link/socket/socket.h"
+
+#define SHM_PENDING_MAX 32u /* Accepted sockets that have sent no OPEN. */
+
+/* The start of every message, in the host's byte order. */
+typedef struct shm_head {
+    uint64_t kind;
+    uint64_t id; /* A body's id. OPEN: the sender's uid. */
+    uint64_t nonce;
+    uint64_t size; /* Without the tail. */
+    uint64_t floor;
+    uint64_t offset;
+} shm_head_t;
+
+struct trp_shm_socket {
+    trp_node_link_t link; /* In `pending`, while `peer` is NULL. */
+    trp_peer_t *peer;     /* Its session owns the socket. */
+    int fd;
+    bool is_outbound;
+};
+
+struct trp_shm {
+    int listener;
+    /* An epoll set of all sockets. One event is taken at a time, so no event can name a closed socket. */
+    int ready_fd;
+    trp_watch_t watch;
+    trp_list_t pending;
+    uint32_t pending_len;
+    uint8_t tail[TRP_SHARED_MEMORY_TAIL_MAX];
+};
+
+/* ---- sockets --------------------------------------------------------------------------------- */
+
+/* An abstract name leaves no file behind. The 1 in it is the version of the messages. */
+static socklen_t shm_address(uint64_t uid, struct sockaddr_un *ret_address)
+{
+    *ret_address = (struct sockaddr_un){.sun_family = AF_UNIX};
+    const int size = snprintf(ret_address->sun_path + 1, sizeof(ret_address->sun_path) - 1,
+                              "troupe.1.%016llx", (unsigned long long)uid);
+    return (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)size);
+}
+
+static int shm_new_fd(void)
+{
+    return socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+}
+
+/* A reader can see later bodies in a block that it has mapped, so it must have the same rights anyway. */
+static bool shm_is_same_user(int fd)
+{
+    struct ucred other;
+    socklen_t size = sizeof(other);
+    return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &other, &size) == 0 && other.uid == geteuid();
+}
+
+/* Takes over the descriptor. Returns NULL if the other end is another user's, or without memory. */
+static trp_shm_socket_t *shm_add_socket(trp_shm_t *shm, int fd)
+{
+    trp_shm_socket_t *socket = shm_is_same_user(fd) ? trp_calloc(1, sizeof(*socket)) : NULL;
+    struct epoll_event event = {.events = EPOLLIN, .data.ptr = socket};
+    if (socket == NULL || epoll_ctl(shm->ready_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
+        trp_free(socket);
+        (void)close(fd);
+        return NULL;
+    }
+    socket->fd = fd;
+    return socket;
+}
+
+static void shm_set_used(trp_link_t *link, trp_peer_t *peer, bool is_used)
+{
+    if (atomic_exchange_explicit(&peer->shares_memory, is_used, memory_order_relaxed) != is_used) {
+        trp_depot_count_readers(link->budget.depot, is_used ? 1 : -1);
+    }
+}
+
+static void shm_close_socket(trp_link_t *link, trp_shm_socket_t *socket)
+{
+    if (socket == NULL) {
+        return;
+    }
+    if (socket->peer == NULL) {
+        trp_list_remove(&socket->link);
+        link->shm->pending_len--;
+    } else if (socket->is_outbound) {
+        socket->peer->session.shm_out = NULL;
+        shm_set_used(link, socket->peer, false);
+    } else {
+        socket->peer->session.shm_in = NULL;
+    }
+    /* A forked child would keep the socket open, and in the epoll set. */
+    (void)epoll_ctl(link->shm->ready_fd, EPOLL_CTL_DEL, socket->fd, NULL);
+    (void)shutdown(socket->fd, SHUT_RDWR);
+    (void)close(socket->fd);
+    trp_free(socket);
+}
+
+static void shm_limit_pending(trp_link_t *link, uint32_t len_max)
+{
+    while (link->shm->pending_len > len_max) {
+        trp_node_link_t *oldest = trp_list_first(&link->shm->pending);
+        shm_close_socket(link, TRP_CONTAINER_OF(oldest, trp_shm_socket_t, link));
+    }
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+typedef union shm_control {
+    struct cmsghdr head;
+    char bytes[CMSG_SPACE(sizeof(int))];
+} shm_control_t;
+
+/* `loan` may be -1. */
+static bool shm_send(const trp_shm_socket_t *socket, shm_head_t head, trp_view_t tail, int loan)
+{
+    struct iovec parts[] = {{&head, sizeof(head)}, {(void *)(uintptr_t)tail.data, tail.size}};
+    struct msghdr message = {.msg_iov = parts, .msg_iovlen = TRP_ARRAY_LEN(parts)};
+    shm_control_t control = {.bytes = {0}};
+    if (loan >= 0) {
+        control.head.cmsg_len = CMSG_LEN(sizeof(loan));
+        control.head.cmsg_level = SOL_SOCKET;
+        control.head.cmsg_type = SCM_RIGHTS;
+        memcpy(control.bytes + CMSG_LEN(0), &loan, sizeof(loan));
+        message.msg_control = &control;
+        message.msg_controllen = sizeof(control);
+    }
+    return sendmsg(socket->fd, &message, MSG_NOSIGNAL) >= 0;
+}
+
+static bool shm_send_head(const trp_shm_socket_t *socket, shm_head_t head)
+{
+    return shm_send(socket, head, trp_view_make(NULL, 0), -1);
+}
+
+/* Sets the event's tail and loan. Returns false if the socket has ended, or the message is malformed. */
+static bool shm_receive(trp_shm_t *shm, int fd, shm_head_t *ret_head, trp_shm_event_t *event)
+{
+    struct iovec parts[] = {{ret_head, sizeof(*ret_head)}, {shm->tail, sizeof(shm->tail)}};
+    shm_control_t control = {.bytes = {0}};
+    /* CMSG_SPACE would have space for a second descriptor. */
+    struct msghdr message = {.msg_iov = parts,
+                             .msg_iovlen = TRP_ARRAY_LEN(parts),
+                             .msg_control = &control,
+                             .msg_controllen = CMSG_LEN(sizeof(int))};
+    const ssize_t size = recvmsg(fd, &message, MSG_CMSG_CLOEXEC);
+    if (size >= 0 && control.head.cmsg_len == CMSG_LEN(sizeof(int)) &&
+        control.head.cmsg_type == SCM_RIGHTS) {
+        memcpy(&event->loan, control.bytes + CMSG_LEN(0), sizeof(int));
+    }
+    if (size < (ssize_t)sizeof(*ret_head) || (message.msg_flags & MSG_TRUNC) != 0) {
+        return false;
+    }
+    event->tail = trp_view_make(shm->tail, (size_t)size - sizeof(*ret_head));
+    return true;
+}
+
+/* ---- opening a socket ------------------------------------------------------------------------ */
+
+void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
+{
+    const int fd = link->shm != NULL && peer->session.shm_out == NULL ? shm_new_fd() : -1;
+    if (fd < 0) {
+        return;
+    }
+    struct sockaddr_un address;
+    const socklen_t size = shm_address(peer->uid, &address);
+    if (connect(fd, (struct sockaddr *)&address, size) != 0) {
+        (void)close(fd); /* The peer is elsewhere, or lacks the option. */
+        return;
+    }
+    trp_shm_socket_t *socket = shm_add_socket(link->shm, fd);
+    if (socket == NULL) {
+        return;
+    }
+    socket->peer = peer;
+    socket->is_outbound = true;
+    peer->session.shm_out = socket;
+    const shm_head_t open = {
+        .kind = TRP_SHM_OPEN, .id = link->options.uid, .nonce = peer->session.conn->nonce};
+    if (!shm_send_head(socket, open)) {
+        shm_close_socket(link, socket);
+    }
+}
+
+/* The listener is edge-triggered, so that a lack of descriptors causes no busy loop. */
+static bool shm_accept(trp_link_t *link)
+{
+    trp_shm_t *shm = link->shm;
+    const int fd = accept4(shm->listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    trp_shm_socket_t *socket = fd >= 0 ? shm_add_socket(shm, fd) : NULL;
+    if (socket != NULL) {
+        trp_list_push_back(&shm->pending, &socket->link);
+        shm->pending_len++;
+        shm_limit_pending(link, SHM_PENDING_MAX);
+    }
+    return fd >= 0;
+}
+
+static troupe_err_t shm_watch_listener(const trp_shm_t *shm, int operation)
+{
+    struct epoll_event event = {.events = EPOLLIN | EPOLLET};
+    return epoll_ctl(shm->ready_fd, operation, shm->listener, &event) == 0 ? TROUPE_OK
+                                                                           : TROUPE_ESYSTEM;
+}
+
+static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
+{
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, head->id);
+    const bool is_open =
+        peer != NULL && peer->session.is_up && peer->session.peer_nonce == head->nonce &&
+        shm_send_head(socket,
+                      (shm_head_t){.kind = TRP_SHM_ACCEPT, .nonce = peer->session.conn->nonce});
+    if (is_open) {
+        shm_close_socket(link, peer->session.shm_in);
+        trp_list_remove(&socket->link);
+        link->shm->pending_len--;
+        socket->peer = peer;
+        peer->session.shm_in = socket;
+    }
+    trp_peer_unref(&peer);
+    return is_open;
+}
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+/* Handles OPEN and ACCEPT. Returns false if the message is not valid on this socket. */
+static bool shm_check(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
+{
+    trp_peer_t *peer = socket->peer;
+    if (peer == NULL) {
+        return head->kind == TRP_SHM_OPEN && shm_on_open(link, socket, head);
+    }
+    if (!socket->is_outbound) {
+        return head->kind == TRP_SHM_OFFER && head->size > TRP_LINK_ORDINARY_SIZE_MAX &&
+               head->size <= TROUPE_BULK_SIZE_MAX && head->offset <= TROUPE_BULK_SIZE_MAX &&
+               head->offset % TRP_WIRE_ALIGN == 0;
+    }
+    if (atomic_load_explicit(&peer->shares_memory, memory_order_relaxed)) {
+        return head->kind == TRP_SHM_TAKEN || head->kind == TRP_SHM_DECLINED;
+    }
+    const bool is_accepted =
+        head->kind == TRP_SHM_ACCEPT && head->nonce == peer->session.peer_nonce;
+    shm_set_used(link, peer, is_accepted);
+    return is_accepted;
+}
+
+bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
+{
+    struct epoll_event ready;
+    if (epoll_wait(link->shm->ready_fd, &ready, 1, 0) != 1) {
+        return false;
+    }
+    trp_shm_socket_t *socket = ready.data.ptr;
+    if (socket == NULL) {
+        if (shm_accept(link)) {
+            (void)shm_watch_listener(link->shm, EPOLL_CTL_MOD); /* More may be waiting. */
+        }
+        return false;
+    }
+    shm_head_t head = {0};
+    trp_shm_event_t event = {.peer = socket->peer, .loan = -1};
+    const bool is_valid =
+        shm_receive(link->shm, socket->fd, &head, &event) && shm_check(link, socket, &head);
+    event.kind = is_valid ? (trp_shm_kind_t)head.kind : TRP_SHM_CLOSED;
+    event.chunk = (trp_chunk_t){head.id, head.size + event.tail.size, 0, head.floor};
+    event.offset = head.offset;
+    if (event.kind != TRP_SHM_OFFER && event.loan >= 0) {
+        (void)close(event.loan);
+    }
+    const bool is_event =
+        socket->is_outbound ? event.kind != TRP_SHM_ACCEPT : event.kind == TRP_SHM_OFFER;
+    if (!is_valid) {
+        shm_close_socket(link, socket);
+    }
+    *ret_event = event;
+    return is_event;
+}
+
+/* ---- offers ---------------------------------------------------------------------------------- */
+
+bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_out_t *out)
+{
+    if (!atomic_load_explicit(&peer->shares_memory, memory_order_relaxed) ||
+        out->tail.size > TRP_SHARED_MEMORY_TAIL_MAX) {
+        return false;
+    }
+    size_t offset = 0;
+    const int fd = trp_body_shared_fd(out->body, &offset);
+    const int loan = fd >= 0 ? trp_shared_memory_lend(fd) : -1;
+    if (loan < 0) {
+        return false;
+    }
+    const shm_head_t offer = {.kind = TRP_SHM_OFFER,
+                              .id = chunk->bulk_id,
+                              .size = out->body->size,
+                              .floor = chunk->floor,
+                              .offset = offset};
+    const bool is_sent = shm_send(peer->session.shm_out, offer, out->tail, loan);
+    (void)close(loan);
+    return is_sent;
+}
+
+static void shm_unmap(void *context)
+{
+    const trp_view_t *mapping = context;
+    trp_shared_memory_unmap(mapping->data, mapping->size);
+}
+
+trp_body_t *trp_shm_map(trp_link_t *link, const trp_shm_event_t *offer)
+{
+    const size_t size = (size_t)(offer->offset + offer->chunk.size);
+    trp_view_t mapping = {trp_shared_memory_map(offer->loan, size - offer->tail.size, offer->tail),
+                          size};
+    if (mapping.data == NULL) {
+        return NULL;
+    }
+    const trp_view_t bytes = trp_view_make(mapping.data + offer->offset, (size_t)offer->chunk.size);
+    trp_body_t *body = trp_body_new_external(link->budget.depot, bytes, sizeof(mapping));
+    if (body == NULL) {
+        shm_unmap(&mapping);
+        return NULL;
+    }
+    memcpy(body->data, &mapping, sizeof(mapping));
+    body->release = shm_unmap;
+    body->release_context = body->data;
+    return body;
+}
+
+void trp_shm_answer(trp_link_t *link, const trp_shm_event_t *offer, bool is_taken)
+{
+    if (offer->loan >= 0) {
+        (void)close(offer->loan);
+    }
+    trp_shm_socket_t *socket = offer->peer->session.shm_in;
+    const shm_head_t answer = {.kind = is_taken ? TRP_SHM_TAKEN : TRP_SHM_DECLINED,
+                               .id = offer->chunk.bulk_id};
+    if (!shm_send_head(socket, answer)) {
+        shm_close_socket(link, socket); /* The sender then repeats its open offers in chunks. */
+    }
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_shm_end_session(trp_link_t *link, trp_peer_t *peer)
+{
+    shm_close_socket(link, peer->session.shm_out);
+    shm_close_socket(link, peer->session.shm_in);
+}
+
+static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
+{
+    struct sockaddr_un address;
+    const socklen_t size = shm_address(link->options.uid, &address);
+    trp_list_init(&shm->pending);
+    shm->watch = (trp_watch_t){TRP_WATCH_SHM, NULL};
+    shm->ready_fd = epoll_create1(EPOLL_CLOEXEC);
+    shm->listener = shm_new_fd();
+    return shm->ready_fd >= 0 && shm->listener >= 0 && trp_shared_memory_works() &&
+           bind(shm->listener, (struct sockaddr *)&address, size) == 0 &&
+           listen(shm->listener, SHM_PENDING_MAX) == 0 &&
+           shm_watch_listener(shm, EPOLL_CTL_ADD) == TROUPE_OK &&
+           trp_watch_add_fd(link, shm->ready_fd, &shm->watch) == TROUPE_OK;
+}
+
+void trp_shm_open(trp_link_t *link)
+{
+    if (!link->options.shares_memory || link->runtime == NULL) {
+        return;
+    }
+    link->shm = trp_calloc(1, sizeof(*link->shm));
+    if (link->shm == NULL || !shm_listen(link, link->shm)) {
+        trp_shm_close(link);
+        TRP_LOG(
+            link->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "link.shared_memory.unavailable",
+            "text=%s",
+            "it needs Linux 5.1, /proc, memfd_create and Unix sockets; large bodies go in chunks");
+    }
+}
+
+void trp_shm_close(trp_link_t *link)
+{
+    trp_shm_t *shm = link->shm;
+    if (shm == NULL) {
+        return;
+    }
+    shm_limit_pending(link, 0);
+    if (shm->listener >= 0) {
+        (void)close(shm->listener);
+    }
+    if (shm->ready_fd >= 0) {
+        (void)close(shm->ready_fd);
+    }
+    trp_free(shm);
+    link->shm = NULL;
+}
