@@ -693,6 +693,33 @@ def direct_lanes_follow_a_peer_that_restarts_under_load_with_and_without_them():
         assert taken.returncode != 0 and "link.direct_port" in taken.stderr, taken
 
 
+def shared_memory_follows_a_peer_that_is_paused_and_killed_under_load():
+    options = {"link.shared_memory": "true", "link.stall_ms": 300}
+    with two_nodes(kind=PatientPuppets, **FOR_EVER, **options) as (a, b):
+        for turn, way in enumerate(("shared-memory", "chunks", "shared-memory")):
+            if turn > 0:
+                b.kill()
+                b.options["link.shared_memory"] = "true" if way == "shared-memory" else "false"
+                begin(b)
+            wait(30, f"the way is {way}",
+                 lambda: all([link["large_bodies"] for link in node.links().values()] == [way] for node in (a, b)))
+            ref = spawn(b, "r", f"mailbox-size={1024 * MIB}")
+            spawn(a, f"s{turn}")
+            send(a, f"s{turn}", ref, 1, MIB)
+            wait_sent(a, f"s{turn}")
+            wait_received(b, "r", 1)
+            b.signal(signal.SIGSTOP)
+            send(a, f"s{turn}", ref, 80, MIB)
+            assert wait_sent(a, f"s{turn}")["error"] == "TROUPE_OK"  # The peer has stalled, so the sender is let go.
+            if turn > 0:
+                b.signal(signal.SIGCONT)
+                wait_received(b, "r", 81)
+                in_order(b, "r")
+        link, = a.links().values()
+        assert link["bodies_shared"] > 1 and link["sessions"] == 1, link
+        balanced(a)
+
+
 CASES = [
     a_stopped_peer_takes_bounded_memory_and_what_is_dropped_is_counted,
     what_waits_for_a_node_that_is_down_is_dropped_before_it_can_be_removed,
@@ -716,6 +743,7 @@ CASES = [
     the_largest_body_crosses_and_one_byte_more_is_refused_at_once,
     large_bodies_delay_neither_round_trips_nor_heartbeats,
     direct_lanes_follow_a_peer_that_restarts_under_load_with_and_without_them,
+    shared_memory_follows_a_peer_that_is_paused_and_killed_under_load,
 ]
 
 if __name__ == "__main__":
