@@ -31,16 +31,19 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
     if (fd < 0) {
         return NULL;
     }
-    void *bytes = MAP_FAILED;
-    /* Allocate now, because a page that cannot be had at a write raises SIGBUS. */
-    if (ftruncate(fd, (off_t)file_size) == 0 && fallocate(fd, 0, 0, (off_t)size) == 0) {
-        bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, fd, 0);
-    }
-    if (bytes == MAP_FAILED) {
+    const size_t page = (size_t)getpagesize();
+    const int access = PROT_READ | PROT_WRITE;
+    char *first = mmap(NULL, page + size, access, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (first == MAP_FAILED) {
         (void)close(fd);
         return NULL;
     }
-    if (fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
+    char *bytes = first + page - TRP_SHARED_MEMORY_PRIVATE_SIZE;
+    /* Allocate now, because a page that cannot be had at a write raises SIGBUS. */
+    if (ftruncate(fd, (off_t)file_size) != 0 || fallocate(fd, 0, 0, (off_t)size) != 0 ||
+        mmap(first + page, size, access, MAP_SHARED | MAP_FIXED | MAP_POPULATE, fd, 0) ==
+            MAP_FAILED ||
+        fcntl(fd, F_ADD_SEALS, SHARED_MEMORY_SEALS) != 0) {
         trp_shared_memory_destroy(bytes, size, fd);
         return NULL;
     }
@@ -50,7 +53,8 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
 
 void trp_shared_memory_destroy(void *bytes, size_t size, int fd)
 {
-    (void)munmap(bytes, size);
+    const size_t page = (size_t)getpagesize();
+    (void)munmap((char *)bytes + TRP_SHARED_MEMORY_PRIVATE_SIZE - page, page + size);
     (void)close(fd);
 }
 

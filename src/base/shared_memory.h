@@ -21,7 +21,10 @@
 /* The most bytes that a reader can append to its view of the memory. */
 #define TRP_SHARED_MEMORY_TAIL_MAX 16384u
 
-/* Returns `size` resident bytes, which begin at a page, or NULL. */
+/* The first bytes of the memory are private. They hold the writer's state, which a forked child must not change. */
+#define TRP_SHARED_MEMORY_PRIVATE_SIZE 128u
+
+/* Returns `size` resident bytes, or NULL. A loan begins after the private ones. */
 void *trp_shared_memory_create(size_t size, int *ret_fd);
 /* The pages stay until the last loan ends. */
 void trp_shared_memory_destroy(void *bytes, size_t size, int fd);

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "base/copy.h"
 #include "base/memory.h"
+#include "base/shared_memory.h"
 #include "base/tsan.h"
 
 static trp_body_t *body_init(trp_body_t *body, trp_depot_t *depot, size_t size, size_t charge)
@@ -48,7 +49,11 @@ int trp_body_shared_fd(const trp_body_t *body, size_t *ret_offset)
         return -1;
     }
     const trp_large_t *large = (const trp_large_t *)(const void *)body - 1;
-    *ret_offset = sizeof(*large) + offsetof(trp_body_t, data);
+    _Static_assert(sizeof(*large) + offsetof(trp_body_t, twin) <= TRP_SHARED_MEMORY_PRIVATE_SIZE &&
+                       sizeof(*large) + offsetof(trp_body_t, data) >=
+                           TRP_SHARED_MEMORY_PRIVATE_SIZE,
+                   "the counters are private, and the bytes are not");
+    *ret_offset = sizeof(*large) + offsetof(trp_body_t, data) - TRP_SHARED_MEMORY_PRIVATE_SIZE;
     return large->is_shared ? large->fd : -1;
 }
 

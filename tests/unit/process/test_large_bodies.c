@@ -332,6 +332,26 @@ static void a_loan_lasts_until_its_last_holder_is_killed_and_cannot_be_written(v
     trp_shared_memory_destroy(bytes, MIB, fd);
 }
 
+static void a_forked_child_that_releases_a_body_leaves_the_parents_reference(void)
+{
+    troupe_body_t *body = NULL;
+    begin(true, 0);
+    add_reader(&readers[0], true, 0);
+    body = trp_body_copy(writer_depot(), writer.type.id, pattern, MIB);
+    REQUIRE(body != NULL && trp_body_shared_fd(body, &(size_t){0}) >= 0);
+    troupe_body_t *second = troupe_body_ref(body);
+    const pid_t child = fork();
+    if (child == 0) {
+        troupe_body_unref(&second);
+        _exit(0);
+    }
+    REQUIRE(child > 0 && waitpid(child, NULL, 0) == child);
+    REQUIRE_EQ_U64(atomic_load(&body->refs), 2);
+    troupe_body_unref(&second);
+    troupe_body_unref(&body);
+    finish();
+}
+
 static void a_writer_that_may_make_no_large_file_sends_chunks(void)
 {
     struct rlimit before;
@@ -372,6 +392,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(kept_bodies_take_a_bounded_part_of_the_writers_memory_and_outlive_it),
     CHECK_CASE(kept_bodies_take_a_bounded_number_of_descriptors),
     CHECK_CASE(a_body_does_not_change_after_its_readers_node_has_stopped),
+    CHECK_CASE(a_forked_child_that_releases_a_body_leaves_the_parents_reference),
     CHECK_CASE(a_writer_that_may_make_no_large_file_sends_chunks),
     CHECK_CASE(a_reader_of_another_user_gets_chunks),
 };
