@@ -45,8 +45,10 @@ struct troupe_inbox {
     trp_handle_t handle;      /* All users together hold a reference. */
     bool is_stopped;          /* The actor is gone. */
     bool is_signaled;
+    bool is_fd_public; /* The program has asked for `fd`, and may poll it at any time. */
     bool discards_mail;
     bool waits_on_link; /* A reader sleeps on the link instead of `fd`. */
+    uint32_t pollers;   /* Readers that sleep on `fd`. */
     int fd;
     trp_runtime_t *runtime; /* A reference, as long as there are users. */
     troupe_ref_t ref;
@@ -87,20 +89,21 @@ static void inbox_count_shared(const troupe_inbox_t *inbox, unsigned entry, uint
 }
 
 /* Brings the descriptor up to date, and releases the mutex. The descriptor stays readable after the end, so that nobody
- * waits for ever. */
+ * waits for ever. It is not signaled while nobody can poll it, which saves two system calls for each message. */
 static void inbox_unlock(troupe_inbox_t *inbox)
 {
     trp_letter_queue_t *queue = &inbox->queue;
     const bool is_readable = inbox->is_stopped || inbox_is_closed(inbox) || !inbox_is_empty(inbox);
-    if (is_readable != inbox->is_signaled) {
+    if (is_readable != inbox->is_signaled &&
+        (inbox->is_signaled || inbox->pollers > 0 || inbox->is_fd_public)) {
         TRP_DEFER_CANCEL();
         uint64_t count = 1;
         inbox->is_signaled = is_readable;
         (void)!(is_readable ? write(inbox->fd, &count, sizeof(count))
                             : read(inbox->fd, &count, sizeof(count)));
-        if (is_readable && inbox->waits_on_link) {
-            trp_waker_wake(&trp_runtime_core(inbox->runtime)->link_wait.waker);
-        }
+    }
+    if (is_readable && inbox->waits_on_link) {
+        trp_waker_wake(&trp_runtime_core(inbox->runtime)->link_wait.waker);
     }
     if (TRP_UNLIKELY(inbox->is_stopped)) {
         inbox_count_shared(inbox, TRP_SHARED_TAKEN,
@@ -381,7 +384,19 @@ trp_handle_t *trp_inbox_handle(troupe_inbox_t *inbox)
 
 int troupe_inbox_fd(const troupe_inbox_t *inbox)
 {
-    return trp_runtime_is_inherited(inbox->runtime) || inbox_is_closed(inbox) ? -1 : inbox->fd;
+    if (trp_runtime_is_inherited(inbox->runtime)) {
+        return -1;
+    }
+    troupe_inbox_t *own = (troupe_inbox_t *)(uintptr_t)inbox; /* No caller sees the change. */
+    pthread_mutex_lock(&own->queue.mutex);
+    if (inbox_is_closed(own)) {
+        pthread_mutex_unlock(&own->queue.mutex);
+        return -1;
+    }
+    const int fd = own->fd;
+    own->is_fd_public = true;
+    inbox_unlock(own);
+    return fd;
 }
 
 uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox)
@@ -402,6 +417,8 @@ static void inbox_wake_up(const inbox_sleeper_t *sleeper)
     if (sleeper->is_on_link) {
         sleeper->inbox->waits_on_link = false;
         trp_link_wait_end(&trp_runtime_core(sleeper->inbox->runtime)->link_wait);
+    } else {
+        sleeper->inbox->pollers--;
     }
 }
 
@@ -436,6 +453,8 @@ static void inbox_sleep(troupe_inbox_t *inbox, int timeout_ms)
     if (sleeper.is_on_link) {
         inbox->waits_on_link = true;
         trp_link_wait_arm(&trp_runtime_core(inbox->runtime)->link_wait);
+    } else {
+        inbox->pollers++;
     }
     inbox_unlock(inbox);
     pthread_cleanup_push(inbox_on_cancel, &sleeper);

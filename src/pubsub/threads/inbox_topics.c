@@ -249,10 +249,10 @@ troupe_err_t troupe_inbox_reply_with_headers(troupe_inbox_t *inbox, troupe_ref_t
     if (inbox == NULL || reply == NULL || (reply->body == NULL && reply->size > 0)) {
         return TROUPE_EINVAL;
     }
-    if (troupe_inbox_fd(inbox) < 0) { /* The inbox is closed, or was inherited through a fork. */
+    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    if (trp_runtime_is_inherited(runtime) || trp_handle_is_closed(trp_inbox_handle(inbox))) {
         return troupe_inbox_reply(inbox, to, reply->type, reply->body, reply->size, timeout_ms);
     }
-    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
     trp_body_t *body = NULL;
     troupe_err_t err = trp_types_check(&runtime->types, reply->type, reply->size);
     if (err == TROUPE_OK) {

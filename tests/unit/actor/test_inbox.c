@@ -5,6 +5,7 @@
 
 #include <troupe/inbox.h>
 
+#include <poll.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/resource.h>
@@ -120,6 +121,21 @@ static void the_descriptor_is_readable_while_a_letter_waits(void)
         troupe_letter_free(&letter);
     }
     (void)close(epoll_fd);
+    end();
+}
+
+static void a_descriptor_that_is_first_asked_for_late_shows_what_waits(void)
+{
+    troupe_letter_t *letter = NULL;
+    begin(NULL);
+    send_numbers(0, 2);
+    REQUIRE_OK(troupe_inbox_receive(inbox, STAGE_PATIENCE_MS, &letter));
+    troupe_letter_free(&letter);
+    struct pollfd polled = {.fd = troupe_inbox_fd(inbox), .events = POLLIN};
+    CHECK_EQ_I64(poll(&polled, 1, STAGE_PATIENCE_MS), 1);
+    REQUIRE_OK(troupe_inbox_receive(inbox, 0, &letter));
+    troupe_letter_free(&letter);
+    CHECK_EQ_I64(poll(&polled, 1, 0), 0);
     end();
 }
 
@@ -604,6 +620,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(letters_come_in_order_with_their_sender),
     CHECK_CASE(receiving_waits_no_longer_than_its_time),
     CHECK_CASE(the_descriptor_is_readable_while_a_letter_waits),
+    CHECK_CASE(a_descriptor_that_is_first_asked_for_late_shows_what_waits),
     CHECK_CASE(more_letters_than_the_queue_holds_are_dead_letters),
     CHECK_CASE(a_letter_needs_no_memory_of_its_own),
     CHECK_CASE(more_bytes_than_the_queue_holds_are_dead_letters),
