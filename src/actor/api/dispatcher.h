@@ -219,6 +219,10 @@ trp_dispatcher_t *trp_dispatcher_borrow_to_send(trp_runtime_t *runtime, uint32_t
 void trp_dispatcher_give_back(trp_dispatcher_t *d);
 /* Runs the tasks at the front of the channel from channel set `from`, as long as their function is `fn`. */
 void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn fn);
+/* The same for the tasks at the front of the injector. */
+void trp_dispatcher_take_injected(trp_dispatcher_t *d, trp_task_fn fn);
+/* Whether the caller, which runs the dispatcher, is a borrower. */
+bool trp_dispatcher_is_borrowed(trp_dispatcher_t *d);
 /* Runs the actors of inboxes and ports for as long as they are first in the run queue. */
 void trp_dispatcher_run_helpers(trp_dispatcher_t *d);
 

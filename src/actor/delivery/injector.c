@@ -64,6 +64,11 @@ static void injector_taken(trp_injector_t *injector, uint32_t load)
     }
 }
 
+trp_message_t *trp_injector_peek(trp_injector_t *injector)
+{
+    return injector->head == &injector->stub ? next_load(injector->head) : injector->head;
+}
+
 trp_message_t *trp_injector_pop(trp_injector_t *injector)
 {
     trp_message_t *head = injector->head;

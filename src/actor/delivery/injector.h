@@ -49,6 +49,8 @@ troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t route, uint64_
 
 /* The oldest message, or NULL when there is none (or one is just being pushed). Owner. */
 trp_message_t *trp_injector_pop(trp_injector_t *injector);
+/* The message that the next pop returns, if it returns one. Owner. */
+trp_message_t *trp_injector_peek(trp_injector_t *injector);
 /* Owner only. */
 void trp_injector_block_route(trp_injector_t *injector, uint32_t route);
 void trp_injector_open_route(trp_injector_t *injector, uint32_t route);

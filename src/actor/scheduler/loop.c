@@ -644,6 +644,31 @@ trp_dispatcher_t *trp_dispatcher_borrow_to_send(trp_runtime_t *runtime, uint32_t
     return borrow(runtime, index, true);
 }
 
+bool trp_dispatcher_is_borrowed(trp_dispatcher_t *d)
+{
+    return trp_core(d)->borrower_here != NULL;
+}
+
+static bool borrow_is_task(trp_message_t *message, trp_task_fn fn)
+{
+    return message != NULL && (message->flags & TRP_MESSAGE_SYSTEM) != 0 &&
+           message->type == TRP_SYSTEM_TASK &&
+           memcmp(trp_message_extension(message), &fn, sizeof(fn)) == 0;
+}
+
+void trp_dispatcher_take_injected(trp_dispatcher_t *d, trp_task_fn fn)
+{
+    trp_dispatcher_core_t *core = trp_core(d);
+    const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
+    for (uint32_t i = 0; i < DRAIN_LEN && core->task_first == NULL && d->backlog < backlog_max &&
+                         borrow_is_task(trp_injector_peek(&core->injector), fn);
+         i++) {
+        core->is_in_task = false; /* It is the only task that can run. */
+        (void)round_injector(d, 1);
+        core->is_in_task = true;
+    }
+}
+
 void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn fn)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -653,10 +678,7 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
     const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
     while (core->task_first == NULL && !dispatcher_is_behind(d) && d->backlog < backlog_max &&
            trp_channel_poll(channel) > 0 && !channel_is_paused(d, from)) {
-        trp_message_t *message = trp_channel_peek(channel, 0);
-        if (message == NULL || (message->flags & TRP_MESSAGE_SYSTEM) == 0 ||
-            message->type != TRP_SYSTEM_TASK ||
-            memcmp(trp_message_extension(message), &fn, sizeof(fn)) != 0) {
+        if (!borrow_is_task(trp_channel_peek(channel, 0), fn)) {
             return;
         }
         core->is_in_task = false; /* It is the only task that can run. */

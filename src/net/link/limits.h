@@ -153,8 +153,11 @@ _Static_assert(
 /* ---- times ----------------------------------------------------------------------------------- */
 
 #define TRP_LINK_ACK_MS 50u
-#define TRP_LINK_ACK_FRAMES                                                                        \
-    32u /* The sender keeps frames, small ones too, until they are acknowledged. */
+/* The sender keeps frames until they are acknowledged. A small one gets a small buffer, and any other counts as
+ * TRP_LINK_FRAME_WEIGHT frames. */
+#define TRP_LINK_ACK_FRAMES 256u
+#define TRP_LINK_SMALL_FRAME_SIZE 1024u
+#define TRP_LINK_FRAME_WEIGHT 8u
 /* With so many frames unacknowledged the peer is behind: small ones are gathered, for so long
  * and what the timer rounds up, which is 2 ms at most. */
 #define TRP_LINK_GATHER_FRAMES (TRP_LINK_ACK_FRAMES + TRP_LINK_ACK_FRAMES / 4)

@@ -149,6 +149,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
         return err;
     }
     trp_frame_pool_init(&link->frames);
+    trp_frame_pool_init_small(&link->small_frames);
     trp_link_peer_table_init(&link->registry, seed ^ 2u);
     trp_thread_lock_init(&link->thread_lock);
     trp_objects_init(&link->objects, link->runtime != NULL ? link->runtime->depot : NULL);
@@ -162,6 +163,7 @@ static void link_free(trp_link_t *link)
     trp_unpack_zone_destroy(&link->zone);
     trp_link_peer_table_fini(&link->registry);
     trp_frame_pool_fini(&link->frames);
+    trp_frame_pool_fini(&link->small_frames);
     trp_table_fini(&link->inbounds);
     trp_link_names_fini(&link->names);
     trp_buf_fini(&link->scratch);

@@ -267,6 +267,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
         loop_watch(link, events[i].data.ptr);
     }
     trp_frame_pool_trim(&link->frames, link->now);
+    trp_frame_pool_trim(&link->small_frames, link->now);
 }
 
 /* ---- sleeping -------------------------------------------------------------------------------- */

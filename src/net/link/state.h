@@ -103,7 +103,7 @@ struct trp_link {
     trp_deadline_hook_t deadline_hook;
     /* ---- any thread ---- */
     trp_work_queue_t work_queue;
-    trp_frame_pool_t frames;
+    trp_frame_pool_t frames, small_frames;
     trp_link_peer_table_t registry;
     trp_external_outbox_port_t externals;
     trp_work_item_t *counts; /* COUNT commands, deferred to the end of trp_loop_take. */
@@ -129,6 +129,9 @@ struct trp_link {
     bool has_channel_set;
     void *context;
     void *router;
+    /* The ROUTER was read until it was empty, so its descriptor signals the next message. Every other call that moves
+     * messages or connections of the ROUTER may swallow that signal, and must clear this. */
+    bool is_router_drained;
     void *listener; /* The ROUTER's monitor. */
     void *zap;
     trp_listener_fd_t listener_fd;

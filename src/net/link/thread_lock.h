@@ -12,9 +12,9 @@
  * A plain thread may do the same from an external outbox. The rules for senders (for readers, see shared_read.c):
  * - A sender never waits for the lock, and leaves no work for the link thread: it sets no
  *   timer, opens no socket, ends no session and raises no event. All else goes through the work queue.
- * - A sender uses only the ordinary lane's socket. The link thread does not poll that socket,
- *   so the send cannot consume a signal that the link thread waits for. If a direct lane is full or
- *   fails, its socket wakes the link thread.
+ * - The link thread does not poll the ordinary lane's socket. A send on the control lane may consume the signal
+ *   of a refusal, which the link thread then finds in its next round, at the latest with the next ping.
+ * - If a direct lane is full or fails, its socket wakes the link thread.
  * - The mutex is the full fence that ZeroMQ requires when a socket changes threads. Sends never block.
  *
  * Thread rule: see each function. */

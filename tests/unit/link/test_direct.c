@@ -412,6 +412,148 @@ static void tls_changes_its_keys_on_a_long_lived_lane(void)
     finish();
 }
 
+/* ---- priority topics ------------------------------------------------------------------------- */
+
+static uint64_t urgent_sent;
+static _Atomic uint64_t urgent_received;
+
+static uint32_t urgent_define(void *context, uint64_t uid, uint8_t space, trp_view_t name)
+{
+    (void)context, (void)uid, (void)space, (void)name;
+    return 1;
+}
+
+static void urgent_undefine(void *context, uint64_t uid, uint32_t id)
+{
+    (void)context, (void)uid, (void)id;
+}
+
+static void urgent_mask(void *context, uint32_t topic, uint32_t group, uint8_t route,
+                        uint64_t ret_mask[TRP_LINK_MASK_WORDS])
+{
+    (void)context, (void)topic, (void)group, (void)route;
+    ret_mask[0] = 1;
+}
+
+static bool urgent_deliver(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
+{
+    (void)context;
+    trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+    trp_balance_take(d, TRP_USER);
+    CHECK_EQ_U64(trp_load_le64(in->body.data), atomic_fetch_add(&urgent_received, 1));
+    return true;
+}
+
+static troupe_err_t urgent_publish(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)probe, (void)argument;
+    uint8_t body[8];
+    trp_store_le64(body, urgent_sent++);
+    const trp_link_publish_t publish = {
+        .topic = {1, 1, 0, trp_view_from_string("alarms")},
+        .route = 9,
+        .is_priority = true,
+        .body = {.sender = troupe_self(self), .data = body, .size = sizeof(body), .type = 1}};
+    CHECK_TRUE(trp_link_publish(a.end.link, self->dispatcher, UID_B, &publish).is_sent);
+    trp_balance_enter(self->dispatcher, TRP_USER, TRP_MADE);
+    return TROUPE_OK;
+}
+
+static void send_urgent(void)
+{
+    CHECK_OK(stage_do(&a.stage, flow.sender, urgent_publish, NULL));
+}
+
+static void await_urgent(void)
+{
+    CHECK_EVENTUALLY(atomic_load(&urgent_received) == urgent_sent, PAIR_WAIT_MS);
+}
+
+/* Publishes once, and returns the state of the control stream's lane. */
+static trp_direct_session_t probe_urgent(void)
+{
+    send_urgent();
+    trp_peer_t *peer = enter(&a);
+    const trp_direct_session_t result = peer->session.direct_control;
+    leave(&a, peer);
+    return result;
+}
+
+/* Only the lane of that stream passes the proxy. */
+static void start_urgent(bool has_keys, trp_lane_t proxied)
+{
+    static const trp_link_topic_hooks_t hooks = {.define = urgent_define,
+                                                 .undefine = urgent_undefine,
+                                                 .mask = urgent_mask,
+                                                 .deliver = urgent_deliver};
+    urgent_sent = 0;
+    atomic_store(&urgent_received, 0);
+    prepare(has_keys);
+    b.hooks = &hooks;
+    start();
+    REQUIRE(CHECK_WAIT(info().is_direct, PAIR_WAIT_MS));
+    const uint16_t own_port = atomic_load(&proxy.target_port);
+    trp_peer_t *peer = enter(&b);
+    b.end.link->direct->port = own_port;
+    leave(&b, peer);
+    if (proxied == TRP_LANE_CONTROL) {
+        proxy_cut(&proxy);
+        REQUIRE(CHECK_WAIT(info().direct_fallbacks == 1 && hurry(), PAIR_WAIT_MS));
+        peer = enter(&b);
+        b.end.link->direct->port = proxy_port_of(proxy.address);
+        leave(&b, peer);
+    }
+}
+
+static void priority_publishes_pass_a_full_lane_on_their_own(void)
+{
+    for (int has_keys = 0; has_keys < 2; has_keys++) {
+        start_urgent(has_keys, TRP_LANE_ORDINARY);
+        REQUIRE(CHECK_WAIT(probe_urgent().is_used, PAIR_WAIT_MS));
+        fill_socket();
+        send_urgent();
+        await_urgent();
+        CHECK_LT_U64(atomic_load(&flow.ledger.total), flow.plan.len);
+        atomic_store(&proxy.is_held, false);
+        finish();
+    }
+}
+
+static void a_priority_lane_that_is_cut_or_silent_loses_and_repeats_nothing(void)
+{
+    start_urgent(false, TRP_LANE_CONTROL);
+    for (int is_cut = 1; is_cut >= 0; is_cut--) {
+        REQUIRE(CHECK_WAIT(probe_urgent().is_used, PAIR_WAIT_MS));
+        await_urgent();
+        const uint64_t fallbacks = info().direct_fallbacks;
+        atomic_store(&proxy.allowed, 1);
+        send_urgent();
+        REQUIRE(CHECK_WAIT(atomic_load(&proxy.is_held), PAIR_WAIT_MS));
+        send_urgent();
+        if (is_cut) {
+            proxy_cut(&proxy);
+        }
+        await_urgent();
+        CHECK_GT_U64(info().direct_fallbacks, fallbacks);
+        atomic_store(&proxy.is_held, false);
+    }
+    finish();
+}
+
+static void an_older_peer_is_not_asked_for_a_priority_lane(void)
+{
+    start_urgent(false, TRP_LANE_ORDINARY);
+    trp_peer_t *peer = enter(&a);
+    trp_peer_set_capabilities(peer,
+                              (TRP_LINK_CAPS | TRP_LINK_CAP_DIRECT) & ~TRP_LINK_CAP_DIRECT_CONTROL);
+    leave(&a, peer);
+    send_urgent();
+    await_urgent();
+    CHECK_EQ_U64(probe_urgent().ask_ns, 0);
+    await_urgent();
+    finish();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_lane_that_is_late_full_and_cut_loses_and_repeats_nothing),
     CHECK_CASE(a_silent_lane_is_given_up_before_the_session),
@@ -423,6 +565,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(libzmq_can_open_a_lane_and_its_key_works_once),
     CHECK_CASE(a_server_with_a_certificate_is_sent_nothing),
     CHECK_CASE(tls_changes_its_keys_on_a_long_lived_lane),
+    CHECK_CASE(priority_publishes_pass_a_full_lane_on_their_own),
+    CHECK_CASE(a_priority_lane_that_is_cut_or_silent_loses_and_repeats_nothing),
+    CHECK_CASE(an_older_peer_is_not_asked_for_a_priority_lane),
 };
 
 CHECK_MAIN("link.direct", cases)

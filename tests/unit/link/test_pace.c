@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a link adapts to its peer: the size of chunks, and the mark at which senders are parked. */
+/* What a link adapts to its peer: the size of chunks, the pace of acks, and the mark at which senders are parked. */
 
 #include "base/clock.h"
 #include "net/link/peer/credit.h"
@@ -113,6 +113,29 @@ static void only_a_slow_lap_ends_large_chunks(void)
     trp_peer_unref(&peer);
 }
 
+/* The frames of that size that a peer without those capabilities sends for one ack. */
+static uint32_t frames_per_ack(uint64_t lacks, uint32_t size)
+{
+    static trp_link_t link;
+    uint32_t len = 0;
+    trp_peer_t *peer = trp_peer_new(&link, PEER, 1);
+    REQUIRE(peer != NULL);
+    trp_peer_set_capabilities(peer, TRP_LINK_CAPS & ~lacks);
+    do {
+        trp_credit_took(&link, peer, size);
+    } while (++len < 1000 && peer->session.frames_owed > 0);
+    trp_peer_unref(&peer);
+    return len;
+}
+
+/* An older peer delays its frames once 40 are unacknowledged. */
+static void only_small_frames_of_a_new_peer_get_rare_acks(void)
+{
+    CHECK_EQ_U64(frames_per_ack(0, TRP_LINK_SMALL_FRAME_SIZE), 256);
+    CHECK_EQ_U64(frames_per_ack(0, TRP_LINK_SMALL_FRAME_SIZE + 1), 32);
+    CHECK_EQ_U64(frames_per_ack(TRP_LINK_CAP_RARE_ACKS, TRP_LINK_SMALL_FRAME_SIZE), 32);
+}
+
 /* The mark of a peer with that window, after a ping that has taken at least that long. */
 static uint64_t mark_after_ping(uint64_t window, uint64_t rtt_us)
 {
@@ -142,6 +165,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_fast_peer_gets_large_chunks),
     CHECK_CASE(an_older_peer_gets_only_small_chunks),
     CHECK_CASE(only_a_slow_lap_ends_large_chunks),
+    CHECK_CASE(only_small_frames_of_a_new_peer_get_rare_acks),
     CHECK_CASE(only_senders_to_a_near_peer_are_parked_at_half_its_window),
 };
 

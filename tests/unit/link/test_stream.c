@@ -30,6 +30,35 @@ static trp_frame_t *frame_of(uint32_t user, uint32_t system)
     return frame;
 }
 
+static void a_small_frame_gives_its_large_buffer_back(void)
+{
+    trp_frame_pool_t small;
+    trp_retransmit_t stream;
+    trp_retransmit_tally_t tally = {0, 0, 0};
+    trp_frame_pool_init(&pool);
+    trp_frame_pool_init_small(&small);
+    trp_retransmit_init(&stream);
+    trp_frame_t *frame = frame_of(1, 0);
+    frame->size = TRP_LINK_SMALL_FRAME_SIZE;
+    frame->data[frame->size - 1] = 7;
+    frame = trp_frame_shrink(&small, frame);
+    CHECK_EQ_U64(pool.out_len, 0);
+    CHECK_EQ_U64(frame->data[frame->size - 1], 7);
+    trp_retransmit_push(&stream, frame);
+    frame = frame_of(1, 0);
+    CHECK_FALSE(trp_retransmit_join(&stream, frame)); /* The small buffer is full. */
+    frame->size = TRP_LINK_SMALL_FRAME_SIZE + 1;
+    CHECK(trp_frame_shrink(&small, frame) == frame);
+    trp_retransmit_push(&stream, frame);
+    while (trp_retransmit_next(&stream) != NULL) {
+    }
+    CHECK_EQ_U64(stream.sent_weight, 1 + TRP_LINK_FRAME_WEIGHT);
+    CHECK_OK(trp_retransmit_ack(&stream, 2, &tally));
+    CHECK_EQ_U64(stream.sent_weight, 0);
+    trp_frame_pool_fini(&small);
+    trp_frame_pool_fini(&pool);
+}
+
 static void a_stream_numbers_keeps_and_lets_go(void)
 {
     trp_frame_pool_init(&pool);
@@ -544,6 +573,7 @@ static void definitions_without_memory_fail_cleanly(void)
 }
 
 static const check_case_t cases[] = {
+    CHECK_CASE(a_small_frame_gives_its_large_buffer_back),
     CHECK_CASE(a_stream_numbers_keeps_and_lets_go),
     CHECK_CASE(a_rewound_stream_sends_the_same_numbers_again),
     CHECK_CASE(small_frames_become_one_until_it_was_sent),

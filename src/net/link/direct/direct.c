@@ -34,6 +34,13 @@
 
 /* ---- ending a lane --------------------------------------------------------------------------- */
 
+static void direct_set_used(trp_direct_lane_t *lane, bool is_used)
+{
+    trp_peer_t *peer = lane->peer;
+    trp_direct_of(peer, lane->stream)->is_used = is_used;
+    atomic_store_explicit(&peer->is_direct, peer->session.direct.is_used, memory_order_relaxed);
+}
+
 static void direct_close_lane(trp_link_t *link, trp_direct_lane_t *lane)
 {
     if (lane == NULL) {
@@ -42,18 +49,19 @@ static void direct_close_lane(trp_link_t *link, trp_direct_lane_t *lane)
     if (lane->peer == NULL) {
         link->direct->pending_len--;
     } else if (lane->is_outbound) {
-        lane->peer->session.direct.out = NULL;
-        atomic_store_explicit(&lane->peer->is_direct, false, memory_order_relaxed);
+        trp_direct_of(lane->peer, lane->stream)->out = NULL;
+        direct_set_used(lane, false);
     } else {
-        lane->peer->session.direct.in = NULL;
+        trp_direct_of(lane->peer, lane->stream)->in = NULL;
     }
     trp_timer_cancel(link, &lane->deadline);
     trp_lane_close(link, lane);
 }
 
-static void direct_retry_later(trp_link_t *link, trp_peer_t *peer, const char *problem)
+static void direct_retry_later(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream,
+                               const char *problem)
 {
-    trp_direct_session_t *own = &peer->session.direct;
+    trp_direct_session_t *own = trp_direct_of(peer, stream);
     const uint64_t doublings = trp_min(own->failures++, DIRECT_DOUBLINGS_MAX);
     own->ask_ns = link->now + (trp_clock_from_ms(DIRECT_RETRY_MIN_MS) << doublings);
     if (own->failures == DIRECT_FAILURE_LOGGED) {
@@ -68,18 +76,20 @@ static void direct_fail(trp_link_t *link, trp_direct_lane_t *lane, const char *p
 {
     trp_peer_t *peer = lane->peer;
     if (lane->is_outbound && lane->is_open) {
-        trp_direct_session_t *own = &peer->session.direct;
+        trp_direct_session_t *own = trp_direct_of(peer, lane->stream);
         own->failures = link->now - lane->opened_ns < DIRECT_RETRY_MAX_NS ? own->failures : 0;
         own->must_repeat = true;
-        /* A stall drops messages, so ZeroMQ gets at least half of the stall timeout. */
-        uint64_t *credit_ns = &peer->session.credit_ns[TRP_PARK_FRAMES];
-        *credit_ns = link->now - trp_min(link->now - *credit_ns, link->stall_ns / 2);
+        if (lane->stream == TRP_LANE_ORDINARY) {
+            /* A stall drops messages, so ZeroMQ gets at least half of the stall timeout. */
+            uint64_t *credit_ns = &peer->session.credit_ns[TRP_PARK_FRAMES];
+            *credit_ns = link->now - trp_min(link->now - *credit_ns, link->stall_ns / 2);
+        }
         trp_counter_add(&peer->direct_fallbacks, 1);
         trp_list_unlink(&peer->transmit);
         trp_list_push_back(&link->transmit, &peer->transmit);
     }
     if (lane->is_outbound) {
-        direct_retry_later(link, peer, problem);
+        direct_retry_later(link, peer, lane->stream, problem);
     }
     direct_close_lane(link, lane);
 }
@@ -87,6 +97,11 @@ static void direct_fail(trp_link_t *link, trp_direct_lane_t *lane, const char *p
 static void direct_on_deadline(trp_link_t *link, void *owner)
 {
     direct_fail(link, owner, "the port does not answer");
+}
+
+static trp_direct_session_t *direct_offered(trp_peer_t *peer)
+{
+    return trp_direct_of(peer, peer->session.offered);
 }
 
 static void direct_end_offer(trp_direct_session_t *own)
@@ -99,7 +114,9 @@ void trp_direct_end_session(trp_link_t *link, trp_peer_t *peer)
 {
     direct_close_lane(link, peer->session.direct.out);
     direct_close_lane(link, peer->session.direct.in);
-    direct_end_offer(&peer->session.direct);
+    direct_close_lane(link, peer->session.direct_control.out);
+    direct_close_lane(link, peer->session.direct_control.in);
+    direct_end_offer(direct_offered(peer));
 }
 
 void trp_direct_free_closed(trp_link_t *link)
@@ -117,11 +134,10 @@ int trp_direct_fd(const trp_peer_t *peer)
     return peer->session.direct.out->tcp.fd;
 }
 
-void trp_direct_write(trp_link_t *link, trp_peer_t *peer)
+void trp_direct_write(trp_link_t *link, trp_direct_lane_t *lane)
 {
-    trp_direct_lane_t *lane = peer->session.direct.out;
     trp_tcp_t *tcp = &lane->tcp;
-    const trp_retransmit_t *stream = &peer->ordinary;
+    const trp_retransmit_t *stream = trp_peer_stream(lane->peer, lane->stream);
     const trp_frame_t *frame = lane->written > stream->acked ? lane->last->next : stream->first;
     trp_tcp_flush(tcp);
     for (size_t size = 0; frame != stream->unsent && size < DIRECT_WRITE_BUDGET &&
@@ -148,7 +164,7 @@ static size_t direct_read_lane(trp_link_t *link, trp_direct_lane_t *lane, size_t
     (void)zmq_msg_init(&frame);
     lane->tcp.received_end = before + budget;
     while (trp_lane_read(lane, &frame)) {
-        on_frame(link, lane->peer, &frame);
+        on_frame(link, lane->peer, lane->stream, &frame);
     }
     (void)zmq_msg_close(&frame);
     if (lane->tcp.problem == NULL) {
@@ -170,6 +186,10 @@ size_t trp_direct_read(trp_link_t *link, size_t budget, trp_direct_frame_fn on_f
     bool has_more = len == TRP_LINK_POLL_MAX;
     size_t taken = 0;
     for (int i = 0; i < len; i++) {
+        if (events[i].data.ptr == NULL) {
+            link->is_router_drained = false;
+            continue;
+        }
         const size_t share = budget / (size_t)len;
         const size_t size = direct_read_lane(link, events[i].data.ptr, share, on_frame);
         has_more = has_more || size >= share;
@@ -187,44 +207,61 @@ static void direct_send_control(trp_peer_t *peer, const trp_direct_note_t *note)
     (void)trp_socket_send(&peer->session.conn->lanes[TRP_LANE_CONTROL], frame, sizeof(frame));
 }
 
-void trp_direct_check(trp_link_t *link, trp_peer_t *peer)
+/* An ASK ends the previous offer, so the control stream asks only while the ordinary one needs none. */
+void trp_direct_ask(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream)
 {
-    trp_direct_session_t *own = &peer->session.direct;
-    if (link->direct == NULL || !peer->offers_direct) {
-        return;
-    }
-    if (own->out == NULL && link->now >= own->ask_ns) {
+    trp_direct_session_t *own = trp_direct_of(peer, stream);
+    const bool is_control = stream == TRP_LANE_CONTROL;
+    const bool may_ask = is_control ? peer->offers_direct_control && trp_direct_is_used(peer)
+                                    : peer->offers_direct && link->direct != NULL;
+    if (may_ask && own->out == NULL && link->now >= own->ask_ns) {
         own->is_asked = true;
         own->ask_ns = link->now + DIRECT_RETRY_MAX_NS;
-        direct_send_control(peer, &(trp_direct_note_t){.step = TRP_DIRECT_ASK});
-    } else if (trp_direct_is_used(peer) &&
-               peer->silence.lanes[TRP_LANE_ORDINARY].silent_ns > link->silent_ns / 2) {
+        direct_send_control(peer, &(trp_direct_note_t){.step = is_control ? TRP_DIRECT_ASK_CONTROL
+                                                                          : TRP_DIRECT_ASK});
+    }
+}
+
+void trp_direct_check(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_direct_ask(link, peer, TRP_LANE_ORDINARY);
+    if (trp_direct_is_used(peer) &&
+        peer->silence.lanes[TRP_LANE_ORDINARY].silent_ns > link->silent_ns / 2) {
         /* ZeroMQ gets its chance before the silence ends the session. */
-        direct_fail(link, own->out, "the peer receives nothing on it");
+        direct_fail(link, peer->session.direct.out, "the peer receives nothing on it");
+    }
+    trp_direct_session_t *control = &peer->session.direct_control;
+    const uint64_t before = control->awaited;
+    control->awaited =
+        control->is_used && peer->control.sent_weight > 0 ? peer->control.acked + 1 : 0;
+    if (before != 0 && before == control->awaited) {
+        direct_fail(link, control->out, "the peer acknowledges nothing on it");
     }
 }
 
 void trp_direct_check_stall(trp_link_t *link, trp_peer_t *peer)
 {
     /* If the peer has acknowledged every frame, only its actors are slow. */
-    if (trp_direct_is_used(peer) && peer->ordinary.sent_len > 0 &&
+    if (trp_direct_is_used(peer) && peer->ordinary.sent_weight > 0 &&
         link->now - peer->session.credit_ns[TRP_PARK_FRAMES] >= link->stall_ns / 2) {
         direct_fail(link, peer->session.direct.out, "the peer receives nothing on it");
     }
 }
 
-static void direct_offer(trp_link_t *link, trp_peer_t *peer)
+static void direct_offer(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream)
 {
-    trp_direct_session_t *own = &peer->session.direct;
+    trp_direct_session_t *own = trp_direct_of(peer, stream);
+    direct_end_offer(direct_offered(peer));
     if (trp_random_system(own->key, sizeof(own->key)) != TROUPE_OK) {
-        direct_end_offer(own);
         return; /* The peer will ask again. */
     }
     direct_close_lane(link, own->in);
+    peer->session.offered = stream;
     own->has_offered = true;
     own->offer_end_ns = link->now + link->unverified_peer_ns;
     link->direct->offers_end_ns = own->offer_end_ns;
-    direct_send_control(peer, &(trp_direct_note_t){.step = TRP_DIRECT_OFFER,
+    const uint16_t step = stream == TRP_LANE_CONTROL ? TRP_DIRECT_OFFER_CONTROL : TRP_DIRECT_OFFER;
+    direct_send_control(peer, &(trp_direct_note_t){.step = step,
                                                    .port = link->direct->port,
                                                    .number = peer->next_ordinary,
                                                    .key = own->key});
@@ -243,12 +280,17 @@ static trp_direct_lane_t *direct_begin_lane(trp_link_t *link, int fd, const uint
 troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
                                    const trp_direct_note_t *note)
 {
-    trp_direct_session_t *own = &peer->session.direct;
-    if (note->step == TRP_DIRECT_ASK && link->direct != NULL) {
-        direct_offer(link, peer);
+    const bool is_control =
+        note->step == TRP_DIRECT_ASK_CONTROL || note->step == TRP_DIRECT_OFFER_CONTROL;
+    const trp_lane_t stream = is_control ? TRP_LANE_CONTROL : TRP_LANE_ORDINARY;
+    trp_direct_session_t *own = trp_direct_of(peer, stream);
+    if ((note->step == TRP_DIRECT_ASK || note->step == TRP_DIRECT_ASK_CONTROL) &&
+        link->direct != NULL) {
+        direct_offer(link, peer, stream);
         return TROUPE_OK;
     }
-    if (note->step != TRP_DIRECT_OFFER || !own->is_asked) {
+    if ((note->step != TRP_DIRECT_OFFER && note->step != TRP_DIRECT_OFFER_CONTROL) ||
+        !own->is_asked) {
         return TROUPE_EPROTOCOL;
     }
     own->is_asked = false;
@@ -257,8 +299,9 @@ troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
         direct_begin_lane(link, trp_tcp_connect(peer->session.conn->target, note->port), note->key);
     if (own->out != NULL) {
         own->out->peer = peer;
+        own->out->stream = stream;
     } else {
-        direct_retry_later(link, peer, "no connection can be made");
+        direct_retry_later(link, peer, stream, "no connection can be made");
     }
     return TROUPE_OK;
 }
@@ -269,16 +312,17 @@ troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
 static trp_peer_t *direct_find_offer(trp_link_t *link, uint64_t uid)
 {
     trp_peer_t *peer = trp_link_peer_table_find(&link->registry, uid);
-    trp_peer_t *found = peer != NULL && link->now < peer->session.direct.offer_end_ns ? peer : NULL;
+    trp_peer_t *found =
+        peer != NULL && link->now < direct_offered(peer)->offer_end_ns ? peer : NULL;
     trp_peer_unref(&peer);
     return found;
 }
 
 static bool direct_find_key(void *link, uint64_t uid, uint8_t ret_key[TRP_LINK_DIRECT_KEY_SIZE])
 {
-    const trp_peer_t *peer = direct_find_offer(link, uid);
+    trp_peer_t *peer = direct_find_offer(link, uid);
     if (peer != NULL) {
-        memcpy(ret_key, peer->session.direct.key, TRP_LINK_DIRECT_KEY_SIZE);
+        memcpy(ret_key, direct_offered(peer)->key, TRP_LINK_DIRECT_KEY_SIZE);
     }
     return peer != NULL;
 }
@@ -307,11 +351,12 @@ static bool direct_on_open(trp_link_t *link, trp_direct_lane_t *lane, const trp_
 {
     trp_peer_t *peer = direct_find_offer(link, note->number);
     if (note->step != TRP_DIRECT_OPEN || peer == NULL ||
-        !direct_is_same_key(note->key, peer->session.direct.key)) {
+        !direct_is_same_key(note->key, direct_offered(peer)->key)) {
         return false;
     }
-    direct_end_offer(&peer->session.direct);
-    peer->session.direct.in = lane;
+    direct_end_offer(direct_offered(peer));
+    lane->stream = peer->session.offered;
+    trp_direct_of(peer, lane->stream)->in = lane;
     lane->peer = peer;
     lane->parser.size_max = TRP_LINK_FRAME_SIZE_MAX;
     trp_list_remove(&lane->link);
@@ -327,9 +372,13 @@ static bool direct_on_accept(trp_direct_lane_t *lane, const trp_direct_note_t *n
     if (note->step != TRP_DIRECT_ACCEPT || note->number != peer->uid) {
         return false;
     }
-    peer->session.direct.must_repeat = false;
-    peer->session.conn->lanes[TRP_LANE_ORDINARY].steps++; /* The lane's silence begins anew. */
-    atomic_store_explicit(&peer->is_direct, true, memory_order_relaxed);
+    trp_direct_session_t *own = trp_direct_of(peer, lane->stream);
+    own->must_repeat = false;
+    own->awaited = 0; /* The lane's silence begins anew. */
+    if (lane->stream == TRP_LANE_ORDINARY) {
+        peer->session.conn->lanes[TRP_LANE_ORDINARY].steps++;
+    }
+    direct_set_used(lane, true);
     return true;
 }
 
@@ -369,7 +418,7 @@ static void direct_serve(trp_link_t *link, trp_direct_lane_t *lane)
     direct_read_opening(link, lane);
     trp_tcp_flush(&lane->tcp);
     if (lane->is_open && lane->is_outbound) {
-        trp_direct_write(link, lane->peer);
+        trp_direct_write(link, lane);
     } else if (lane->is_open && lane->tcp.backlog.size == 0) {
         trp_lane_share(link, lane);
     } else {
@@ -457,6 +506,16 @@ static troupe_err_t direct_listen(trp_link_t *link, trp_direct_t *direct)
     return TROUPE_OK;
 }
 
+/* The call that finds the ready lanes then also tells whether the ROUTER must be read. */
+static bool direct_poll_router(const trp_link_t *link)
+{
+    struct epoll_event event = {EPOLLIN, {.ptr = NULL}};
+    int fd = -1;
+    size_t size = sizeof(fd);
+    return zmq_getsockopt(link->router, ZMQ_FD, &fd, &size) == 0 &&
+           epoll_ctl(link->direct->ready_fd, EPOLL_CTL_ADD, fd, &event) == 0;
+}
+
 troupe_err_t trp_direct_open(trp_link_t *link)
 {
     if (!link->options.is_direct || link->runtime == NULL) {
@@ -482,7 +541,7 @@ troupe_err_t trp_direct_open(trp_link_t *link)
                 "with keys, link.direct needs a build with OpenSSL, and TLS 1.3");
         return TROUPE_ECONFIG;
     }
-    return direct->ready_fd >= 0 ? direct_listen(link, direct) : TROUPE_ESYSTEM;
+    return direct_poll_router(link) ? direct_listen(link, direct) : TROUPE_ESYSTEM;
 }
 
 void trp_direct_close(trp_link_t *link)

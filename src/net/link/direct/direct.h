@@ -1,13 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Direct lanes: a second path for a session's ordinary frames, without ZeroMQ's I/O threads.
+/* Direct lanes: a second path for a session's DATA frames, without ZeroMQ's I/O threads.
  *
  *     sender --ASK--------------- control lane --------> receiver
  *            <-OFFER(port, key)-- control lane ---------
  *            --OPEN(uid, key)---- new connection ------>           inside TLS, if the nodes have keys
  *            <-ACCEPT-----------------------------------
  *            --DATA, DATA ...-------------------------->
+ *
+ * Each stream has its own lane, so that priority publishes pass a flood. The control stream's opens at its first use.
  *
  * Frames use ZeroMQ until the lane opens, and after it fails. At each change the sender repeats its unacknowledged
  * frames on the new path, and the receiver takes the copy that arrives first. The session goes on.
@@ -27,6 +29,8 @@ void trp_direct_close(trp_link_t *link);
 
 /* Call it when a session begins, and after each check for silence. Asks for a lane, or gives up a silent one. */
 void trp_direct_check(trp_link_t *link, trp_peer_t *peer);
+/* Asks for a stream's lane, unless it has one or must wait. */
+void trp_direct_ask(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream);
 /* Call it while senders wait for credit. Gives up a silent lane before the peer counts as stalled. */
 void trp_direct_check_stall(trp_link_t *link, trp_peer_t *peer);
 void trp_direct_end_session(trp_link_t *link, trp_peer_t *peer);
@@ -38,21 +42,29 @@ troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
 void trp_direct_on_event(trp_link_t *link, trp_watch_t *watch);
 void trp_direct_free_closed(trp_link_t *link);
 
-/* Whether the frames for this peer use a direct lane. Any thread. */
+/* Whether the ordinary frames for this peer use a direct lane. Any thread. */
 static inline bool trp_direct_is_used(const trp_peer_t *peer)
 {
     return atomic_load_explicit(&peer->is_direct, memory_order_relaxed);
 }
 
-/* These two require that the lane is used. */
+static inline trp_direct_session_t *trp_direct_of(trp_peer_t *peer, trp_lane_t stream)
+{
+    return stream == TRP_LANE_CONTROL ? &peer->session.direct_control : &peer->session.direct;
+}
+
+/* Requires trp_direct_is_used. */
 int trp_direct_fd(const trp_peer_t *peer);
-/* Writes the frames that the ordinary stream counts as sent. A remainder or a failure is left to the link thread. */
-void trp_direct_write(trp_link_t *link, trp_peer_t *peer);
+/* Writes the frames that its stream counts as sent to an open lane. A remainder or a failure is left to the link
+ * thread. */
+void trp_direct_write(trp_link_t *link, trp_direct_lane_t *lane);
 
 /* Handles a frame of the peer's current session. It may take the message, and may end the session. */
-typedef void (*trp_direct_frame_fn)(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *frame);
+typedef void (*trp_direct_frame_fn)(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream,
+                                    zmq_msg_t *frame);
 
-/* Reads about `budget` bytes and returns the count. A smaller count means that all lanes are empty. */
+/* Reads about `budget` bytes and returns the count. A smaller count means that all lanes are empty. Clears
+ * `is_router_drained` if the ROUTER has signaled. */
 size_t trp_direct_read(trp_link_t *link, size_t budget, trp_direct_frame_fn on_frame);
 
 #endif

@@ -17,7 +17,7 @@
 /* The state that all direct lanes of a link share. */
 struct trp_direct {
     int listener;
-    int ready_fd; /* An epoll set of the open inbound lanes. No thread sleeps on it. */
+    int ready_fd; /* An epoll set of the open inbound lanes and the ROUTER. No thread sleeps on it. */
     uint16_t port;
     trp_watch_t watch;
     trp_timer_t listen_timer;
@@ -35,6 +35,7 @@ struct trp_direct_lane {
     trp_watch_t watch;
     trp_timer_t deadline; /* For opening. */
     trp_peer_t *peer;     /* Its session owns the lane. NULL while it is pending. */
+    trp_lane_t stream;    /* The lane whose DATA frames it carries, once it has a peer. */
     trp_tcp_t tcp;
     trp_psk_t *tls;
     trp_zmtp_t parser;

@@ -26,6 +26,8 @@
 #define CREDIT_CONTROL_MARK TRP_LINK_WINDOW
 /* Checks per stall timeout for a peer that gives no credit. */
 #define CREDIT_STALL_CHECKS 4u
+/* So many small frames restart the ack timer, so that a steady stream is acknowledged by its count alone. */
+#define CREDIT_STEADY_FRAMES (TRP_LINK_ACK_FRAMES / TRP_LINK_FRAME_WEIGHT)
 /* A lower mark would leave too few frames in flight. */
 #define CREDIT_NEAR_MARK_MIN (8u * TRP_LINK_BATCH_SIZE)
 
@@ -126,16 +128,21 @@ void trp_credit_owe(trp_link_t *link, trp_peer_t *peer)
     }
 }
 
-void trp_credit_took(trp_link_t *link, trp_peer_t *peer)
+void trp_credit_took(trp_link_t *link, trp_peer_t *peer, uint32_t size)
 {
     if (atomic_load_explicit(&peer->control_held, memory_order_relaxed) < CREDIT_CONTROL_MARK) {
         peer->session.control_ns = link->now;
     }
-    if (++peer->session.frames_owed >= TRP_LINK_ACK_FRAMES) {
+    const uint32_t weight = peer->takes_rare_acks ? trp_frame_weight(size) : TRP_LINK_FRAME_WEIGHT;
+    peer->session.frames_owed += weight;
+    if (peer->session.frames_owed >= TRP_LINK_ACK_FRAMES) {
         credit_ack(link, peer);
-    } else {
-        trp_credit_owe(link, peer);
+        return;
     }
+    if (weight == 1 && peer->session.frames_owed % CREDIT_STEADY_FRAMES == 0) {
+        trp_timer_cancel(link, &peer->ack_timer);
+    }
+    trp_credit_owe(link, peer);
 }
 
 void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id, uint32_t size)

@@ -68,13 +68,16 @@ typedef struct trp_dial {
     uint64_t failing_ns; /* Start of the current run of failures, or 0. */
 } trp_dial_t;
 
-/* A session's direct lanes (direct/direct.h). */
+/* A session's direct lanes for one of its streams (direct/direct.h). */
 typedef struct trp_direct_session {
     trp_direct_lane_t *out, *in; /* Owned; may be NULL. */
     uint64_t ask_ns;             /* The earliest time for the next ASK. */
     uint32_t failures;           /* Outbound lanes that have failed in a row. */
     uint16_t port;               /* From the peer's last offer. */
+    uint64_t
+        awaited; /* Control stream: the first sequence unacknowledged at the last check, plus 1; or 0. */
     bool is_asked;
+    bool is_used;          /* `out` is open. */
     bool must_repeat;      /* ZeroMQ has yet to get the unacknowledged frames of a failed lane. */
     bool has_offered;      /* The peer may send a frame on both paths. */
     uint64_t offer_end_ns; /* Until then, `key` opens an inbound lane. */
@@ -121,12 +124,14 @@ typedef struct trp_session {
     uint64_t frames_kept;   /* Released, but the credit waits for a large body. */
     uint64_t chunk_ns;      /* When a chunk was last taken, or waited for memory. */
     uint32_t deferrals;     /* trp_budget_deferrals at the last timed ack. */
-    uint32_t frames_owed;   /* Taken since the last ack. */
+    uint32_t frames_owed;   /* Taken since the last ack, by weight. */
     uint32_t answered;      /* Frames answered since the peer last answered a ping. */
     uint32_t ends_len;
-    uint64_t ends[TRP_LINK_BULK_ENDS_MAX]; /* Bodies whose BULK_END goes with the next ack. */
-    uint64_t first_ordinary;               /* Earlier sessions took the sequences below it. */
-    trp_direct_session_t direct;
+    uint64_t ends[TRP_LINK_BULK_ENDS_MAX];       /* Bodies whose BULK_END goes with the next ack. */
+    uint64_t first_ordinary;                     /* Earlier sessions took the sequences below it. */
+    trp_direct_session_t direct, direct_control; /* For the ordinary and the control stream. */
+    /* The stream of the latest offer. Only that one holds, because TLS finds a key by the peer's uid alone. */
+    trp_lane_t offered;
     trp_shm_socket_t *shm_out, *shm_in; /* Owned; may be NULL (shm/shm.h). */
 } trp_session_t;
 
@@ -202,6 +207,8 @@ struct trp_peer {
     bool has_bulk_window;                 /* TRP_LINK_CAP_BULK_WINDOW. */
     bool reopens_lanes;                   /* TRP_LINK_CAP_REOPEN. */
     bool offers_direct;                   /* TRP_LINK_CAP_DIRECT. */
+    bool offers_direct_control;           /* TRP_LINK_CAP_DIRECT_CONTROL. */
+    bool takes_rare_acks;                 /* TRP_LINK_CAP_RARE_ACKS. */
     uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
     uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
     _Atomic bool
@@ -251,12 +258,20 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
     atomic_store_explicit(&peer->state, (uint32_t)state, memory_order_release);
 }
 
+/* `lane` is the control lane or the ordinary one. */
+static inline trp_retransmit_t *trp_peer_stream(trp_peer_t *peer, trp_lane_t lane)
+{
+    return lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary;
+}
+
 /* Stores the capabilities from the peer's HELLO; see wire/hello.h. */
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
     peer->has_bulk_window = (capabilities & TRP_LINK_CAP_BULK_WINDOW) != 0;
     peer->services.is_supported = (capabilities & TRP_LINK_CAP_RELIABLE) != 0;
     peer->offers_direct = (capabilities & TRP_LINK_CAP_DIRECT) != 0;
+    peer->offers_direct_control = (capabilities & TRP_LINK_CAP_DIRECT_CONTROL) != 0;
+    peer->takes_rare_acks = (capabilities & TRP_LINK_CAP_RARE_ACKS) != 0;
     peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;
     atomic_store(&peer->lacks_descriptions, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);

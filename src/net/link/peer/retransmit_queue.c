@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 
 /* The largest frame that is appended to another. Larger ones fill their pages well enough. */
 #define RETRANSMIT_JOIN_SIZE_MAX 4096u
@@ -40,7 +41,8 @@ bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame)
     trp_frame_t *last = stream->last;
     const uint32_t size = frame->size - TRP_WIRE_FRAME_SIZE;
     if (stream->unsent == NULL || last->has_sequence || last->epoch != frame->epoch ||
-        size > RETRANSMIT_JOIN_SIZE_MAX || last->size + size > TRP_LINK_BATCH_SIZE) {
+        size > RETRANSMIT_JOIN_SIZE_MAX ||
+        last->size + size > trp_min(last->pool->capacity, TRP_LINK_BATCH_SIZE)) {
         return false;
     }
     memcpy(last->data + last->size, frame->data + TRP_WIRE_FRAME_SIZE, size);
@@ -76,7 +78,7 @@ trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream)
     TRP_ASSERT(stream->waiting_size >= frame->size);
     stream->waiting_size -= frame->size;
     stream->sent_size += frame->size;
-    stream->sent_len++;
+    stream->sent_weight += trp_frame_weight(frame->size);
     return frame;
 }
 
@@ -88,7 +90,7 @@ static void retransmit_drop_first(trp_retransmit_t *stream, trp_retransmit_tally
         stream->waiting_size -= frame->size;
     } else {
         stream->sent_size -= frame->size;
-        stream->sent_len--;
+        stream->sent_weight -= trp_frame_weight(frame->size);
     }
     stream->first = frame->next;
     if (stream->first == NULL) {
@@ -126,7 +128,7 @@ uint64_t trp_retransmit_rewind(trp_retransmit_t *stream)
     uint64_t size = stream->sent_size;
     stream->unsent = stream->first;
     stream->sent_size = 0;
-    stream->sent_len = 0;
+    stream->sent_weight = 0;
     stream->waiting_size += size;
     return size;
 }

@@ -28,7 +28,7 @@ typedef struct trp_retransmit {
     uint64_t next_sequence; /* For the next frame that gets a number. */
     uint64_t acked;         /* The peer has taken all envelopes below it. */
     uint64_t sent_size;     /* Bytes before `unsent`: in flight on this session. */
-    uint64_t sent_len;      /* Frames before `unsent`. */
+    uint64_t sent_weight;   /* The same frames, by trp_frame_weight. */
     uint64_t waiting_size;  /* Bytes from `unsent` on. */
     uint64_t user_len;      /* Queued envelopes, by kind. */
     uint64_t system_len;

@@ -38,11 +38,6 @@ static void deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d)
-{
-    trp_dispatcher_take_tasks(d, link->channel_set.index, deliver_on_frame);
-}
-
 /* ---- priority frames on a dispatcher --------------------------------------------------------- */
 
 typedef struct deliver_deferred {
@@ -109,6 +104,12 @@ static void deliver_on_priority(trp_dispatcher_t *d, void *payload, size_t size)
     trp_list_push_back(&outbox->deferred, &deferred->link);
 }
 
+void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d)
+{
+    trp_dispatcher_take_injected(d, deliver_on_priority);
+    trp_dispatcher_take_tasks(d, link->channel_set.index, deliver_on_frame);
+}
+
 void trp_deliver_abandon_deferred(trp_outbox_t *outbox)
 {
     trp_alarm_cancel(outbox->d, &outbox->deferred_poll);
@@ -157,7 +158,8 @@ static void received_give_back(trp_received_t *received)
     uint64_t mark = link->window / 8 * TRP_LINK_WAKE_EIGHTHS;
     uint64_t credit = received->credit;
     uint64_t before = atomic_fetch_add_explicit(&received->peer->due, credit, memory_order_relaxed);
-    if (before + credit >= mark) {
+    /* Control frames have no credit, but delay acks until the link thread has collected them. */
+    if (credit > 0 ? before + credit >= mark : atomic_load(&received->peer->control_held) >= mark) {
         trp_work_queue_push(&link->work_queue, &received->item);
     } else {
         trp_work_queue_put(&link->work_queue, &received->item);
@@ -346,7 +348,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
                               link->runtime->len);
     }
     link->received_out++;
-    if (lane == TRP_LANE_ORDINARY) {
+    if (lane == TRP_LANE_ORDINARY || is_priority) {
         trp_shared_read_t *read = &link->shared_read;
         read->streak = received->first == read->candidate ? read->streak + 1 : 0;
         read->candidate = received->first;

@@ -182,7 +182,7 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
         if (!is_posted && header->lane == TRP_LANE_ORDINARY) {
             trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
         }
-        trp_credit_took(link, peer);
+        trp_credit_took(link, peer, (uint32_t)size + TRP_WIRE_FRAME_SIZE);
         err = receive_own(link, peer, &scan, receive_view(&kept));
     }
     (void)zmq_msg_close(&kept);
@@ -334,18 +334,23 @@ static void receive_stray(trp_link_t *link, trp_inbound_t *in, const trp_frame_h
     in->has_strayed = true;
 }
 
+/* Ends the session if one of its frames has failed. */
+static void receive_check(trp_link_t *link, trp_peer_t *peer, troupe_err_t err)
+{
+    if (err != TROUPE_OK) {
+        trp_counter_add(&peer->protocol_errors, 1);
+        trp_session_end(link, peer, err,
+                        err == TROUPE_EFULL ? "too much of the peer waits here"
+                                            : "what the peer sent can't be taken");
+    }
+}
+
 static void receive_bound(trp_link_t *link, trp_inbound_t *in, receive_parts_t *parts,
                           const trp_frame_header_t *header)
 {
     trp_peer_t *peer = trp_peer_ref(in->peer);
     if (peer->session.is_up && in->session == peer->session.id) {
-        troupe_err_t err = receive_frame(link, in, parts, header);
-        if (err != TROUPE_OK) {
-            trp_counter_add(&peer->protocol_errors, 1);
-            trp_session_end(link, peer, err,
-                            err == TROUPE_EFULL ? "too much of the peer waits here"
-                                                : "what the peer sent can't be taken");
-        }
+        receive_check(link, peer, receive_frame(link, in, parts, header));
     } else {
         receive_stray(link, in, header);
     }
@@ -399,20 +404,20 @@ static void receive_message(trp_link_t *link, receive_parts_t *parts)
     }
 }
 
-/* Handles a frame from a direct lane like one from the ordinary lane's connection to the ROUTER. */
-static void receive_direct(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *frame)
+/* A direct lane carries only DATA, and says nothing about the health of the control connection. */
+static void receive_direct(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream, zmq_msg_t *frame)
 {
     trp_frame_header_t header;
     if (trp_wire_get_frame(receive_view(frame), &header) != TROUPE_OK) {
         trp_counter_add(&peer->unknown_frames, 1);
         return;
     }
-    trp_inbound_t in = {.lane = TRP_LANE_ORDINARY, .peer = peer, .session = peer->session.id};
-    receive_parts_t parts = {.has_bytes = false};
-    (void)zmq_msg_init(&parts.frame);
-    (void)zmq_msg_move(&parts.frame, frame);
-    receive_bound(link, &in, &parts, &header);
-    (void)zmq_msg_close(&parts.frame);
+    trp_inbound_t in = {
+        .lane = (uint8_t)stream, .peer = trp_peer_ref(peer), .session = peer->session.id};
+    receive_check(link, peer,
+                  header.kind == TRP_FRAME_DATA ? receive_data(link, &in, frame, &header)
+                                                : TROUPE_EPROTOCOL);
+    trp_peer_unref(&peer);
 }
 
 /* ---- the loop -------------------------------------------------------------------------------- */
@@ -454,6 +459,7 @@ static size_t receive_router(trp_link_t *link, size_t budget)
         (void)zmq_msg_init(&parts.frame);
         (void)zmq_msg_init(&parts.bytes);
         bool is_there = receive_parts(link, &parts);
+        link->is_router_drained = !is_there;
         link->intake_reads = is_there && link->intake_reads > 0 ? link->intake_reads - 1 : 0;
         if (is_there) {
             taken += receive_cost(&parts);
@@ -474,6 +480,9 @@ static size_t receive_router(trp_link_t *link, size_t budget)
 /* Each path has the whole budget, so that a flood on one cannot starve the other. */
 size_t trp_receive_run(trp_link_t *link, size_t budget)
 {
-    const size_t taken = link->direct != NULL ? trp_direct_read(link, budget, receive_direct) : 0;
-    return taken + receive_router(link, budget);
+    if (link->direct == NULL) {
+        return receive_router(link, budget);
+    }
+    const size_t taken = trp_direct_read(link, budget, receive_direct);
+    return link->is_router_drained ? taken : taken + receive_router(link, budget);
 }

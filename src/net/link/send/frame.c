@@ -5,19 +5,29 @@
 
 #include "net/link/send/frame.h"
 
+#include <string.h>
+
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/tsan.h"
 
+/* Bytes that a pool keeps. Further frames are freed. */
+#define FRAME_CACHED_SIZE_MAX ((size_t)96 * TRP_LINK_FRAME_SIZE_MAX)
 #define FRAME_TRIM_NS (10 * TRP_NS_PER_S)
 #define FRAME_SPARE_LEN 16u /* Unneeded frames that stay, for the swings of steady traffic. */
 
 void trp_frame_pool_init(trp_frame_pool_t *pool)
 {
-    *pool = (trp_frame_pool_t){.cached = NULL};
+    *pool = (trp_frame_pool_t){.capacity = TRP_LINK_FRAME_SIZE_MAX};
     (void)pthread_mutex_init(&pool->mutex, NULL);
+}
+
+void trp_frame_pool_init_small(trp_frame_pool_t *pool)
+{
+    trp_frame_pool_init(pool);
+    pool->capacity = TRP_LINK_SMALL_FRAME_SIZE;
 }
 
 void trp_frame_pool_fini(trp_frame_pool_t *pool)
@@ -41,7 +51,7 @@ void trp_frame_pool_trim(trp_frame_pool_t *pool, uint64_t now)
     for (; pool->cached_low > FRAME_SPARE_LEN; pool->cached_low--, pool->cached_len--) {
         trp_frame_t *frame = pool->cached;
         pool->cached = frame->next;
-        trp_free_large(frame, sizeof(*frame));
+        trp_free_large(frame, sizeof(*frame) + pool->capacity);
     }
     pool->cached_low = pool->cached_len;
     (void)pthread_mutex_unlock(&pool->mutex);
@@ -59,7 +69,7 @@ trp_frame_t *trp_frame_take(trp_frame_pool_t *pool)
     pool->out_len++;
     (void)pthread_mutex_unlock(&pool->mutex);
     if (frame == NULL) {
-        frame = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(trp_frame_t));
+        frame = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*frame) + pool->capacity);
     }
     if (frame == NULL) {
         (void)pthread_mutex_lock(&pool->mutex);
@@ -90,7 +100,7 @@ static void frame_give_back(trp_frame_t *frame)
     (void)pthread_mutex_lock(&pool->mutex);
     TRP_ASSERT(pool->out_len > 0);
     pool->out_len--;
-    bool is_kept = pool->cached_len < TRP_FRAME_CACHED_MAX;
+    bool is_kept = (size_t)pool->cached_len * pool->capacity < FRAME_CACHED_SIZE_MAX;
     if (is_kept) {
         frame->next = pool->cached;
         pool->cached = frame;
@@ -107,4 +117,16 @@ void trp_frame_unref(trp_frame_t *frame)
     if (trp_refs_drop(&frame->refs)) {
         frame_give_back(frame);
     }
+}
+
+trp_frame_t *trp_frame_shrink(trp_frame_pool_t *small, trp_frame_t *frame)
+{
+    trp_frame_t *copy = frame->size <= small->capacity ? trp_frame_take(small) : NULL;
+    if (copy == NULL) {
+        return frame;
+    }
+    memcpy(copy, frame, sizeof(*frame) + frame->size);
+    copy->pool = small;
+    frame_give_back(frame);
+    return copy;
 }

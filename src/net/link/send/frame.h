@@ -27,10 +27,9 @@
 typedef struct trp_peer trp_peer_t;
 typedef struct trp_frame trp_frame_t;
 
-#define TRP_FRAME_CACHED_MAX 96u /* Frames that a pool keeps; the others are freed. */
-
 typedef struct trp_frame_pool {
     pthread_mutex_t mutex;
+    uint32_t capacity;   /* Bytes of `data` in each frame. */
     trp_frame_t *cached; /* LIFO, for cache locality. */
     uint32_t cached_len;
     uint32_t cached_low; /* The lowest `cached_len` since the last trim. */
@@ -53,10 +52,12 @@ struct trp_frame {
     uint8_t lane;
     bool has_sequence;
     bool is_marked; /* See trp_link_count_marked. */
-    TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[TRP_LINK_FRAME_SIZE_MAX];
+    TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[];
 };
 
 void trp_frame_pool_init(trp_frame_pool_t *pool);
+/* A pool for trp_frame_shrink. */
+void trp_frame_pool_init_small(trp_frame_pool_t *pool);
 /* All frames must have been returned. */
 void trp_frame_pool_fini(trp_frame_pool_t *pool);
 
@@ -65,6 +66,16 @@ void trp_frame_pool_trim(trp_frame_pool_t *pool, uint64_t now);
 
 /* An empty frame with one reference and space for the header. NULL without memory. Any thread. */
 trp_frame_t *trp_frame_take(trp_frame_pool_t *pool);
+
+/* Moves a sealed frame that has one reference into a buffer of `small`, if it fits and there is memory. Returns the
+ * frame that the caller now owns. */
+trp_frame_t *trp_frame_shrink(trp_frame_pool_t *small, trp_frame_t *frame);
+
+/* How much a frame of that size counts towards the next ack. */
+static inline uint32_t trp_frame_weight(uint32_t size)
+{
+    return size <= TRP_LINK_SMALL_FRAME_SIZE ? 1 : TRP_LINK_FRAME_WEIGHT;
+}
 
 static inline void trp_frame_ref(trp_frame_t *frame)
 {

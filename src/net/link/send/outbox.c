@@ -125,9 +125,10 @@ TRP_NOINLINE void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp
 
 void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out)
 {
-    if (out->priority != NULL) {
-        trp_outbox_hand_over(outbox, out, out->priority);
-        out->priority = NULL;
+    trp_frame_t *frame = out->priority;
+    out->priority = NULL;
+    if (frame != NULL && !trp_transmit_at_once(outbox->link, out->peer, frame)) {
+        trp_outbox_hand_over(outbox, out, frame);
     }
 }
 
@@ -146,11 +147,7 @@ void trp_outbox_wrote(trp_outbox_t *outbox, trp_out_t *out, size_t size, bool is
 {
     trp_frame_t *frame = out->frame;
     frame->size += (uint32_t)size;
-    if (TRP_UNLIKELY(!out->is_dirty)) {
-        out->is_dirty = true;
-        out->next_dirty = outbox->dirty;
-        outbox->dirty = out;
-    }
+    trp_outbox_mark_dirty(outbox, out);
     TRP_ASSERT_DEBUG(frame->size <= TRP_LINK_FRAME_SIZE_MAX);
     if (TRP_UNLIKELY(is_system)) {
         frame->system_len++;
@@ -199,10 +196,9 @@ bool trp_outbox_flush(void *context, trp_dispatcher_t *d)
     while (out != NULL) {
         trp_out_t *next = out->next_dirty;
         out->is_dirty = false;
+        trp_outbox_seal_priority(outbox, out);
         if (out->frame != NULL && outbox_may_wait(out)) {
-            out->is_dirty = true;
-            out->next_dirty = outbox->dirty;
-            outbox->dirty = out;
+            trp_outbox_mark_dirty(outbox, out);
         } else if (out->frame != NULL) {
             outbox_send(outbox, out, &turns);
         }
@@ -217,6 +213,7 @@ TRP_NOINLINE void trp_outbox_seal_all(trp_outbox_t *outbox, uint32_t turns)
     outbox->dirty = NULL;
     for (; out != NULL; out = out->next_dirty) {
         out->is_dirty = false;
+        trp_outbox_seal_priority(outbox, out);
         if (out->frame != NULL && trp_frame_len(out->frame) > 0) {
             outbox_send(outbox, out, &turns);
         }

@@ -117,7 +117,17 @@ void trp_outbox_wrote(trp_outbox_t *outbox, trp_out_t *out, size_t size, bool is
 /* Gives a frame to the link thread. */
 void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *frame);
 
-/* Hands the open frame of priority publishes over, if there is one. */
+/* Makes the next flush send the entry's open frames. */
+static inline void trp_outbox_mark_dirty(trp_outbox_t *outbox, trp_out_t *out)
+{
+    if (TRP_UNLIKELY(!out->is_dirty)) {
+        out->is_dirty = true;
+        out->next_dirty = outbox->dirty;
+        outbox->dirty = out;
+    }
+}
+
+/* Sends the open frame of priority publishes or hands it over, if there is one. */
 void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out);
 
 /* A dispatcher task: recent messages to a live node were lost, so watches must be resent. */

@@ -18,6 +18,17 @@ static void priority_on_task(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
+/* Makes the frame leave after the present callback. A borrower runs no tasks, but flushes when it has finished. */
+static bool priority_schedule(trp_outbox_t *outbox, trp_out_t *out)
+{
+    if (trp_dispatcher_is_borrowed(outbox->d)) {
+        trp_outbox_mark_dirty(outbox, out);
+        return true;
+    }
+    return trp_dispatcher_post(outbox->d, outbox->index, priority_on_task, &out->uid,
+                               sizeof(out->uid)) == TROUPE_OK;
+}
+
 static trp_frame_t *priority_open(trp_outbox_t *outbox, trp_out_t *out)
 {
     trp_frame_t *frame = trp_frame_take(&outbox->link->frames);
@@ -59,9 +70,7 @@ troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out,
     frame->size = (uint32_t)(at + trp_wire_envelope_size(envelope->flags, body.size) - frame->data);
     frame->user_len++;
     out->priority = frame;
-    if (frame->size >= TRP_LINK_BATCH_SIZE ||
-        (is_first && trp_dispatcher_post(outbox->d, outbox->index, priority_on_task, &out->uid,
-                                         sizeof(out->uid)) != TROUPE_OK)) {
+    if (frame->size >= TRP_LINK_BATCH_SIZE || (is_first && !priority_schedule(outbox, out))) {
         trp_outbox_seal_priority(outbox, out);
     }
     return TROUPE_DROP_LEN;

@@ -71,16 +71,50 @@ static bool transmit_send(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, t
     return true;
 }
 
-/* Control frames need no credit: they are rare, small and counted. */
-static bool transmit_control(trp_link_t *link, trp_peer_t *peer)
+/* If a direct lane has failed, sends its unacknowledged frames through ZeroMQ. False: the session has ended. */
+static bool transmit_repeat(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane)
 {
-    trp_frame_t *frame = NULL;
-    while ((frame = trp_retransmit_next(&peer->control)) != NULL) {
-        transmit_count(peer, frame);
-        if (!transmit_send(link, peer, TRP_LANE_CONTROL, frame)) {
+    const trp_retransmit_t *stream = trp_peer_stream(peer, lane);
+    trp_direct_session_t *direct = trp_direct_of(peer, lane);
+    if (!direct->must_repeat) {
+        return true;
+    }
+    direct->must_repeat = false;
+    for (trp_frame_t *frame = stream->first; frame != stream->unsent; frame = frame->next) {
+        if (!transmit_send(link, peer, lane, frame)) {
             return false;
         }
     }
+    return true;
+}
+
+/* A direct lane's frames are first only marked as sent, so that one system call can write several. */
+static void transmit_write(trp_link_t *link, const trp_direct_session_t *direct)
+{
+    if (direct->is_used) {
+        trp_direct_write(link, direct->out);
+    }
+}
+
+/* Control frames need no credit. The peer delays their acks instead. */
+static bool transmit_control(trp_link_t *link, trp_peer_t *peer)
+{
+    const trp_direct_session_t *direct = &peer->session.direct_control;
+    if (!transmit_repeat(link, peer, TRP_LANE_CONTROL)) {
+        return false;
+    }
+    if (peer->control.unsent == NULL) {
+        return true;
+    }
+    trp_frame_t *frame = NULL;
+    while ((frame = trp_retransmit_next(&peer->control)) != NULL) {
+        transmit_count(peer, frame);
+        if (!direct->is_used && !transmit_send(link, peer, TRP_LANE_CONTROL, frame)) {
+            return false;
+        }
+    }
+    transmit_write(link, direct);
+    trp_direct_ask(link, peer, TRP_LANE_CONTROL);
     return true;
 }
 
@@ -99,7 +133,7 @@ static trp_frame_t *transmit_next(const trp_link_t *link, trp_peer_t *peer)
 
 static bool transmit_is_behind(const trp_peer_t *peer)
 {
-    return peer->ordinary.sent_len >= TRP_LINK_GATHER_FRAMES;
+    return peer->ordinary.sent_weight >= TRP_LINK_GATHER_FRAMES;
 }
 
 /* Whether to delay the last frame so that it can grow. Each frame costs system calls and memory, so a lagging peer
@@ -111,23 +145,6 @@ static bool transmit_gathers(const trp_peer_t *peer)
            stream->unsent == stream->last && stream->last->size < TRP_LINK_BATCH_SIZE;
 }
 
-/* If a direct lane has failed, sends its unacknowledged frames through ZeroMQ. False: the session has ended. */
-static bool transmit_repeat(trp_link_t *link, trp_peer_t *peer)
-{
-    const trp_retransmit_t *stream = &peer->ordinary;
-    if (!peer->session.direct.must_repeat) {
-        return true;
-    }
-    peer->session.direct.must_repeat = false;
-    for (trp_frame_t *frame = stream->first; frame != stream->unsent; frame = frame->next) {
-        if (!transmit_send(link, peer, TRP_LANE_ORDINARY, frame)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* A direct lane's frames are only marked as sent here, so that one system call can write several. */
 static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
 {
     /* Senders to a near peer are parked before its credit is used up. */
@@ -174,24 +191,33 @@ static bool transmit_is_next(trp_link_t *link)
 static bool transmit_is_clear(const trp_link_t *link, trp_peer_t *peer, const trp_frame_t *frame)
 {
     const trp_session_t *session = &peer->session;
-    return session->is_up && !session->is_broken && !session->direct.must_repeat &&
-           (session->conn->lanes[TRP_LANE_ORDINARY].dealer != NULL || trp_direct_is_used(peer)) &&
-           peer->ordinary.unsent == NULL && !transmit_is_behind(peer) && trp_credit_has(session) &&
+    const trp_lane_t lane = (trp_lane_t)frame->lane;
+    const trp_direct_session_t *direct = trp_direct_of(peer, lane);
+    return session->is_up && !session->is_broken && !direct->must_repeat &&
+           (session->conn->lanes[lane].dealer != NULL || direct->is_used) &&
+           trp_peer_stream(peer, lane)->unsent == NULL &&
            atomic_load(&peer->outstanding) + frame->size <= trp_credit_park_low(link, peer) &&
-           peer->bulk_out.first == NULL && frame->lane == TRP_LANE_ORDINARY &&
-           frame->epoch == atomic_load_explicit(&peer->epoch, memory_order_relaxed);
+           frame->epoch == atomic_load_explicit(&peer->epoch, memory_order_relaxed) &&
+           (lane == TRP_LANE_CONTROL ||
+            (!transmit_is_behind(peer) && trp_credit_has(session) && peer->bulk_out.first == NULL));
 }
 
 static void transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
 {
     TRP_DEFER_CANCEL();
     trp_session_t *session = &peer->session;
+    const trp_lane_t lane = (trp_lane_t)frame->lane;
+    const trp_direct_session_t *direct = trp_direct_of(peer, lane);
     atomic_fetch_add_explicit(&peer->outstanding, frame->size, memory_order_relaxed);
-    trp_retransmit_push(&peer->ordinary, frame);
-    (void)transmit_next(link, peer);
-    if (trp_direct_is_used(peer)) {
-        trp_direct_write(link, peer);
-    } else if (!trp_socket_send_frame(&session->conn->lanes[TRP_LANE_ORDINARY], frame)) {
+    trp_retransmit_push(trp_peer_stream(peer, lane), frame);
+    if (lane == TRP_LANE_CONTROL) {
+        transmit_count(peer, trp_retransmit_next(&peer->control));
+        trp_direct_ask(link, peer, lane);
+    } else {
+        (void)transmit_next(link, peer);
+    }
+    transmit_write(link, direct);
+    if (!direct->is_used && !trp_socket_send_frame(&session->conn->lanes[lane], frame)) {
         session->is_broken = true; /* The link thread ends the session and requeues the frame. */
         trp_transmit_add(link, peer);
         trp_waker_wake(link->work_queue.waker);
@@ -206,7 +232,7 @@ bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
     bool is_sent = transmit_is_next(link) && transmit_is_clear(link, peer, frame);
     if (is_sent) {
         link->now = trp_clock_now(); /* The value is stale while the link thread sleeps. */
-        transmit_at_once(link, peer, frame);
+        transmit_at_once(link, peer, trp_frame_shrink(&link->small_frames, frame));
     }
     trp_thread_lock_end(&link->thread_lock);
     return is_sent;
@@ -230,10 +256,8 @@ bool trp_transmit_run(trp_link_t *link)
     for (; at != NULL; at = trp_list_pop_front(&link->transmit)) {
         trp_peer_t *peer = TRP_CONTAINER_OF(at, trp_peer_t, transmit);
         if (transmit_has_session(link, peer) && transmit_control(link, peer) &&
-            transmit_repeat(link, peer) && transmit_ordinary(link, peer)) {
-            if (trp_direct_is_used(peer)) {
-                trp_direct_write(link, peer);
-            }
+            transmit_repeat(link, peer, TRP_LANE_ORDINARY) && transmit_ordinary(link, peer)) {
+            transmit_write(link, &peer->session.direct);
             trp_credit_before_chunks(link, &peer->session);
             trp_bulk_lane_transmit(link, peer);
         }
@@ -252,12 +276,14 @@ static void transmit_drop(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
 }
 
 /* Queues a frame. Small frames are merged while the peer is lost, gives no credit or lags. */
-static void transmit_queue(trp_peer_t *peer, trp_frame_t *frame)
+static void transmit_queue(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
 {
-    trp_retransmit_t *stream = frame->lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary;
+    trp_retransmit_t *stream = trp_peer_stream(peer, (trp_lane_t)frame->lane);
     bool must_wait =
         !peer->session.is_up || !trp_credit_has(&peer->session) || transmit_is_behind(peer);
-    if (must_wait && trp_retransmit_join(stream, frame)) {
+    if (!must_wait) {
+        trp_retransmit_push(stream, trp_frame_shrink(&link->small_frames, frame));
+    } else if (trp_retransmit_join(stream, frame)) {
         atomic_fetch_sub(&peer->outstanding, TRP_WIRE_FRAME_SIZE); /* One header less. */
     } else {
         trp_retransmit_push(stream, frame);
@@ -281,7 +307,7 @@ void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame)
         transmit_drop(link, peer, frame, TROUPE_DROP_LINK_LOST);
         trp_credit_unpark(link, peer); /* No ack will come for it. */
     } else {
-        transmit_queue(peer, frame);
+        transmit_queue(link, peer, frame);
         if (charge > 0 || !peer->session.is_up || !trp_credit_has(&peer->session)) {
             trp_credit_count_queue(link, peer);
         }

@@ -94,6 +94,7 @@ troupe_err_t trp_router_rebind(trp_link_t *link, int fd)
 {
     char endpoint[ROUTER_ENDPOINT_SIZE];
     router_endpoint(link, endpoint);
+    link->is_router_drained = false;
     /* If the old listener stayed, it would go on accepting with the old key. */
     if (!trp_zmq_attach(zmq_unbind, link->router, endpoint) ||
         trp_curve_server(link, link->router) != TROUPE_OK) {
@@ -186,6 +187,7 @@ static void router_on_intake_timer(trp_link_t *link, void *owner)
     uint32_t len = trp_connection_slots_check(&link->connection_slots, &link->listener_fd);
     if (len > 0) {
         trp_zmq_refresh(link->router);
+        link->is_router_drained = false;
         link->intake_reads = 2 * link->connection_slots.len;
         trp_timer_set_aligned(link, &link->intake_timer, interval * (1 + len / ROUTER_CHECKS_MAX));
     }

@@ -458,6 +458,7 @@ void trp_router_close(trp_link_t *link)
 
 void trp_router_reply(trp_link_t *link, trp_view_t routing_id, const void *data, size_t size)
 {
+    link->is_router_drained = false;
     if (trp_zmq_send(link->router, routing_id.data, routing_id.size, ZMQ_SNDMORE)) {
         (void)trp_zmq_send(link->router, data, size, 0);
     }

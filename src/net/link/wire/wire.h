@@ -119,7 +119,14 @@ typedef struct trp_link_ack {
     bool keeps_bulk;        /* More came, and is released when dispatchers have taken what waits. */
 } trp_link_ack_t;
 
-enum { TRP_DIRECT_ASK = 1, TRP_DIRECT_OFFER, TRP_DIRECT_OPEN, TRP_DIRECT_ACCEPT };
+enum {
+    TRP_DIRECT_ASK = 1,
+    TRP_DIRECT_OFFER,
+    TRP_DIRECT_OPEN,
+    TRP_DIRECT_ACCEPT,
+    TRP_DIRECT_ASK_CONTROL, /* These two are for the control stream. */
+    TRP_DIRECT_OFFER_CONTROL
+};
 
 /* A DIRECT frame (direct/direct.h). */
 #define TRP_WIRE_DIRECT_SIZE (TRP_WIRE_FRAME_SIZE + TRP_LINK_DIRECT_KEY_SIZE)
