@@ -53,6 +53,11 @@ troupe_contract(troupe-judge "${folder}/judge/journal.troupe")
 # The program of `scripts/bench instructions`.
 troupe_add_sim_program(troupe-bench-paths "${PROJECT_SOURCE_DIR}/bench/instructions/paths.c")
 
+# The program of `scripts/bench system-calls`. Its nodes are real.
+add_executable(troupe-bench-system-calls EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/bench/instructions/system_calls.c")
+set_target_properties(troupe-bench-system-calls PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
+target_link_libraries(troupe-bench-system-calls PRIVATE troupe_flags troupe_static ${troupe_dependencies})
+
 # The programs of `scripts/bench growth`.
 set(growth "${PROJECT_SOURCE_DIR}/bench/instructions/growth")
 foreach(kind nodes edges)
