@@ -160,6 +160,8 @@ def show(figure, holds, bound, worst):
     verdict = "holds" if holds else "FALLS SHORT"
     if not figure["is_judged"]:
         verdict = "reported"
+    if figure["field"] == "ratio" and worst is not None and worst.get("spread"):
+        verdict += " (rounds: {:.2f} to {:.2f})".format(*worst["spread"])
     print(f"{figure['name']:<64} {limit:>12}  {measured:<38} {ratio:>7}  {verdict}", flush=True)
 
 

@@ -44,6 +44,17 @@ HEADLINES = [
     ("median round trip, with `link.direct`", "ZeroMQ",
      "round trip between actors, p50 over raw ZeroMQ's", "round trip between threads, p50 over raw ZeroMQ's"),
 ]
+# The README's rows for one publisher and several processes: the work, and its figures' name with a place for the peer.
+FANOUT_GROUPS = {"fanout", "frames"}
+FANOUT_PEERS = {"ZeroMQ": "raw ZeroMQ", "Zenoh": "Zenoh", "iceoryx": "iceoryx"}
+FANOUT_HEADLINES = [
+    ("throughput of a flood to eight", "flood to eight processes, over {}"),
+    ("latency at 2,000/s to eight", "2,000/s, defaults, p50 over {}'s"),
+    ("latency of 0.9 MB frames to three", "0.9 MB, defaults, p50 over {}'s"),
+    ("latency of 4 MiB frames to three, with `link.shared_memory` and `link.direct`",
+     "4 MiB, shared memory and direct, p50 over {}'s"),
+    ("the same, if subscribers read every byte", "4 MiB, shared memory and direct, every byte read, p50 over {}'s"),
+]
 SYSTEMS = {"none": "Troupe", "zenoh": "Zenoh", "zeromq": "ZeroMQ", "nats": "NATS"}
 SIZES = {32: "32 B", 256: "256 B", 1024: "1 KiB", 16384: "16 KiB"}
 
@@ -54,22 +65,29 @@ def number(value: float) -> str:
     return f"{value:,.0f}" if value >= 1000 else f"{value:.3g}"
 
 
-def judged(figure: Figure, results: Results) -> tuple[bool, float, str]:
-    """Whether the figure holds, its bound, and its value."""
-    holds, bound, worst = figures.judge(figure, results[figure["command"]])
-    return holds, bound if figure["bound"] else 0, number(worst[figure["field"]])
+def details(figure: Figure, row: dict[str, Any]) -> str:
+    """Two cells: the range of the rounds' ratios, and both sides' medians."""
+    if not row.get("spread"):
+        return " | |"
+    unit = " µs" if row["params"]["metric"].endswith("-us") else ""
+    spread = " to ".join(map(number, row["spread"])) + " " if figure["field"] == "ratio" else ""
+    return f" {spread}| {number(row['median'])} and {number(row['baseline'])}{unit} |"
 
 
 def table(group: list[Figure], results: Results) -> str:
     """Counts of losses and of malloc calls get a row only if they miss their target of zero."""
-    lines = ["| Figure | Target | Result |", "|---|---|---|"]
-    for figure in group:
-        holds, bound, value = judged(figure, results)
-        if holds and bound == 0 and figure["field"] in ("lost", "allocs_per_msg"):
+    verdicts = [(figure, *figures.judge(figure, results[figure["command"]])) for figure in group]
+    has_details = any(worst.get("spread") for *_, worst in verdicts)
+    columns = ["Figure", "Target", "Result", *(["Spread", "Medians"] if has_details else [])]
+    lines = [f"| {' | '.join(columns)} |", "|---" * len(columns) + "|"]
+    for figure, holds, bound, worst in verdicts:
+        if holds and figure["bound"] == 0 and figure["field"] in ("lost", "allocs_per_msg"):
             continue
         sign = figure["comparison"].replace(">=", "≥").replace("<=", "≤")
-        target = f"{sign} {number(bound)} " if figure["is_judged"] else ""
-        lines.append(f"| {figure['name']} | {target}| {value if holds else f'**{value}**'} |")
+        target = f"{sign} {number(bound if figure['bound'] else 0)} " if figure["is_judged"] else ""
+        value = number(worst[figure["field"]])
+        lines.append(f"| {figure['name']} | {target}| {value if holds else f'**{value}**'} |"
+                     + (details(figure, worst) if has_details else ""))
     return "\n".join(lines)
 
 
@@ -108,13 +126,26 @@ def headlines(ratios: dict[str, float]) -> str:
     return "\n".join(["| Work | Beside | Between actors | Between threads |", "|---|---|---|---|", *rows])
 
 
-def write(listed: list[Figure], machine: str, results: Results) -> None:
-    replace(PAGE, "machine", machine)
-    for group in {figure["group"] for figure in listed}:
-        replace(PAGE, group, table([figure for figure in listed if figure["group"] == group], results))
+def fanout_headlines(ratios: dict[str, float]) -> str:
+    lines = [f"| Work | {' | '.join(f'Beside {peer}' for peer in FANOUT_PEERS)} |", "|---|---|---|---|"]
+    for work, name in FANOUT_HEADLINES:
+        cells = (winner(peer, name, ratios[name.format(label)]) for peer, label in FANOUT_PEERS.items())
+        lines.append(f"| {work} | {' | '.join(cells)} |")
+    return "\n".join(lines)
+
+
+def write(listed: list[Figure], machine: str, results: Results, is_partial: bool) -> None:
+    groups = {figure["group"] for figure in listed}
+    origin = f"\n\n{machine.replace('The tables are', 'This table is')}" if is_partial else ""
+    for group in groups:
+        replace(PAGE, group, table([figure for figure in listed if figure["group"] == group], results) + origin)
     ratios = {figure["name"]: figures.judge(figure, results[figure["command"]])[2].get("ratio") for figure in listed}
-    replace(ROOT / "README.md", "figures", headlines(ratios))
-    draw(results)
+    if FANOUT_GROUPS <= groups:
+        replace(ROOT / "README.md", "fanout", fanout_headlines(ratios))
+    if not is_partial:
+        replace(PAGE, "machine", machine)
+        replace(ROOT / "README.md", "figures", headlines(ratios))
+        draw(results)
 
 
 def describe_machine() -> str:
@@ -130,7 +161,8 @@ def measure(program: str, command: str, own: list[Figure], results: Results) -> 
     for figure, verdict in zip(own, verdicts):
         figures.show(figure, *verdict)
     if error or any(worst is None for _, _, worst in verdicts):
-        print(f"{command}: {error or 'a figure is missing'}", file=sys.stderr)
+        reasons = {row["skipped"] for row in rows or [] if row.get("skipped")}
+        print(f"{command}: {error or '; '.join(sorted(reasons)) or 'a figure is missing'}", file=sys.stderr)
     else:
         results[command] = rows
 
@@ -156,12 +188,7 @@ def main() -> None:
             saved.write_text(json.dumps([machine, results]))
     if missing := {group for command, group in groups.items() if command not in results}:
         sys.exit(f"The manual is unchanged. Still to measure: {' '.join(sorted(missing))}")
-    if not arguments.partial:
-        write(listed, machine, results)
-        return
-    for group in set(groups.values()):
-        own = table([figure for figure in listed if figure["group"] == group], results)
-        replace(PAGE, group, f"{own}\n\n{machine.replace('The tables are', 'This table is')}")
+    write(listed, machine, results, arguments.partial)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Opens a Zenoh peer without scouting, gossip or shared memory. A subscriber listens, and a publisher connects. */
+/* Opens a Zenoh peer without scouting or gossip. A subscriber listens, and a publisher connects. */
 
 #ifndef TROUPE_BENCH_PEERS_ZENOH_SESSION_H
 #define TROUPE_BENCH_PEERS_ZENOH_SESSION_H
@@ -11,7 +11,7 @@
 #include "peers/support.h"
 
 /* `endpoints` is a list in JSON5. */
-static inline void peer_zenoh_open(bool is_publisher, const char *endpoints,
+static inline void peer_zenoh_open(bool is_publisher, const char *endpoints, bool has_shared_memory,
                                    z_owned_session_t *ret_session)
 {
     z_owned_config_t config;
@@ -22,7 +22,7 @@ static inline void peer_zenoh_open(bool is_publisher, const char *endpoints,
         {"scouting/multicast/enabled", "false"},
         {"scouting/gossip/enabled", "false"},
         {"scouting/delay", "0"},
-        {"transport/shared_memory/enabled", "false"},
+        {"transport/shared_memory/enabled", has_shared_memory ? "true" : "false"},
         {"transport/link/tls/root_ca_certificate", "'ca.pem'"},
         {"transport/link/tls/listen_certificate", "'cert.pem'"},
         {"transport/link/tls/listen_private_key", "'key.pem'"},

@@ -9,10 +9,13 @@ import json
 import os
 import subprocess
 import sys
+from unittest import mock
 
 SOURCE = os.environ["TROUPE_SOURCE_DIR"]
 sys.path[:0] = [os.path.join(SOURCE, "tests", "support"), os.path.join(SOURCE, "bench", "peers", "topics")]
+sys.path.append(os.path.join(SOURCE, "bench"))
 import compare  # noqa: E402
+import report  # noqa: E402
 import sweep  # noqa: E402
 from fleet import run  # noqa: E402
 
@@ -56,7 +59,39 @@ def the_mix_delivers_every_message():
         assert json.loads(subprocess.check_output([program, *flags, kind]))["lost"] == 0
 
 
+def paced_frames_are_read_whole_and_timed():
+    folder = os.path.dirname(os.environ["TROUPE_BENCH"])
+    flags = "processes=3 size=100001 rate=100 read_all=1 time_ms=60".split()
+    results = compare.run_program(folder, "troupe", "mix", flags)
+    assert results["lost"] == 0 and results["p99-us"] >= results["p50-us"] > 0, results
+
+
+def independent_publishers_deliver_every_message():
+    for load in ("beside-slow", "by-handle"):
+        assert compare.run_program(os.path.dirname(os.environ["TROUPE_BENCH"]), "troupe", "cores", [load])["lost"] == 0
+
+
+def rounds_alternate_and_the_manual_shows_their_spread():
+    rates = [("troupe", 8), ("0.4.0", 10), ("0.4.0", 20), ("troupe", 14), ("troupe", 36), ("0.4.0", 30)]
+
+    def run_program(_folder, system, _harness, _flags):
+        expected, rate = rates.pop(0)
+        assert system == expected
+        return {"msg/s": rate}
+
+    with mock.patch.multiple(compare, run_program=run_program, is_installed=lambda *_: True):
+        rows = list(compare.json_rows("asks", compare.measure("", compare.CASES["asks"], 3)))
+    listed = report.figures.read_figures(os.path.join(SOURCE, "bench", "figures.tsv"))
+    figure = next(figure for figure in listed if figure["select"].startswith("case=asks "))
+    table = report.table([figure], {figure["command"]: rows})
+    assert table.endswith("| ≥ 0.9 | **0.8** | 0.7 to 1.2 | 14 and 20 |"), table
+    assert "about equal" in report.fanout_headlines({figure["name"]: 1.01 for figure in listed})
+
+
 CASES = [
+    paced_frames_are_read_whole_and_timed,
+    independent_publishers_deliver_every_message,
+    rounds_alternate_and_the_manual_shows_their_spread,
     the_mix_delivers_every_message,
     steps_are_small_and_avoid_powers_of_two,
     a_cliff_is_found_in_both_directions,

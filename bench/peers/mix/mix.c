@@ -1,9 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Runs the load of mix.h once, and prints the deliveries a second and the lost ones as JSON.
+/* Runs the load of mix.h once, and prints the deliveries a second and the lost ones as JSON. With `rate`, it also
+ * prints the latency, and the processor time of all processes for one delivery.
  *
- *     PROGRAM port0=PORT port1=PORT [NAME=NUMBER...]
+ *     PROGRAM port0=PORT port1=PORT... [NAME=NUMBER...]
  *
  * The first process only starts the others, and reads their counters from shared memory. */
 
@@ -19,12 +20,16 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "histogram.h"
+
 #define MIX_SCHEDULE_LEN 16384u
 #define MIX_PATIENCE_MS 20000u
 #define MIX_SILENCE_MS 3000u /* After so long without a delivery, the rest is lost. */
 #define MIX_PROBE_MS 200u
 #define MIX_GROUP_EVERY 10u
 #define MIX_BACKLOG_CHECK_EVERY 128u
+#define MIX_PAGE_SIZE 4096u
+#define MIX_FILLER '-'
 
 /* Counters have one writer each. They pass no other memory, so they are relaxed. */
 typedef struct mix_source {
@@ -35,11 +40,13 @@ typedef struct mix_source {
 
 typedef struct mix_sink {
     _Alignas(128) _Atomic uint64_t received;
-    uint64_t *sequences; /* The last for each source and topic. */
+    uint64_t *sequences;         /* The last for each source and topic. */
+    bench_histogram_t latencies; /* Read after the sink's process has ended. */
 } mix_sink_t;
 
 typedef struct mix_shared {
     _Atomic uint32_t ready_len; /* Processes. */
+    atomic_bool is_warm;        /* Latencies count from now on. */
     atomic_bool should_stop;
     _Atomic uint32_t probes[MIX_PATIENCE_MS / MIX_PROBE_MS]; /* Deliveries in each round. */
     mix_source_t sources[MIX_CLIENTS_MAX];
@@ -57,6 +64,7 @@ mix_options_t mix_options = {.time_ms = 1000,
 static mix_shared_t *mix_shared;
 static mix_sink_t *mix_own_sinks;
 static uint32_t mix_sinks_len; /* In all processes. */
+static uint8_t mix_filler[MIX_PAGE_SIZE];
 static struct {
     uint32_t size;
     uint16_t topic;
@@ -130,26 +138,52 @@ static void mix_schedule_draw(void)
 
 /* ---- Sinks ---- */
 
+void mix_sink_read(const mix_head_t *head, size_t offset, const void *fragment, size_t size)
+{
+    for (size_t done = 0; !head->is_probe && done < size;) {
+        const size_t at = (offset + done) % MIX_PAGE_SIZE;
+        const bool is_head = at < sizeof(*head);
+        const size_t rest = (is_head ? sizeof(*head) : MIX_PAGE_SIZE) - at;
+        const size_t step = rest < size - done ? rest : size - done;
+        const uint8_t *expected = is_head ? (const uint8_t *)head : mix_filler;
+        peer_require(memcmp((const uint8_t *)fragment + done, expected + at, step) == 0,
+                     "a body is damaged");
+        done += step;
+    }
+}
+
+void mix_sink_count(uint32_t sink, const mix_head_t *head, size_t size)
+{
+    mix_sink_t *own = &mix_own_sinks[sink];
+    peer_require(head->size == size && head->topic < mix_options.topics &&
+                     head->source < mix_options.publishers,
+                 "a message is damaged");
+    if (head->is_probe) {
+        atomic_fetch_add_explicit(&mix_shared->probes[head->sequence], 1, memory_order_relaxed);
+        return;
+    }
+    uint64_t *last = &own->sequences[head->source * mix_options.topics + head->topic];
+    /* A member of a group can take over older messages from a slow member. */
+    peer_require(head->sequence > *last ||
+                     (head->sequence != *last && mix_topic_has_group(head->topic)),
+                 "a message is repeated or out of order");
+    *last = head->sequence;
+    if (head->sent_ns != 0 && atomic_load_explicit(&mix_shared->is_warm, memory_order_relaxed)) {
+        bench_histogram_record(&own->latencies, bench_clock_now() - head->sent_ns);
+    }
+    peer_compute(mix_options.work_ns);
+    mix_add(&own->received, 1);
+}
+
 void mix_sink_take(uint32_t sink, const void *body, size_t size)
 {
     mix_head_t head;
     peer_require(size >= sizeof(head), "a message is too short");
     memcpy(&head, body, sizeof(head));
-    peer_require(head.size == size && head.topic < mix_options.topics &&
-                     head.source < mix_options.publishers,
-                 "a message is damaged");
-    if (head.is_probe) {
-        atomic_fetch_add_explicit(&mix_shared->probes[head.sequence], 1, memory_order_relaxed);
-        return;
+    if (mix_options.read_all != 0) {
+        mix_sink_read(&head, 0, body, size);
     }
-    uint64_t *last = &mix_own_sinks[sink].sequences[head.source * mix_options.topics + head.topic];
-    /* A member of a group can take over older messages from a slow member. */
-    peer_require(head.sequence > *last ||
-                     (head.sequence != *last && mix_topic_has_group(head.topic)),
-                 "a message is repeated or out of order");
-    *last = head.sequence;
-    peer_compute(mix_options.work_ns);
-    mix_add(&mix_own_sinks[sink].received, 1);
+    mix_sink_count(sink, &head, size);
 }
 
 static uint64_t mix_received(void)
@@ -172,6 +206,14 @@ static int64_t mix_outstanding(void)
 
 /* ---- Sources ---- */
 
+/* With a head in every page, a reader notices a page of another message. */
+static void mix_source_stamp(mix_head_t *message)
+{
+    for (size_t at = MIX_PAGE_SIZE; at < message->size; at += MIX_PAGE_SIZE) {
+        memcpy((uint8_t *)message + at, message, sizeof(*message));
+    }
+}
+
 const mix_head_t *mix_source_next(uint32_t source)
 {
     mix_source_t *own = &mix_shared->sources[source];
@@ -182,6 +224,12 @@ const mix_head_t *mix_source_next(uint32_t source)
     const size_t at = ++own->message->sequence % MIX_SCHEDULE_LEN;
     own->message->size = mix_schedule[at].size;
     own->message->topic = mix_schedule[at].topic;
+    if (mix_options.rate != 0) {
+        own->message->sent_ns = bench_clock_now();
+    }
+    if (mix_options.read_all != 0) {
+        mix_source_stamp(own->message);
+    }
     mix_add(&own->expected, mix_schedule[at].deliveries);
     return own->message;
 }
@@ -189,8 +237,13 @@ const mix_head_t *mix_source_next(uint32_t source)
 static void *mix_source_run(void *first)
 {
     const uint32_t source = ((const mix_head_t *)first)->source;
+    uint64_t due_ns = bench_clock_now();
     for (const mix_head_t *message; (message = mix_source_next(source)) != NULL;) {
         mix_transport_publish(message);
+        if (mix_options.rate != 0) {
+            due_ns += BENCH_NS_PER_S / mix_options.rate;
+            bench_clock_sleep_until(due_ns);
+        }
         while (mix_options.backlog != 0 && message->sequence % MIX_BACKLOG_CHECK_EVERY == 0 &&
                mix_outstanding() > mix_options.backlog) {
             peer_sleep(1);
@@ -246,6 +299,12 @@ static void mix_option_parse(const char *word)
     } known[] = {
         {"port0=", &o->ports[0], 1, UINT16_MAX},
         {"port1=", &o->ports[1], 1, UINT16_MAX},
+        {"port2=", &o->ports[2], 1, UINT16_MAX},
+        {"port3=", &o->ports[3], 1, UINT16_MAX},
+        {"port4=", &o->ports[4], 1, UINT16_MAX},
+        {"port5=", &o->ports[5], 1, UINT16_MAX},
+        {"port6=", &o->ports[6], 1, UINT16_MAX},
+        {"port7=", &o->ports[7], 1, UINT16_MAX},
         {"time_ms=", &o->time_ms, 1, UINT32_MAX},
         {"size=", &o->size, 0, MIX_BODY_SIZE_MAX},
         {"topics=", &o->topics, 1, MIX_TOPICS_MAX},
@@ -256,6 +315,10 @@ static void mix_option_parse(const char *word)
         {"work_ns=", &o->work_ns, 0, UINT32_MAX},
         {"requests=", &o->requests, 0, UINT32_MAX},
         {"backlog=", &o->backlog, 0, UINT32_MAX},
+        {"rate=", &o->rate, 0, BENCH_NS_PER_S},
+        {"read_all=", &o->read_all, 0, 1},
+        {"shared=", &o->shared, 0, 1},
+        {"direct=", &o->direct, 0, 1},
         {"subscribers=", &o->subscribers, 1, MIX_CLIENTS_MAX},
         {"actors=", &o->actors, 0, 1},
         {"burst=", &o->burst, 1, UINT32_MAX},
@@ -294,11 +357,12 @@ static void mix_prepare(void)
     }
     for (uint32_t i = 0; i < mix_options.publishers; i++) {
         mix_head_t *message = mix_map(MIX_BODY_SIZE_MAX, MAP_PRIVATE);
-        memset(message, '-', mix_options.size);
+        memset(message, MIX_FILLER, mix_options.size != 0 ? mix_options.size : MIX_PAGE_SIZE);
         *message = (mix_head_t){.sequence = i * MIX_SCHEDULE_LEN / mix_options.publishers,
                                 .source = (uint8_t)i};
         mix_shared->sources[i].message = message;
     }
+    memset(mix_filler, MIX_FILLER, sizeof(mix_filler));
     mix_schedule_draw();
 }
 
@@ -355,6 +419,31 @@ static int64_t mix_drain(void)
     return left;
 }
 
+static uint64_t mix_processor_ns(const pid_t *pids, uint32_t len)
+{
+    uint64_t total_ns = 0;
+    for (uint32_t i = 0; i < len; i++) {
+        clockid_t clock;
+        struct timespec used = {0};
+        peer_require(clock_getcpuclockid(pids[i], &clock) == 0 && clock_gettime(clock, &used) == 0,
+                     "reading the processor time");
+        total_ns += (uint64_t)used.tv_sec * BENCH_NS_PER_S + (uint64_t)used.tv_nsec;
+    }
+    return total_ns;
+}
+
+static void mix_print_times(double processor_ns)
+{
+    static bench_histogram_t all;
+    for (uint32_t i = 0; i < mix_sinks_len; i++) {
+        bench_histogram_merge(&all, &mix_shared->sinks[i].latencies);
+    }
+    (void)printf(",\"p50-us\":%.1f,\"p99-us\":%.1f,\"cpu-us\":%.1f",
+                 (double)bench_histogram_quantile(&all, 0.5) / BENCH_NS_PER_US,
+                 (double)bench_histogram_quantile(&all, 0.99) / BENCH_NS_PER_US,
+                 processor_ns / BENCH_NS_PER_US);
+}
+
 int main(int argc, char **argv)
 {
     pid_t pids[MIX_PROCESSES_MAX + 1];
@@ -368,16 +457,25 @@ int main(int argc, char **argv)
         pids[pids_len] = mix_process_start(pids_len);
     }
     peer_sleep(mix_options.time_ms / 3); /* Queues fill, and pools grow. */
+    atomic_store_explicit(&mix_shared->is_warm, true, memory_order_relaxed);
     const uint64_t began_ns = bench_clock_now();
     const uint64_t before = mix_received();
+    const uint64_t used_before_ns = mix_processor_ns(pids, pids_len);
     peer_sleep(mix_options.time_ms);
-    const double rate =
-        (double)(mix_received() - before) * 1e9 / (double)(bench_clock_now() - began_ns);
-    (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRId64 "}\n", rate, mix_drain());
+    const double used_ns = (double)(mix_processor_ns(pids, pids_len) - used_before_ns);
+    const double len = (double)(mix_received() - before);
+    const double rate = len * 1e9 / (double)(bench_clock_now() - began_ns);
+    const int64_t lost = mix_drain();
     while (pids_len > 0) {
         (void)kill(pids[--pids_len], SIGKILL);
     }
     while (wait(NULL) > 0) {
     }
+    mix_transport_clean_up();
+    (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRId64, rate, lost);
+    if (mix_options.rate != 0) {
+        mix_print_times(used_ns / fmax(len, 1));
+    }
+    (void)puts("}");
     return 0;
 }

@@ -17,12 +17,12 @@
 
 #include "peers/support.h"
 
-#define MIX_PROCESSES_MAX 2u
+#define MIX_PROCESSES_MAX 8u
 #define MIX_CLIENTS_MAX 128u /* Sources or sinks in one process. */
 #define MIX_TOPICS_MAX 9999u
-#define MIX_BODY_SIZE_MAX (1u << 20)
+#define MIX_BODY_SIZE_MAX (4u << 20)
 #define MIX_NAME_SIZE sizeof("market.zone0.item0000")
-#define MIX_ADDRESS_SIZE 80
+#define MIX_ADDRESS_SIZE 256
 #define MIX_GROUP "workers"
 
 #define MIX_TRACE_NAME "traceparent"
@@ -34,7 +34,7 @@
 
 /* The command line sets each field as NAME=NUMBER. */
 typedef struct mix_options {
-    uint32_t ports[MIX_PROCESSES_MAX]; /* `port0` and `port1`, of 127.0.0.1. */
+    uint32_t ports[MIX_PROCESSES_MAX]; /* `port0`, `port1` and so on, of 127.0.0.1. */
     uint32_t time_ms;                  /* The measured time. */
     uint32_t size;                     /* 0: from 50 to 2,000 bytes, with a uniform logarithm. */
     uint32_t topics;                   /* Their popularity follows Zipf's law. */
@@ -45,16 +45,21 @@ typedef struct mix_options {
     uint32_t work_ns;   /* A sink's time for each message. */
     uint32_t requests;  /* If not 0, a thread keeps so many in flight. Sink 0 takes the replies. */
     uint32_t backlog;   /* If not 0, threads pause while more deliveries are outstanding. */
+    uint32_t rate;      /* If not 0, a thread publishes so many a second, and they are timed. */
+    uint32_t read_all;  /* 1: a sink compares every byte of a body, and not only the head. */
+    uint32_t shared;    /* 1: Troupe and Zenoh pass bodies in shared memory. */
     /* Only Troupe knows the rest. */
+    uint32_t direct;      /* 1: `link.direct`. */
     uint32_t subscribers; /* In each process. */
     uint32_t actors;      /* 1: sources and sinks are actors instead of threads. */
     uint32_t burst;       /* An actor's publishes in one receive. */
     uint32_t dispatchers;
 } mix_options_t;
 
-/* The start of every message. */
+/* The start of every message. With `read_all`, it is also the start of every further 4 KiB. */
 typedef struct mix_head {
     uint64_t sequence; /* Rises with each message of a source. In a probe, it is the round. */
+    uint64_t sent_ns;  /* 0 unless the message is timed. */
     uint32_t size;
     uint16_t topic;
     uint8_t source;
@@ -72,8 +77,11 @@ bool mix_topic_is_for(uint32_t topic, uint32_t process);
 
 /* Returns the source's next message, which must be sent, or NULL when the run is over. */
 const mix_head_t *mix_source_next(uint32_t source);
-/* Checks and counts a message for a sink of this process. Reads only the head. */
+/* Checks and counts a message for a sink of this process. */
 void mix_sink_take(uint32_t sink, const void *body, size_t size);
+/* The two steps of mix_sink_take, for a body in fragments. The first is only for `read_all`. */
+void mix_sink_read(const mix_head_t *head, size_t offset, const void *fragment, size_t size);
+void mix_sink_count(uint32_t sink, const mix_head_t *head, size_t size);
 
 /* ---- The transport ---- */
 
@@ -85,5 +93,7 @@ void mix_transport_connect(void);
 void mix_transport_publish(const mix_head_t *message);
 /* Returns true if the transport runs the source itself, as an actor or to make requests. */
 bool mix_transport_start(uint32_t source);
+/* Removes the files that the killed processes have left. */
+void mix_transport_clean_up(void);
 
 #endif

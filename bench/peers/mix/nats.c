@@ -84,4 +84,8 @@ bool mix_transport_start(uint32_t source)
     return false;
 }
 
+void mix_transport_clean_up(void)
+{
+}
+
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Troupe as a transport of the mix, with default options. A publishing thread has a port, and a
- * subscribing thread has an inbox. A sink looks up one header of each message. */
+/* Troupe as a transport of the mix, with default options but for `direct` and `shared`. A publishing thread has a
+ * port, and a subscribing thread has an inbox. A sink looks up one header of each message. */
 
 #include <sched.h>
 #include <string.h>
@@ -47,6 +47,12 @@ static void transport_start_node(bool is_first)
         mix_options.dispatchers = (uint32_t)CPU_COUNT(&cores);
     }
     options.dispatchers = mix_options.dispatchers;
+    options.link_direct = mix_options.direct != 0;
+#ifdef PEER_LAST_RELEASE
+    peer_require(mix_options.shared == 0, "this release has no shared memory");
+#else
+    options.link_shared_memory = mix_options.shared != 0;
+#endif
     options.log_level = TROUPE_LOG_ERROR;
     type.name = "mix";
     type.size_max = mix_options.size > TROUPE_BODY_SIZE_MAX ? MIX_BODY_SIZE_MAX : 0;
@@ -292,4 +298,8 @@ bool mix_transport_start(uint32_t source)
         transport_spawn(&behavior, source, source + 1);
     }
     return mix_options.requests != 0 || mix_options.actors != 0;
+}
+
+void mix_transport_clean_up(void)
+{
 }

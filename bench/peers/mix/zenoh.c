@@ -2,16 +2,63 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Zenoh as a transport of the mix. Each topic has a declared publisher, which blocks when the connection is congested.
- * A sink is a callback on Zenoh's own thread, and the headers are one attachment. */
+ * A sink is a callback on Zenoh's own thread, and the headers are one attachment. With `shared`, a body is copied
+ * into a buffer of a shared-memory provider. */
 
 #include "mix.h"
 
 /* The build leaves this program out where Zenoh is missing, but the linters read every file. */
 #if __has_include(<zenoh.h>)
+#include <string.h>
+
 #include "peers/zenoh_session.h"
 
 static z_owned_session_t transport_session;
 static z_owned_publisher_t transport_publishers[MIX_TOPICS_MAX];
+
+#if defined(Z_FEATURE_SHARED_MEMORY) && defined(Z_FEATURE_UNSTABLE_API)
+/* Zenoh locks its pool in memory, and the usual limit for that is 8 MiB. */
+#define TRANSPORT_POOL_SIZE (5u << 20)
+
+static z_owned_shm_provider_t transport_pool;
+
+static void transport_pool_open(void)
+{
+    peer_require(z_shm_provider_default_new(&transport_pool, TRANSPORT_POOL_SIZE) == Z_OK,
+                 "creating Zenoh's shared memory; see `ulimit -l`");
+}
+
+static z_result_t transport_pool_copy(const mix_head_t *message, z_owned_bytes_t *ret_payload)
+{
+    z_buf_layout_alloc_result_t result;
+    z_shm_provider_alloc_gc_defrag_blocking(&result, z_shm_provider_loan(&transport_pool),
+                                            message->size);
+    peer_require(result.status == ZC_BUF_LAYOUT_ALLOC_STATUS_OK, "allocating shared memory");
+    memcpy(z_shm_mut_data_mut(z_shm_mut_loan_mut(&result.buf)), message, message->size);
+    return z_bytes_from_shm_mut(ret_payload, z_shm_mut_move(&result.buf));
+}
+
+static bool transport_is_shared(const z_loaned_bytes_t *payload)
+{
+    const z_loaned_shm_t *buffer;
+    return z_bytes_as_loaned_shm(payload, &buffer) == Z_OK;
+}
+
+void mix_transport_clean_up(void)
+{
+    if (mix_options.shared != 0) {
+        zc_cleanup_orphaned_shm_segments();
+    }
+}
+#else
+#define transport_pool_open() peer_require(false, "this build of Zenoh has no shared memory")
+#define transport_pool_copy(message, ret_payload) Z_EINVAL
+#define transport_is_shared(payload) false
+
+void mix_transport_clean_up(void)
+{
+}
+#endif
 
 /* The key is valid until the next call. */
 static const z_loaned_keyexpr_t *transport_key(uint32_t topic)
@@ -23,6 +70,18 @@ static const z_loaned_keyexpr_t *transport_key(uint32_t topic)
     return z_view_keyexpr_loan(&key);
 }
 
+/* Reads the fragments in place, since joining them would be a copy. */
+static void transport_read(const mix_head_t *head, const z_loaned_bytes_t *payload)
+{
+    z_bytes_slice_iterator_t fragments = z_bytes_get_slice_iterator(payload);
+    z_view_slice_t view;
+    for (size_t offset = 0; z_bytes_slice_iterator_next(&fragments, &view);) {
+        const z_loaned_slice_t *fragment = z_view_slice_loan(&view);
+        mix_sink_read(head, offset, z_slice_data(fragment), z_slice_len(fragment));
+        offset += z_slice_len(fragment);
+    }
+}
+
 static void transport_take(z_loaned_sample_t *sample, void *context)
 {
     const z_loaned_bytes_t *payload = z_sample_payload(sample);
@@ -31,8 +90,14 @@ static void transport_take(z_loaned_sample_t *sample, void *context)
     (void)context;
     peer_require(mix_options.headers == 0 || z_sample_attachment(sample) != NULL,
                  "a header is missing");
-    (void)z_bytes_reader_read(&reader, (uint8_t *)&head, sizeof(head));
-    mix_sink_take(0, &head, z_bytes_len(payload));
+    peer_require(mix_options.shared == 0 || transport_is_shared(payload),
+                 "Zenoh did not use shared memory");
+    peer_require(z_bytes_reader_read(&reader, (uint8_t *)&head, sizeof(head)) == sizeof(head),
+                 "a message is too short");
+    if (mix_options.read_all != 0) {
+        transport_read(&head, payload);
+    }
+    mix_sink_count(0, &head, z_bytes_len(payload));
 }
 
 void mix_transport_subscribe(uint32_t process)
@@ -40,7 +105,7 @@ void mix_transport_subscribe(uint32_t process)
     char endpoints[MIX_ADDRESS_SIZE];
     (void)snprintf(endpoints, sizeof(endpoints), "['tcp/127.0.0.1:%u']",
                    mix_options.ports[process]);
-    peer_zenoh_open(false, endpoints, &transport_session);
+    peer_zenoh_open(false, endpoints, mix_options.shared != 0, &transport_session);
     for (uint32_t i = 0; i < mix_options.topics; i++) {
         if (mix_topic_is_for(i, process)) {
             z_owned_closure_sample_t callback;
@@ -55,13 +120,17 @@ void mix_transport_subscribe(uint32_t process)
 
 void mix_transport_connect(void)
 {
-    char endpoints[MIX_ADDRESS_SIZE];
+    char endpoints[MIX_ADDRESS_SIZE] = "[";
     z_publisher_options_t options;
-    (void)snprintf(endpoints, sizeof(endpoints),
-                   mix_options.processes == 1 ? "['tcp/127.0.0.1:%u']"
-                                              : "['tcp/127.0.0.1:%u','tcp/127.0.0.1:%u']",
-                   mix_options.ports[0], mix_options.ports[1]);
-    peer_zenoh_open(true, endpoints, &transport_session);
+    for (uint32_t i = 0; i < mix_options.processes; i++) {
+        const size_t size = strlen(endpoints);
+        (void)snprintf(endpoints + size, sizeof(endpoints) - size, "'tcp/127.0.0.1:%u'%c",
+                       mix_options.ports[i], i + 1 < mix_options.processes ? ',' : ']');
+    }
+    peer_zenoh_open(true, endpoints, mix_options.shared != 0, &transport_session);
+    if (mix_options.shared != 0) {
+        transport_pool_open();
+    }
     z_publisher_options_default(&options);
     options.congestion_control = Z_CONGESTION_CONTROL_BLOCK;
     for (uint32_t i = 0; i < mix_options.topics; i++) {
@@ -82,7 +151,11 @@ void mix_transport_publish(const mix_head_t *message)
         peer_require(z_bytes_copy_from_str(&headers, MIX_HEADERS) == Z_OK, "copying headers");
         options.attachment = z_bytes_move(&headers);
     }
-    peer_require(z_bytes_copy_from_buf(&payload, (const uint8_t *)message, message->size) == Z_OK &&
+    const z_result_t copied =
+        mix_options.shared != 0
+            ? transport_pool_copy(message, &payload)
+            : z_bytes_copy_from_buf(&payload, (const uint8_t *)message, message->size);
+    peer_require(copied == Z_OK &&
                      z_publisher_put(z_publisher_loan(&transport_publishers[message->topic]),
                                      z_bytes_move(&payload), &options) == Z_OK,
                  "publishing");

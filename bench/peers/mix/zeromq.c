@@ -126,3 +126,7 @@ bool mix_transport_start(uint32_t source)
     }
     return mix_options.requests != 0;
 }
+
+void mix_transport_clean_up(void)
+{
+}

@@ -1,18 +1,21 @@
 #!/usr/bin/env python3
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
-"""Compares Troupe with other systems and with its earlier releases, on loopback.
+"""Compares Troupe with other systems and with its last release, on loopback.
 
-A case runs Troupe and its peers in turn, in new processes, for several rounds. A ratio is the median of the rounds'
-ratios. harness.c describes the programs that this script starts, and docs/internals/benchmarks.md the loads.
+A case runs Troupe and its peers in turn, in new processes, for several rounds. Every other round has the
+opposite order. A ratio is the median of the rounds' ratios, and its spread is their range. harness.c describes the
+programs that this script starts, and docs/internals/benchmarks.md the loads.
 """
 
 import argparse
 import contextlib
 import dataclasses
 import functools
+import grp
 import json
 import os
+import pathlib
 import select
 import shutil
 import signal
@@ -33,12 +36,16 @@ PATIENCE_S = 30
 SILENCE_S = 3  # What has not arrived after so long without progress is lost.
 ACTOR_SIZES = (32, 256, 1024, 16384)
 NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
+ICEORYX_DAEMON = shutil.which("iox-roudi")
+# The size and the number of the chunks in each pool. They suffice for full queues in ../mix/iceoryx.c.
+ICEORYX_POOLS = {128: 32768, 2048: 2048, 1 << 20: 16, 4 << 20: 16}
+MIX_PROCESSES_MAX = 8  # As in ../mix/mix.h.
+LAST_RELEASE = "0.4.0"
 MISSING = {
     "troupe": "its program is not built",
-    "0.1.0": "release 0.1.0 is not built; that needs the git history",
-    "0.2.0": "release 0.2.0 is not built; that needs the git history",
-    "0.3.0": "release 0.3.0 is not built; that needs the git history",
+    LAST_RELEASE: f"release {LAST_RELEASE} is not built; that needs the git history",
     "zenoh": "Zenoh is not installed; set ZENOH_PREFIX",
+    "iceoryx": "iceoryx 2 is not installed; Debian has it as iceoryx and libiceoryx-binding-c-dev",
     "nats": "libnats or nats-server is not installed",
     "caf": "libcaf-dev 0.17 is not installed",
     "erlang": "erlang-base is not installed",
@@ -133,11 +140,10 @@ class Stream:
 Streams = tuple[Stream, Stream]
 
 
-def free_ports() -> list[int]:
-    with socket.socket() as first, socket.socket() as second:
-        first.bind(("127.0.0.1", 0))
-        second.bind(("127.0.0.1", 0))
-        return [first.getsockname()[1], second.getsockname()[1]]
+def free_ports(count: int = 2) -> list[int]:
+    with contextlib.ExitStack() as stack:
+        ports = [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
+    return ports
 
 
 def is_listening(port: int) -> bool:
@@ -160,6 +166,32 @@ def write_certificates(folder: str) -> None:
 
 
 @contextlib.contextmanager
+def iceoryx_daemon(program: str) -> Iterator[None]:
+    """A host has at most one daemon. If another runs, this one ends at once, and so does the run."""
+    with tempfile.NamedTemporaryFile("w", suffix=".toml") as config, tempfile.NamedTemporaryFile("r") as log:
+        pools = (f"[[segment.mempool]]\nsize = {size}\ncount = {count}" for size, count in ICEORYX_POOLS.items())
+        print("[general]\nversion = 1\n[[segment]]", *pools, sep="\n", file=config, flush=True)
+        with open(log.name, "a", encoding="utf-8") as output:
+            daemon = subprocess.Popen([program, "--config-file", config.name], stdout=output, stderr=output)
+
+        def is_ready() -> bool:
+            has_ended = daemon.poll() is not None
+            log.seek(0)
+            if has_ended:
+                raise RunError(f"{program} did not start: {log.read().strip()}")
+            return "ready for clients" in log.read()
+
+        with daemon, contextlib.ExitStack() as stack:
+            # Asked to stop, the daemon would signal the ids of its dead clients, and abort without removing its files.
+            stack.callback(daemon.kill)
+            wait_until(is_ready, f"{program} is ready")
+            for path in ("/tmp/iox-unique-roudi.lock", "/tmp/roudi.lock", "/tmp/roudi", "/dev/shm/iceoryx_mgmt",
+                         f"/dev/shm/{grp.getgrgid(os.getegid()).gr_name}"):
+                stack.callback(pathlib.Path(path).unlink, missing_ok=True)
+            yield
+
+
+@contextlib.contextmanager
 def broker(system: str, port: int) -> Iterator[None]:
     """Runs the system's server, if it has one."""
     with contextlib.ExitStack() as stack:
@@ -170,6 +202,8 @@ def broker(system: str, port: int) -> Iterator[None]:
             server = subprocess.Popen([NATS_SERVER, "--config", config.name], stderr=subprocess.DEVNULL)
             stack.callback(stack.enter_context(server).kill)
             wait_until(lambda: is_listening(port), "nats-server listens")
+        if system == "iceoryx" and ICEORYX_DAEMON:
+            stack.enter_context(iceoryx_daemon(ICEORYX_DAEMON))
         yield
 
 
@@ -303,18 +337,56 @@ REQUESTS = ["requests=64", "size=0"]
 BURSTS = ["actors=1", "processes=0", "dispatchers=1", "time_ms=400"]
 BUSY = ["actors=1", "size=600", "work_ns=5000"]
 ENTITY_TELLS = ["entities", "--case", "tells", "--seconds", "0.25", "--runs", "1", "--json"]
+FANOUT = ["processes=8", "topics=100", "size=100"]
+PACED_FANOUT = [*FANOUT, "rate=2000"]
+FRAMES = ["processes=3", "rate=30"]
+FRAME_LOADS: dict[str, tuple[str, int, list[str]]] = {  # The summary, the size, and Troupe's options.
+    "frames-vga": ("0.9 MB at 30 Hz to three processes", 640 * 480 * 3, []),
+    "frames-large": ("4 MiB at 30 Hz to three processes", 4 << 20, []),
+    "frames-shared": ("the same with link.shared_memory and link.direct", 4 << 20, ["shared=1", "direct=1"]),
+}
+
+
+def fanout_case(summary: str, flags: list[str], *options: str) -> Case:
+    return Case(summary, "mix", [*flags, *options], {"zeromq": flags, "zenoh": flags, "iceoryx": flags})
+
+
+def frame_cases() -> Iterator[tuple[str, Case]]:
+    """Zenoh always has its shared memory, which is its way for large bodies on one host."""
+    for name, (summary, size, options) in FRAME_LOADS.items():
+        for suffix, text, read_all in ("", summary, 0), ("-read", "the same, and subscribers read every byte", 1):
+            flags = [*FRAMES, f"size={size}", f"read_all={read_all}"]
+            case = fanout_case(text, flags, *options)
+            case.peers["zenoh"] = [*flags, "shared=1"]
+            yield name + suffix, case
+
+
+def release_case(summary: str, load: Callable[[Streams], Results] | str, flags: list[str]) -> Case:
+    return Case(summary, load, flags, {LAST_RELEASE: flags})
+
+
 CASES = {
     "mix-actors": Case("1,000 topics, mixed sizes, headers and groups", "mix", [*MIX, "actors=1"], MIX_PEERS),
     "mix-threads": Case("the same between plain threads", "mix", MIX, MIX_PEERS),
     "requests": Case("64 requests in flight between two plain threads", "mix", REQUESTS, {"zeromq": REQUESTS}),
+    "fanout": fanout_case("2,000 messages a second to eight processes", PACED_FANOUT),
+    "fanout-direct": fanout_case("the same with link.direct", PACED_FANOUT, "direct=1"),
+    "fanout-flood": fanout_case("a flood to eight processes", FANOUT),
+    **dict(frame_cases()),
+    "beside-slow": Case("one node: publishes beside an unrelated slow subscriber of 50 topics", "cores",
+                        ["beside-slow"], {"troupe:alone": ["alone"]}),
+    "two-dispatchers": Case("one node: 4 KiB bodies on two dispatchers", "cores", ["large-two"],
+                            {"troupe:one-dispatcher": ["large-one"]}),
+    "by-handle": Case("one node: threads publish by handle to four topics in turn", "cores", ["by-handle"],
+                      {"troupe:by-name": ["by-name"]}),
     **{f"burst-{burst}": Case(f"one dispatcher: {burst} publishes in each receive", "mix", [*BURSTS, f"burst={burst}"],
                               {"troupe:burst-64": [*BURSTS, "burst=64"]}) for burst in (100, 256)},
     "busy-topics": Case("a busy subscriber of 1,000 topics", "mix", [*BUSY, "topics=1000"], {"troupe:one-topic": BUSY}),
-    "quiet-actor": Case("the wait of a quiet actor beside a busy one", "quiet", [], {"0.3.0": []}),
+    "quiet-actor": release_case("the wait of a quiet actor beside a busy one", "quiet", []),
     "savina": Case("eight actor loads within one process", "actors", [], {"caf": [], "erlang": []}),
-    "entity-tells": Case("tells to 10,000 entities", "bench", ENTITY_TELLS, {"0.3.0": ENTITY_TELLS}),
-    "thread-flood": Case("as threads, with a short warm-up", functools.partial(load_flood, size=32), ["threads"],
-                         {"0.3.0": ["threads"]}),
+    "entity-tells": release_case("tells to 10,000 entities", "bench", ENTITY_TELLS),
+    "thread-flood": release_case("as threads, with a short warm-up", functools.partial(load_flood, size=32),
+                                 ["threads"]),
     "threads": Case("a flood of 32 B from a plain thread to a plain thread",
                     load_threads, ["threads"], {"zeromq": [], "tcp": []}),
     "chain-in": Case("back-pressure along link, actor, slow actor", load_chain, ["relay-in"], {}),
@@ -322,12 +394,12 @@ CASES = {
     "beside-overload": Case("a quiet topic beside an overloaded subscriber",
                             functools.partial(load_neighbour, size=1024, rate=20_000, work_ns=1_000_000),
                             [], {"nats": ["at-once"]}),
-    "beside-flood": Case("a quiet topic beside a flood", BESIDE_FLOOD, [], {"0.1.0": [], "0.2.0": []}),
+    "beside-flood": release_case("a quiet topic beside a flood", BESIDE_FLOOD, []),
     "priority": Case("a priority topic beside a flood", BESIDE_FLOOD, ["priority"], {"zeromq": []}),
     "actors": Case("floods of 32 B to 16 KiB between two actors", load_sizes, [],
-                   {"0.1.0": [], "zenoh": [], "zeromq": [], "nats": [], "tcp": []}),
-    "many-topics": Case("a flood of 32 B to 16 topics in turn", functools.partial(load_flood, size=32),
-                        ["many-topics"], {"0.2.0": ["many-topics"]}),
+                   {"zenoh": [], "zeromq": [], "nats": [], "tcp": []}),
+    "many-topics": release_case("a flood of 32 B to 16 topics in turn", functools.partial(load_flood, size=32),
+                                ["many-topics"]),
     "encrypted": Case("an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024), ["encrypted"],
                       {"zenoh": ["encrypted"]}),
     "large": Case("a flood of 1 MiB bodies", functools.partial(load_flood, size=1 << 20), [],
@@ -344,14 +416,10 @@ CASES = {
                            ["direct", "from-call", "round-trip"], {"zeromq": ["from-call", "round-trip"]}),
     "direct-keys": Case("link.direct: an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024),
                         ["direct", "encrypted"], {"troupe:curve": ["encrypted"]}),
-    "stress": Case("one node: five pairs publish across dispatchers", "node-peer", ["stress"],
-                   {"0.1.0": ["stress"]}),
-    "ping-pong": Case("one node: two actors of one dispatcher tell each other", "node-peer", ["ping-pong"],
-                      {"0.1.0": ["ping-pong"]}),
-    "asks": Case("one node: asks in turn on one dispatcher", "node-peer", ["asks"],
-                 {"0.1.0": ["asks"]}),
-    "clients": Case("one node: 20,000 clients of 16 servers", "node-peer", ["clients"],
-                    {"0.1.0": ["clients"]}),
+    "stress": release_case("one node: five pairs publish across dispatchers", "node-peer", ["stress"]),
+    "ping-pong": release_case("one node: two actors of one dispatcher tell each other", "node-peer", ["ping-pong"]),
+    "asks": release_case("one node: asks in turn on one dispatcher", "node-peer", ["asks"]),
+    "clients": release_case("one node: 20,000 clients of 16 servers", "node-peer", ["clients"]),
     "new-names": Case("a new name for each message, under 10,000 patterns", load_new_names, ["patterns"],
                       {"nats": ["patterns"]}),
     "names-once": Case("10 M names that are used once", load_names_once, ["patterns"], {}),
@@ -361,12 +429,13 @@ CASES = {
 # ---- Rounds and results ----
 
 def is_installed(folder: str, system: str, harness: str) -> bool:
-    return os.access(program_path(folder, system, harness), os.X_OK) and (system != "nats" or NATS_SERVER is not None)
+    has_server = {"nats": NATS_SERVER, "iceoryx": ICEORYX_DAEMON}.get(system, "") is not None
+    return has_server and os.access(program_path(folder, system, harness), os.X_OK)
 
 
 def run_program(folder: str, system: str, harness: str, flags: list[str]) -> Results:
     """One run of a program that measures by itself."""
-    ports = free_ports()
+    ports = free_ports(MIX_PROCESSES_MAX)
     words = [program_path(folder, system, harness), *flags]
     if harness == "mix":
         words += [f"port{index}={port}" for index, port in enumerate(ports)]
@@ -390,8 +459,8 @@ def measure(folder: str, case: Case, rounds: int) -> dict[str, list[Results]]:
     systems = {name: flags for name, flags in {"troupe": case.troupe, **case.peers}.items()
                if is_installed(folder, name, harness)}
     runs: dict[str, list[Results]] = {system: [] for system in systems}
-    for _ in range(rounds):
-        for system, flags in systems.items():
+    for number in range(rounds):
+        for system, flags in reversed(systems.items()) if number % 2 else systems.items():
             try:
                 if isinstance(case.load, str):
                     runs[system].append(run_program(folder, system, harness, flags))
@@ -407,10 +476,21 @@ def median(runs: list[Results], metric: str) -> float:
     return statistics.median(results[metric] for results in runs)
 
 
-def ratio(own: list[Results], other: list[Results], metric: str) -> float | None:
+def ratios(own: list[Results], other: list[Results], metric: str) -> list[float]:
+    """One for each round, or none if the peer has a zero."""
     if not all(results[metric] for results in other):
-        return None
-    return statistics.median(mine[metric] / theirs[metric] for mine, theirs in zip(own, other))
+        return []
+    return [mine[metric] / theirs[metric] for mine, theirs in zip(own, other)]
+
+
+def ratio(own: list[Results], other: list[Results], metric: str) -> float | None:
+    each = ratios(own, other, metric)
+    return statistics.median(each) if each else None
+
+
+def spread(own: list[Results], other: list[Results], metric: str) -> tuple[float, float] | None:
+    each = ratios(own, other, metric)
+    return (min(each), max(each)) if each else None
 
 
 def json_rows(name: str, runs: dict[str, list[Results]]) -> Iterator[dict[str, object]]:
@@ -424,6 +504,7 @@ def json_rows(name: str, runs: dict[str, list[Results]]) -> Iterator[dict[str, o
                 "median": statistics.median(values), "min": min(values), "max": max(values),
                 "baseline": median(runs[peer], metric) if peer in runs else None,
                 "ratio": ratio(own, runs[peer], metric) if peer in runs else None,
+                "spread": spread(own, runs[peer], metric) if peer in runs else None,
                 "excess": statistics.median(values) - median(runs[peer], metric) if peer in runs else None,
                 "lost": sum(results.get("lost", 0) for results in own),
                 "allocs_per_msg": median(own, "mallocs/msg") if "mallocs/msg" in own[0] else None,
@@ -444,7 +525,7 @@ def lead_row(name: str, runs: dict[str, list[Results]]) -> dict[str, object]:
 def print_table(name: str, runs: dict[str, list[Results]]) -> None:
     own = runs["troupe"]
     print(f"\n{name}: {CASES[name].summary}")
-    print(f"{'':<14}" + "".join(f"{system:>24}" for system in runs))
+    print(f"{'':<14}" + "".join(f"{system:>34}" for system in runs))
     for metric in own[0]:
         cells = []
         for system, results in runs.items():
@@ -453,8 +534,9 @@ def print_table(name: str, runs: dict[str, list[Results]]) -> None:
             if metric == "mallocs/msg" and system != "troupe":
                 cell = "-"  # Only Troupe's calls are counted.
             elif system != "troupe" and factor:
-                cell += f" ({factor:.2f})"
-            cells.append(f"{cell:>24}")
+                each = ratios(own, results, metric)
+                cell += f" ({factor:.2f}, {min(each):.2f} to {max(each):.2f})"
+            cells.append(f"{cell:>34}")
         print(f"{metric:<14}" + "".join(cells), flush=True)
     for peer in CASES[name].peers:
         if peer not in runs:
@@ -464,12 +546,13 @@ def print_table(name: str, runs: dict[str, list[Results]]) -> None:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="scripts/bench peers", formatter_class=argparse.RawDescriptionHelpFormatter,
-        description="Compares topics with other systems. Prints medians, and in brackets Troupe's over the peer's.",
-        epilog="Cases:\n" + "\n".join(f"  {name:<16} {case.summary}" for name, case in CASES.items()))
+        description="Compares topics with other systems. Prints medians. In brackets is Troupe's result over the "
+                    "peer's:\nthe median of the rounds, and their range.",
+        epilog="Cases:\n" + "\n".join(f"  {name:<18} {case.summary}" for name, case in CASES.items()))
     parser.add_argument("--programs", required=True, metavar="FOLDER", help="where the troupe-peer-* programs are")
     parser.add_argument("--case", default=",".join(CASES), metavar="NAME,...", help="the cases to run (all)")
     parser.add_argument("--peer", choices=[name for name in MISSING if name != "troupe"],
-                        help="compare with this peer alone; 0.3.0 runs with Troupe's flags")
+                        help=f"compare with this peer alone; {LAST_RELEASE} runs with Troupe's flags")
     parser.add_argument("--runs", type=int, default=3, help="the number of rounds (3)")
     parser.add_argument("--json", action="store_true", help="print an array of objects")
     arguments = parser.parse_args()
@@ -477,7 +560,7 @@ def parse_arguments() -> argparse.Namespace:
         if name not in CASES:
             parser.error(f"no case '{name}'; there are: {', '.join(CASES)}")
         if arguments.peer:
-            peers = {"0.3.0": CASES[name].troupe, **CASES[name].peers}
+            peers = {LAST_RELEASE: CASES[name].troupe, **CASES[name].peers}
             if arguments.peer not in peers:
                 parser.error(f"the case '{name}' has no peer {arguments.peer}")
             CASES[name].peers = {arguments.peer: peers[arguments.peer]}

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Loads within one node, built against today's library and against release 0.1.0.
+/* Loads within one node, built against today's library and against the last release.
  *
  *     PROGRAM stress|ping-pong|asks|clients
  *

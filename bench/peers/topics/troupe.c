@@ -13,9 +13,7 @@
  *     direct       the nodes set link.direct
  *     many-topics  a flood goes to 16 topics in turn
  *     encrypted    the link has keys
- *     patterns     every message has a new name, and the subscriber has patterns
- *
- * With PEER_OLD_RELEASE the file builds against an older release, without `threads`, `round-trip` and `priority`. */
+ *     patterns     every message has a new name, and the subscriber has patterns */
 
 #include <stdio.h>
 #include <string.h>
@@ -165,7 +163,6 @@ bool peer_transport_publish(peer_source_t *source)
 {
     const transport_stream_t *stream = &transport_streams[source->head.stream];
     const size_t size = source->head.size;
-#ifndef PEER_OLD_RELEASE
     if (transport_is_round_trip) {
         troupe_letter_t *reply = NULL;
         size_t len = 1;
@@ -183,7 +180,6 @@ bool peer_transport_publish(peer_source_t *source)
                                    transport_type(size), source->body, size,
                                    TRANSPORT_WAIT_MS) == TROUPE_OK;
     }
-#endif
     return troupe_port_tell(stream->port, stream->actor, troupe_ref_none(), transport_type(size),
                             source->body, size, TRANSPORT_WAIT_MS) == TROUPE_OK;
 }
@@ -263,7 +259,6 @@ static const troupe_behavior_t relay_behavior = {.size = sizeof(troupe_behavior_
 static const troupe_behavior_t sink_behavior = {
     .size = sizeof(troupe_behavior_t), .name = "sink", .receive = sink_receive};
 
-#ifndef PEER_OLD_RELEASE
 static bool inbox_take(const troupe_letter_t *letter, void *context)
 {
     const troupe_message_t *message = troupe_letter_message(letter);
@@ -281,12 +276,10 @@ static void *inbox_run(void *inbox)
     }
     return NULL;
 }
-#endif
 
 static void transport_subscribe(uint32_t index)
 {
     transport_stream_t *stream = &transport_streams[index];
-#ifndef PEER_OLD_RELEASE
     if (transport_has_threads) {
         troupe_inbox_t *inbox;
         transport_check(troupe_inbox_open(transport_node, NULL, &inbox), "opening an inbox");
@@ -295,7 +288,6 @@ static void transport_subscribe(uint32_t index)
         peer_thread_start(inbox_run, inbox);
         return;
     }
-#endif
     if (peer_has_flag("relay-in")) {
         stream->actor = transport_spawn(&sink_behavior, stream, (index + 1) % PEER_STREAMS);
         (void)transport_spawn(&relay_behavior, stream, index);
@@ -320,9 +312,7 @@ static void transport_start_node(const peer_setup_t *setup)
                  "the library is of another release");
     options.cluster_name = "peers";
     options.bind = addresses[setup->is_publisher];
-#if TROUPE_VERSION_MAJOR > 0 || TROUPE_VERSION_MINOR >= 4
     options.link_direct = peer_has_flag("direct");
-#endif
     if (peer_has_flag("encrypted")) {
         static const char *const allowed = TRANSPORT_PUBLIC_KEY;
         options.secret_key = TRANSPORT_SECRET_KEY;
@@ -359,9 +349,7 @@ void peer_transport_open(const peer_setup_t *setup)
         transport_stream_t *stream = &transport_streams[i];
         troupe_topic_options_t options = TROUPE_TOPIC_OPTIONS_INIT;
         const char *name = peer_stream_topic(i);
-#ifndef PEER_OLD_RELEASE
         options.priority = i == 0 && peer_has_flag("priority");
-#endif
         transport_check(
             troupe_topic_open(transport_node, name, strlen(name), &options, &stream->topic),
             "opening a topic");

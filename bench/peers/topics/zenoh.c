@@ -39,7 +39,7 @@ void peer_transport_open(const peer_setup_t *setup)
     char endpoint[PEER_NAME_SIZE];
     (void)snprintf(endpoint, sizeof(endpoint), "['%s/127.0.0.1:%u']",
                    peer_has_flag("encrypted") ? "tls" : "tcp", setup->ports[0]);
-    peer_zenoh_open(setup->is_publisher, endpoint, &transport_session);
+    peer_zenoh_open(setup->is_publisher, endpoint, false, &transport_session);
     const z_loaned_session_t *session = z_session_loan(&transport_session);
     for (uint32_t i = 0; i < PEER_STREAMS; i++) {
         z_view_keyexpr_t key;
