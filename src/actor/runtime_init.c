@@ -101,6 +101,8 @@ static troupe_err_t shared_init(trp_runtime_t *runtime)
     troupe_err_t err = trp_random_system(&seed, sizeof(seed));
     if (err == TROUPE_OK) {
         err = trp_depot_init(runtime->depot, runtime->options.ceiling);
+        trp_depot_set_pools_len(runtime->depot,
+                                runtime->len + 1); /* The link thread has one too. */
         runtime->depot->throttled = trp_budget_is_on(runtime) ? &runtime->throttled : NULL;
     }
     if (err == TROUPE_OK) {

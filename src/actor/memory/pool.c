@@ -18,19 +18,21 @@
 #define DEPOT_CLASS_SIZE_MAX ((size_t)8 * 1024 * 1024)
 #define DEPOT_CLASS_CEILING_SHARE 128u
 #define DEPOT_CACHE_SIZE_MAX ((size_t)256 * 1024 * 1024)
+/* A magazine starts with this many bytes. It grows to a part of its pool's share of the ceiling, but not beyond the length
+ * at which the lock no longer matters. */
+#define MAGAZINE_SIZE_MIN (TRP_SLAB_SIZE / 4)
+#define MAGAZINE_CEILING_SHARE 128u
+#define MAGAZINE_GROWN_LEN 64u
 
-static uint32_t magazine_capacity(uint32_t class_index)
+static uint32_t magazine_capacity_min(uint32_t class_index)
 {
-    size_t fit = (TRP_SLAB_SIZE / 4) / trp_pool_block_size(class_index);
-    if (fit > TRP_MAGAZINE_LEN_MAX) {
-        return TRP_MAGAZINE_LEN_MAX;
-    }
-    return fit < 2 ? 2 : (uint32_t)fit;
+    const size_t fit = MAGAZINE_SIZE_MIN / trp_pool_block_size(class_index);
+    return (uint32_t)trp_max(trp_min(fit, TRP_MAGAZINE_LEN_MAX), 2);
 }
 
-static size_t magazine_size(uint32_t class_index)
+static size_t magazine_size_max(const trp_depot_t *depot, uint32_t class_index)
 {
-    return magazine_capacity(class_index) * trp_pool_block_size(class_index);
+    return depot->classes[class_index].capacity_max * trp_pool_block_size(class_index);
 }
 
 static void magazines_push(trp_magazine_t **first, trp_magazine_t *magazine)
@@ -58,15 +60,24 @@ static void magazine_prefetch(const trp_magazine_t *magazine)
 
 /* ---- depot ----------------------------------------------------------------------------------- */
 
+void trp_depot_set_pools_len(trp_depot_t *depot, uint32_t len)
+{
+    const size_t size = trp_min(depot->ceiling / DEPOT_CLASS_CEILING_SHARE, DEPOT_CLASS_SIZE_MAX);
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        trp_depot_class_t *class = &depot->classes[i];
+        const size_t fit = depot->ceiling / len / MAGAZINE_CEILING_SHARE / trp_pool_block_size(i);
+        class->capacity = magazine_capacity_min(i);
+        class->capacity_max = (uint32_t)trp_max(trp_min(fit, MAGAZINE_GROWN_LEN), class->capacity);
+        class->space = (uint32_t)trp_max(size / magazine_size_max(depot, i), 1);
+    }
+}
+
 troupe_err_t trp_depot_init(trp_depot_t *depot, size_t ceiling)
 {
     *depot = (trp_depot_t){.ceiling = ceiling};
     trp_mutex_init_brief(&depot->mutex);
     trp_heap_init(&depot->heap);
-    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
-        const size_t size = trp_min(ceiling / DEPOT_CLASS_CEILING_SHARE, DEPOT_CLASS_SIZE_MAX);
-        depot->classes[i].space = (uint32_t)trp_max(size / magazine_size(i), 1);
-    }
+    trp_depot_set_pools_len(depot, UINT32_MAX);
     for (uint32_t i = 0; i < TRP_TRAYS; i++) {
         trp_mutex_init_brief(&depot->trays[i].mutex);
     }
@@ -89,8 +100,12 @@ void trp_depot_fini(trp_depot_t *depot)
         magazines_free(depot->classes[i].empty);
     }
     trp_heap_fini(&depot->heap);
-    for (uint32_t i = 0; i < TRP_TRAYS; i++) {
-        (void)pthread_mutex_destroy(&depot->trays[i].mutex);
+    for (trp_tray_t *tray = depot->trays; tray < depot->trays + TRP_TRAYS; tray++) {
+        for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+            trp_free(tray->loaded[i]);
+            trp_free(tray->spare[i]);
+        }
+        (void)pthread_mutex_destroy(&tray->mutex);
     }
     (void)pthread_mutex_destroy(&depot->mutex);
 }
@@ -172,12 +187,12 @@ static trp_magazine_t *depot_magazine_new(uint32_t class_index)
     if (magazine != NULL) {
         magazine->next = NULL;
         magazine->len = 0;
-        magazine->capacity = magazine_capacity(class_index);
+        magazine->capacity = magazine_capacity_min(class_index);
     }
     return magazine;
 }
 
-/* This and the next six need the mutex. */
+/* This and the next seven need the mutex. */
 static void depot_push_full(trp_depot_class_t *class, trp_magazine_t *magazine)
 {
     class->space--;
@@ -195,22 +210,34 @@ static trp_magazine_t *depot_pop_empty(trp_depot_class_t *class, uint32_t class_
     return class->empty != NULL ? magazines_pop(&class->empty) : depot_magazine_new(class_index);
 }
 
-/* Empties a magazine into the heap, and returns the magazine. */
+/* Empties a magazine into the heap, and returns the magazine. NULL is allowed. */
 static trp_magazine_t *depot_unload(trp_depot_t *depot, uint32_t class_index,
                                     trp_magazine_t *magazine)
 {
-    trp_heap_put(&depot->heap, class_index, magazine->items, magazine->len);
-    magazine->len = 0;
+    if (magazine != NULL) {
+        trp_heap_put(&depot->heap, class_index, magazine->items, magazine->len);
+        magazine->len = 0;
+    }
     return magazine;
 }
 
-/* A few scattered blocks in magazines can keep many pages from being idle. */
+/* A few scattered blocks in magazines can keep many pages from being idle. A tray that is in use is skipped, because
+ * its thread may be waiting for the depot. */
 static void depot_flush(trp_depot_t *depot)
 {
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
         trp_depot_class_t *class = &depot->classes[i];
         while (class->full != NULL) {
             magazines_push(&class->empty, depot_unload(depot, i, depot_pop_full(class)));
+        }
+    }
+    for (trp_tray_t *tray = depot->trays; tray < depot->trays + TRP_TRAYS; tray++) {
+        if (pthread_mutex_trylock(&tray->mutex) == 0) {
+            for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+                (void)depot_unload(depot, i, tray->loaded[i]);
+                (void)depot_unload(depot, i, tray->spare[i]);
+            }
+            pthread_mutex_unlock(&tray->mutex);
         }
     }
 }
@@ -223,103 +250,73 @@ static void depot_flush_if_short(trp_depot_t *depot, size_t more)
     }
 }
 
-/* Fills a magazine from the heap. False without memory. */
-static bool depot_grow(trp_depot_t *depot, uint32_t class_index)
+/* Prepares an empty magazine for its next turn. */
+static void depot_resize(trp_depot_class_t *class, trp_magazine_t *magazine)
 {
-    trp_depot_class_t *class = &depot->classes[class_index];
+    magazine->capacity = class->capacity;
+    class->capacity = (uint32_t)trp_min(class->capacity + 1, class->capacity_max);
+}
+
+/* Fills an empty magazine from the heap. It stays empty without memory. */
+static void depot_fill(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
+{
     const size_t pages_size = depot->heap.pages_size;
-    trp_magazine_t *magazine = depot_pop_empty(class, class_index);
-    if (magazine == NULL) {
-        return false;
-    }
-    magazine->len = trp_heap_take(&depot->heap, class_index, magazine->items, magazine->capacity);
-    if (magazine->len == 0) {
-        magazines_push(&class->empty, magazine);
-        return false;
+    depot_resize(&depot->classes[class_index], magazine);
+    for (uint32_t taken = 1; taken > 0 && magazine->len < magazine->capacity;
+         magazine->len += taken) {
+        taken = trp_heap_take(&depot->heap, class_index, magazine->items + magazine->len,
+                              magazine->capacity - magazine->len);
     }
     if (depot->heap.pages_size > pages_size) {
         depot_flush_if_short(depot, 0);
     }
-    depot_push_full(class, magazine);
-    return true;
 }
 
-static void depot_store(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
+/* Exchanges an empty magazine for one with blocks, which stays empty without memory. This and the next leave the
+ * charging to their callers. */
+static TRP_NOINLINE trp_magazine_t *depot_trade_empty(trp_depot_t *depot, uint32_t class_index,
+                                                      trp_magazine_t *magazine)
 {
     trp_depot_class_t *class = &depot->classes[class_index];
     pthread_mutex_lock(&depot->mutex);
-    if (class->space > 0) {
+    if (class->full != NULL) {
+        magazine_prefetch(class->full);
+        magazines_push(&class->empty, magazine);
+        magazine = depot_pop_full(class);
+    } else {
+        depot_fill(depot, class_index, magazine);
+    }
+    pthread_mutex_unlock(&depot->mutex);
+    return magazine;
+}
+
+/* Exchanges a magazine with blocks for an empty one. */
+static TRP_NOINLINE trp_magazine_t *depot_trade_full(trp_depot_t *depot, uint32_t class_index,
+                                                     trp_magazine_t *magazine)
+{
+    trp_depot_class_t *class = &depot->classes[class_index];
+    pthread_mutex_lock(&depot->mutex);
+    trp_magazine_t *empty = class->space > 0 ? depot_pop_empty(class, class_index) : NULL;
+    if (empty != NULL) {
+        magazine_prefetch(empty);
         depot_push_full(class, magazine);
     } else {
-        magazines_push(&class->empty, depot_unload(depot, class_index, magazine));
+        empty = depot_unload(depot, class_index, magazine);
     }
+    depot_resize(class, empty);
     pthread_mutex_unlock(&depot->mutex);
-}
-
-/* Takes a non-empty magazine and charges its blocks. NULL at the ceiling or without memory. */
-static trp_magazine_t *depot_take_full(trp_depot_t *depot, uint32_t class_index, bool is_system)
-{
-    trp_depot_class_t *class = &depot->classes[class_index];
-    trp_magazine_t *magazine = NULL;
-    pthread_mutex_lock(&depot->mutex);
-    if (class->full != NULL || depot_grow(depot, class_index)) {
-        magazine_prefetch(class->full);
-        magazine = depot_pop_full(class);
-    }
-    pthread_mutex_unlock(&depot->mutex);
-    if (magazine != NULL &&
-        !trp_depot_charge(depot, magazine->len * trp_pool_block_size(class_index), is_system)) {
-        depot_store(depot, class_index, magazine);
-        return NULL;
-    }
-    return magazine;
-}
-
-static void depot_put_full(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
-{
-    size_t charge = magazine->len * trp_pool_block_size(class_index);
-    depot_store(depot, class_index, magazine);
-    trp_depot_discharge(depot, charge);
-}
-
-static trp_magazine_t *depot_take_empty(trp_depot_t *depot, uint32_t class_index)
-{
-    trp_depot_class_t *class = &depot->classes[class_index];
-    pthread_mutex_lock(&depot->mutex);
-    trp_magazine_t *magazine = magazines_pop(&class->empty);
-    pthread_mutex_unlock(&depot->mutex);
-    if (magazine == NULL) {
-        return depot_magazine_new(class_index);
-    }
-    magazine_prefetch(magazine);
-    return magazine;
-}
-
-static void depot_put_empty(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
-{
-    TRP_ASSERT(magazine->len == 0);
-    trp_depot_class_t *class = &depot->classes[class_index];
-    pthread_mutex_lock(&depot->mutex);
-    magazines_push(&class->empty, magazine);
-    pthread_mutex_unlock(&depot->mutex);
+    return empty;
 }
 
 size_t trp_depot_take_surplus(trp_depot_t *depot)
 {
-    for (trp_tray_t *tray = depot->trays; tray < depot->trays + TRP_TRAYS; tray++) {
-        pthread_mutex_lock(&tray->mutex);
-        pthread_mutex_lock(&depot->mutex);
-        for (uint32_t i = 0; i < TRP_TRAY_CLASSES; i++) {
-            trp_heap_put(&depot->heap, i, tray->blocks[i], tray->lens[i]);
-            tray->lens[i] = 0;
-        }
-        pthread_mutex_unlock(&depot->mutex);
-        pthread_mutex_unlock(&tray->mutex);
-    }
     pthread_mutex_lock(&depot->mutex);
     const size_t surplus = depot->heap.idle_low;
     depot_flush(depot);
     depot->heap.idle_low = trp_heap_idle(&depot->heap);
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        depot->classes[i].capacity = magazine_capacity_min(i);
+    }
     pthread_mutex_unlock(&depot->mutex);
     return surplus;
 }
@@ -372,85 +369,37 @@ void trp_depot_put_large(trp_depot_t *depot, void *block, size_t size)
 
 /* ---- threads without a pool ------------------------------------------------------------------ */
 
-#define TRAY_FEW 4u /* Larger batches bypass the trays. */
-
-/* This and depot_put_block leave the charging to their callers. */
-static uint32_t depot_take_blocks(trp_depot_t *depot, uint32_t class_index, void **ret_blocks,
-                                  uint32_t len)
-{
-    trp_depot_class_t *class = &depot->classes[class_index];
-    uint32_t taken = 0;
-    pthread_mutex_lock(&depot->mutex);
-    for (; taken < len && (class->full != NULL || depot_grow(depot, class_index)); taken++) {
-        ret_blocks[taken] = class->full->items[--class->full->len];
-        if (class->full->len == 0) {
-            magazines_push(&class->empty, depot_pop_full(class));
-        }
-    }
-    pthread_mutex_unlock(&depot->mutex);
-    return taken;
-}
-
-/* Makes the first of the class's `full` magazines an empty one. False without memory. With the mutex held. */
-static TRP_NOINLINE bool depot_begin_magazine(trp_depot_t *depot, uint32_t class_index)
-{
-    trp_depot_class_t *class = &depot->classes[class_index];
-    trp_magazine_t *magazine = class->space > 0
-                                   ? depot_pop_empty(class, class_index)
-                                   : depot_unload(depot, class_index, depot_pop_full(class));
-    if (magazine != NULL) {
-        depot_push_full(class, magazine);
-    }
-    return magazine != NULL;
-}
-
-/* With the mutex held. */
-static inline void depot_put_block(trp_depot_t *depot, uint32_t class_index, void *block)
-{
-    trp_depot_class_t *class = &depot->classes[class_index];
-    if (TRP_LIKELY(class->full != NULL && class->full->len < class->full->capacity) ||
-        depot_begin_magazine(depot, class_index)) {
-        class->full->items[class->full->len++] = block;
-    } else {
-        trp_heap_put(&depot->heap, class_index, &(void *){block}, 1);
-    }
-}
-
-static trp_tray_t *tray_lock(trp_depot_t *depot)
+static TRP_NOINLINE trp_tray_t *tray_lock(trp_depot_t *depot)
 {
     trp_tray_t *tray = &depot->trays[trp_hash_u64((uint64_t)pthread_self()) % TRP_TRAYS];
     pthread_mutex_lock(&tray->mutex);
     return tray;
 }
 
-static uint32_t tray_take(trp_depot_t *depot, uint32_t class_index, void **ret_blocks, uint32_t len)
+/* Loads a magazine that has a block, or else one that has space. It is the spare one if that will do. Returns it, or NULL
+ * without memory. */
+static TRP_NOINLINE trp_magazine_t *tray_reload(trp_depot_t *depot, trp_tray_t *tray,
+                                                uint32_t class_index, bool needs_block)
 {
-    trp_tray_t *tray = tray_lock(depot);
-    uint32_t *left = &tray->lens[class_index];
-    uint32_t taken = 0;
-    if (*left < len) {
-        *left += depot_take_blocks(depot, class_index, tray->blocks[class_index] + *left,
-                                   TRP_TRAY_LEN / 2);
+    trp_magazine_t *magazine = tray->spare[class_index];
+    if (magazine == NULL && (magazine = depot_magazine_new(class_index)) == NULL) {
+        return NULL;
     }
-    while (*left > 0 && taken < len) {
-        ret_blocks[taken++] = tray->blocks[class_index][--*left];
+    if (needs_block && magazine->len == 0) {
+        magazine = depot_trade_empty(depot, class_index, magazine);
+    } else if (!needs_block && magazine->len == magazine->capacity) {
+        magazine = depot_trade_full(depot, class_index, magazine);
     }
-    pthread_mutex_unlock(&tray->mutex);
-    return taken;
+    tray->spare[class_index] = tray->loaded[class_index];
+    tray->loaded[class_index] = magazine;
+    return needs_block && magazine->len == 0 ? NULL : magazine;
 }
 
-/* With the tray's mutex held. */
-static void tray_put(trp_depot_t *depot, trp_tray_t *tray, trp_block_t block)
+static TRP_NOINLINE TRP_COLD void depot_put_block(trp_depot_t *depot, trp_block_t block)
 {
-    uint32_t *len = &tray->lens[block.class_index];
-    if (*len == TRP_TRAY_LEN) {
-        pthread_mutex_lock(&depot->mutex);
-        while (*len > TRP_TRAY_LEN / 2) {
-            depot_put_block(depot, block.class_index, tray->blocks[block.class_index][--*len]);
-        }
-        pthread_mutex_unlock(&depot->mutex);
-    }
-    tray->blocks[block.class_index][(*len)++] = block.memory;
+    pthread_mutex_lock(&depot->mutex);
+    trp_heap_put(&depot->heap, block.class_index, &block.memory, 1);
+    pthread_mutex_unlock(&depot->mutex);
 }
 
 static uint32_t depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system,
@@ -461,12 +410,18 @@ static uint32_t depot_take(trp_depot_t *depot, uint32_t class_index, bool is_sys
     if (!trp_depot_charge(depot, len * block, is_system)) {
         return 0;
     }
-    const uint32_t taken = class_index < TRP_TRAY_CLASSES && len <= TRAY_FEW
-                               ? tray_take(depot, class_index, ret_blocks, len)
-                               : depot_take_blocks(depot, class_index, ret_blocks, len);
-    if (taken < len) {
-        trp_depot_discharge(depot, (len - taken) * block);
+    trp_tray_t *tray = tray_lock(depot);
+    trp_magazine_t *magazine = tray->loaded[class_index];
+    uint32_t taken = 0;
+    for (; taken < len; taken++) {
+        if (TRP_UNLIKELY(magazine == NULL || magazine->len == 0) &&
+            (magazine = tray_reload(depot, tray, class_index, true)) == NULL) {
+            trp_depot_discharge(depot, (len - taken) * block);
+            break;
+        }
+        ret_blocks[taken] = magazine->items[--magazine->len];
     }
+    pthread_mutex_unlock(&tray->mutex);
     return taken;
 }
 
@@ -492,23 +447,18 @@ void trp_depot_put(trp_depot_t *depot, uint32_t class_index, void *block)
 void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t len)
 {
     size_t size = 0;
-    size_t at = 0;
-    if (len > 0 && len <= TRAY_FEW && blocks[0].class_index < TRP_TRAY_CLASSES) {
-        trp_tray_t *tray = tray_lock(depot);
-        for (; at < len && blocks[at].class_index < TRP_TRAY_CLASSES; at++) {
-            size += trp_pool_block_size(blocks[at].class_index);
-            tray_put(depot, tray, blocks[at]);
+    trp_tray_t *tray = tray_lock(depot);
+    for (const trp_block_t *block = blocks; block < blocks + len; block++) {
+        trp_magazine_t *magazine = tray->loaded[block->class_index];
+        size += trp_pool_block_size(block->class_index);
+        if (TRP_LIKELY(magazine != NULL && magazine->len < magazine->capacity) ||
+            (magazine = tray_reload(depot, tray, block->class_index, false)) != NULL) {
+            magazine->items[magazine->len++] = block->memory;
+        } else {
+            depot_put_block(depot, *block);
         }
-        pthread_mutex_unlock(&tray->mutex);
     }
-    if (at < len) {
-        pthread_mutex_lock(&depot->mutex);
-        for (; at < len; at++) {
-            size += trp_pool_block_size(blocks[at].class_index);
-            depot_put_block(depot, blocks[at].class_index, blocks[at].memory);
-        }
-        pthread_mutex_unlock(&depot->mutex);
-    }
+    pthread_mutex_unlock(&tray->mutex);
     trp_depot_discharge(depot, size);
 }
 
@@ -534,7 +484,7 @@ static uint32_t shelf_capacity(const trp_depot_t *depot, uint32_t class_index)
 {
     size_t share = depot->ceiling / SHELF_CEILING_SHARE;
     size_t size = (share < SHELF_SIZE_MAX ? share : SHELF_SIZE_MAX) >> class_index;
-    return (uint32_t)(size / magazine_size(class_index));
+    return (uint32_t)(size / magazine_size_max(depot, class_index));
 }
 
 /* Blocks in a pool's magazines count as used, because no other thread can take them. */
@@ -543,8 +493,8 @@ troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot)
     *pool = (trp_pool_t){.depot = depot};
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
         pool->shelves[i].space = shelf_capacity(depot, i);
-        pool->spare[i] = depot_take_empty(depot, i);
-        trp_magazine_t *loaded = pool->spare[i] != NULL ? depot_take_empty(depot, i) : NULL;
+        pool->spare[i] = depot_magazine_new(i);
+        trp_magazine_t *loaded = pool->spare[i] != NULL ? depot_magazine_new(i) : NULL;
         if (loaded == NULL) {
             trp_pool_close(pool);
             return TROUPE_ENOMEM;
@@ -589,7 +539,7 @@ void trp_pool_close(trp_pool_t *pool)
     *pool = (trp_pool_t){.depot = pool->depot};
 }
 
-/* Exchanges an empty magazine for one with blocks. NULL at the ceiling or without memory: the caller keeps `empty`. */
+/* Exchanges an empty magazine for one with blocks, which stays empty at the ceiling or without memory. */
 static trp_magazine_t *pool_trade_empty(trp_pool_t *pool, uint32_t class_index,
                                         trp_magazine_t *empty, bool is_system)
 {
@@ -598,15 +548,18 @@ static trp_magazine_t *pool_trade_empty(trp_pool_t *pool, uint32_t class_index,
         magazines_push(&shelf->empty, empty);
         return magazines_pop(&shelf->full);
     }
-    trp_magazine_t *full = depot_take_full(pool->depot, class_index, is_system);
-    if (full != NULL) {
-        depot_put_empty(pool->depot, class_index, empty);
-        shelf->drawn += shelf->drawn < shelf->space ? 1 : 0;
+    trp_magazine_t *full = depot_trade_empty(pool->depot, class_index, empty);
+    if (full->len == 0) {
+        return full;
     }
+    if (!trp_depot_charge(pool->depot, full->len * trp_pool_block_size(class_index), is_system)) {
+        return depot_trade_full(pool->depot, class_index, full);
+    }
+    shelf->drawn += shelf->drawn < shelf->space ? 1 : 0;
     return full;
 }
 
-/* Exchanges a full magazine for an empty one. NULL without memory: the caller keeps `full`. */
+/* Exchanges a full magazine for an empty one. */
 static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *full)
 {
     trp_shelf_t *shelf = &pool->shelves[class_index];
@@ -614,14 +567,16 @@ static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, t
         magazines_push(&shelf->full, full);
         return magazines_pop(&shelf->empty);
     }
-    trp_magazine_t *empty = depot_take_empty(pool->depot, class_index);
-    if (empty != NULL && shelf->drawn > 0) {
+    trp_magazine_t *empty = shelf->drawn > 0 ? depot_magazine_new(class_index) : NULL;
+    if (empty != NULL) {
         shelf->drawn--;
         shelf->space--;
         magazines_push(&shelf->full, full);
-    } else if (empty != NULL) {
-        depot_put_full(pool->depot, class_index, full);
+        return empty;
     }
+    const size_t charge = full->len * trp_pool_block_size(class_index);
+    empty = depot_trade_full(pool->depot, class_index, full);
+    trp_depot_discharge(pool->depot, charge);
     return empty;
 }
 
@@ -635,10 +590,10 @@ TRP_NOINLINE void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bo
     } else {
         full = pool_trade_empty(pool, class_index, cursor_magazine(cursor), is_system);
     }
-    if (full == NULL) {
+    cursor_load(cursor, full);
+    if (full->len == 0) {
         return NULL;
     }
-    cursor_load(cursor, full);
     for (uint32_t i = 1; i <= TRP_POOL_PREFETCH && i <= full->len; i++) {
         trp_pool_prefetch(full->items[full->len - i], class_index);
     }
@@ -654,10 +609,6 @@ TRP_NOINLINE void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void
         pool->spare[class_index] = cursor_magazine(cursor);
     } else {
         empty = pool_trade_full(pool, class_index, cursor_magazine(cursor));
-    }
-    if (empty == NULL) {
-        trp_depot_put(pool->depot, class_index, block);
-        return;
     }
     cursor_load(cursor, empty);
     *cursor->top++ = block;

@@ -9,6 +9,7 @@
  *
  * Blocks that flow one way (A sends, B frees) come back as whole magazines, one lock per magazine, so
  * that a one-way flow allocates nothing in steady state (Bonwick, Adams: "Magazines and Vmem", 2001).
+ * The magazines of a busy class grow, so that large blocks need the lock as seldom as small ones.
  * Blocks that a thread both takes and frees stay on its own bounded shelf. Otherwise two threads whose mailboxes
  * fill and empty would keep swapping blocks through the depot, with a cache miss for each.
  * The depot also enforces the node's ceiling: blocks outside it count as used. User messages are
@@ -45,18 +46,19 @@ typedef struct trp_depot_class {
     trp_magazine_t *full;
     trp_magazine_t *empty;
     uint32_t space; /* How many more magazines `full` takes. Further blocks go back to the heap. */
+    /* The blocks in a magazine. Each exchange adds one, and trp_depot_take_surplus starts again. */
+    uint32_t capacity;
+    uint32_t capacity_max;
 } trp_depot_class_t;
 
 #define TRP_TRAYS 16u
-#define TRP_TRAY_CLASSES 3u
-#define TRP_TRAY_LEN 64u
 
-/* A cache of small free blocks for threads without a pool, chosen by a hash of the thread id, so that they seldom
- * take the depot's mutex. These blocks are not charged. */
+/* Magazines for callers without a pool, chosen by a hash of the thread id, so that they seldom take the depot's mutex.
+ * These blocks are not charged. A magazine is NULL until it is needed. */
 typedef struct trp_tray {
     pthread_mutex_t mutex;
-    uint32_t lens[TRP_TRAY_CLASSES];
-    void *blocks[TRP_TRAY_CLASSES][TRP_TRAY_LEN];
+    trp_magazine_t *loaded[TRP_POOL_CLASSES];
+    trp_magazine_t *spare[TRP_POOL_CLASSES];
 } trp_tray_t;
 
 struct trp_depot {
@@ -77,6 +79,8 @@ struct trp_depot {
 /* ---- depot ----------------------------------------------------------------------------------- */
 
 troupe_err_t trp_depot_init(trp_depot_t *depot, size_t ceiling);
+/* Lets magazines grow as far as the ceiling allows for that many pools. Call it before the first use. */
+void trp_depot_set_pools_len(trp_depot_t *depot, uint32_t len);
 /* Frees every slab; all pools must have been closed. */
 void trp_depot_fini(trp_depot_t *depot);
 

@@ -489,6 +489,59 @@ static void a_pool_keeps_a_small_share_of_the_ceiling(void)
     }
 }
 
+/* Blocks of the class flow from the pair's pool to another, until the magazines have grown. */
+static void flow(pair_t *pair, trp_pool_t *other, uint32_t class_index)
+{
+    for (uint32_t i = 0; i < 3000; i++) {
+        void *block = trp_pool_take(&pair->pool, class_index, false);
+        REQUIRE_NOT_NULL(block);
+        trp_pool_put(other, class_index, block);
+    }
+}
+
+static void magazines_grow_within_their_share_and_only_while_busy(void)
+{
+    const uint32_t large = trp_pool_class(20000);
+    for (uint32_t pools = 4; pools <= 64; pools *= 4) {
+        pair_t pair;
+        trp_pool_t other;
+        pair_open(&pair, BIG);
+        trp_depot_set_pools_len(&pair.depot, pools);
+        REQUIRE_OK(trp_pool_open(&other, &pair.depot));
+        for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+            flow(&pair, &other, i);
+        }
+        CHECK_EQ_U64(other.loaded[large].magazine->capacity, 256 / pools);
+        CHECK_LE_U64(trp_depot_used(&pair.depot), 2 * (BIG / pools / 8));
+        trp_pool_flush(&pair.pool);
+        trp_pool_flush(&other);
+        (void)trp_depot_take_surplus(&pair.depot);
+        trp_pool_put(&pair.pool, large, trp_pool_take(&pair.pool, large, false));
+        CHECK_EQ_U64(trp_depot_used(&pair.depot), 2 * trp_pool_block_size(large));
+        trp_pool_close(&other);
+        pair_close(&pair);
+    }
+}
+
+static void blocks_in_trays_are_not_charged_and_return_to_the_system(void)
+{
+    pair_t pair;
+    pair_open(&pair, BIG);
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        void *blocks[300];
+        REQUIRE(trp_depot_take_many(&pair.depot, i, blocks, 300) == 300);
+        CHECK_EQ_U64(trp_depot_used(&pair.depot), 300 * trp_pool_block_size(i));
+        for (size_t j = 0; j < TRP_ARRAY_LEN(blocks); j++) {
+            trp_depot_put(&pair.depot, i, blocks[j]);
+        }
+    }
+    (void)trp_depot_take_surplus(&pair.depot);
+    while (trp_depot_release(&pair.depot) > 0) {
+    }
+    CHECK_EQ_U64(trp_depot_kept(&pair.depot), 0);
+    pair_close(&pair);
+}
+
 static void a_task_takes_no_cell_of_short_messages(void)
 {
     const uint64_t payload = 7;
@@ -524,6 +577,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(without_memory_nothing_leaks),
     CHECK_CASE(pools_that_fill_and_empty_keep_their_own_blocks),
     CHECK_CASE(a_pool_keeps_a_small_share_of_the_ceiling),
+    CHECK_CASE(magazines_grow_within_their_share_and_only_while_busy),
+    CHECK_CASE(blocks_in_trays_are_not_charged_and_return_to_the_system),
     CHECK_CASE(a_task_takes_no_cell_of_short_messages),
 };
 
