@@ -64,6 +64,7 @@ struct trp_channel {
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t head_shared;
     /* Private to the consumer. */
     TRP_ALIGNED(TRP_CACHE_LINE) uint32_t head;
+    uint32_t idle_rounds; /* Rounds in a row that found it empty. */
     TRP_ALIGNED(TRP_CACHE_LINE) trp_message_t *ring[TRP_CHANNEL_LEN];
 };
 

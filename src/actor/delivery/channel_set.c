@@ -26,9 +26,21 @@ static void channel_set_mark_dirty(trp_channel_set_t *channel_set, uint32_t targ
     }
 }
 
-static trp_waker_t *channel_set_target(const trp_channel_set_t *channel_set, uint32_t target_index)
+/* Makes the consumer poll the channel, and wakes it. Without a fence since the publish, this can miss a consumer that
+ * has just stopped polling or fallen asleep. */
+static void channel_set_signal(const trp_channel_set_t *channel_set, uint32_t target_index)
 {
-    return &trp_core(channel_set->runtime->dispatchers[target_index])->channel_set.waker;
+    trp_dispatcher_core_t *target = trp_core(channel_set->runtime->dispatchers[target_index]);
+    _Atomic uint64_t *word = &target->active_channels.words[channel_set->index / 64];
+    const uint64_t bit = UINT64_C(1) << channel_set->index % 64;
+    if (TRP_UNLIKELY((atomic_load_explicit(word, memory_order_relaxed) & bit) == 0)) {
+        /* Release: pairs with the acquire in channel_next_active, so that the channel is visible. */
+        atomic_fetch_or_explicit(word, bit, memory_order_release);
+        trp_waker_wake(&target->channel_set.waker);
+    } else if (TRP_UNLIKELY(atomic_load_explicit(&target->channel_set.waker.is_sleeping,
+                                                 memory_order_relaxed))) {
+        trp_waker_write(&target->channel_set.waker);
+    }
 }
 
 static void channel_set_publish(trp_channel_set_t *channel_set, uint32_t target_index)
@@ -37,10 +49,7 @@ static void channel_set_publish(trp_channel_set_t *channel_set, uint32_t target_
     if (!trp_channel_publish(channel)) {
         return;
     }
-    trp_waker_t *waker = channel_set_target(channel_set, target_index);
-    if (TRP_UNLIKELY(atomic_load_explicit(&waker->is_sleeping, memory_order_relaxed))) {
-        trp_waker_write(waker);
-    }
+    channel_set_signal(channel_set, target_index);
     if (!channel->is_unfenced) {
         channel->is_unfenced = true;
         channel_set->unfenced[channel_set->unfenced_len++] = target_index;
@@ -52,14 +61,11 @@ void trp_channel_set_settle(trp_channel_set_t *channel_set)
     if (channel_set->unfenced_len == 0) {
         return;
     }
-    /* Pairs with the fence of the sleeper, as in trp_waker_wake. */
+    /* Pairs with the fence of the sleeper, as in trp_waker_wake, and with that in channel_deactivate. */
     atomic_thread_fence(memory_order_seq_cst);
     for (uint32_t i = 0; i < channel_set->unfenced_len; i++) {
-        trp_waker_t *waker = channel_set_target(channel_set, channel_set->unfenced[i]);
         channel_set->out[channel_set->unfenced[i]]->is_unfenced = false;
-        if (atomic_load_explicit(&waker->is_sleeping, memory_order_relaxed)) {
-            trp_waker_write(waker);
-        }
+        channel_set_signal(channel_set, channel_set->unfenced[i]);
     }
     channel_set->unfenced_len = 0;
 }

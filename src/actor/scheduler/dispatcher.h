@@ -56,6 +56,7 @@ typedef struct trp_trim {
 typedef struct trp_dispatcher_core {
     trp_dispatcher_t api;
     trp_channel_set_t channel_set;
+    trp_active_channels_t active_channels;
     uint32_t prefetched;     /* Actors in the run queue whose mail is prefetched. */
     uint32_t prepared_flags; /* TRP_CELL_SLOW_BEGIN; with TRP_CELL_RUNNING while a crowd waits. */
     bool is_ending;          /* The callback is `stop`: it can't spawn. */

@@ -24,8 +24,10 @@
 #define ROUND_CHECK 8u        /* Activations before the first clock check. */
 #define DRAIN_LEN 256u        /* Entries taken from one channel in a round. */
 #define DRAIN_FLOOD_WEIGHT (16 * TRP_BACKLOG_HIGH)
-#define DRAIN_AHEAD 16u                /* Prefetch distance. */
-#define DRAIN_LEN_BUSY 64u             /* DRAIN_LEN while the dispatcher is behind. */
+#define DRAIN_AHEAD 16u    /* Prefetch distance. */
+#define DRAIN_LEN_BUSY 64u /* DRAIN_LEN while the dispatcher is behind. */
+#define DRAIN_IDLE_ROUNDS                                                                          \
+    16u /* A channel that is empty so many times in a row is no longer polled. */
 #define POLL_PERIOD_NS UINT64_C(50000) /* The socket polling period while busy. */
 #define SPIN_NS UINT64_C(20000)        /* How long to spin before sleeping. */
 #define SPIN_FAILURES_MAX 8u           /* After this many in a row, spins are only probes. */
@@ -214,13 +216,14 @@ static bool channel_is_paused(trp_dispatcher_t *d, uint32_t from)
     return trp_is_throttled(d->runtime) && from >= d->runtime->len && trp_budget_pauses_intake(d);
 }
 
+/* The channel is not empty. */
 static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t from,
                           uint32_t len_max)
 {
-    uint32_t ready = trp_channel_poll(channel);
-    if (TRP_LIKELY(ready == 0) || channel_is_paused(d, from)) {
+    if (channel_is_paused(d, from)) {
         return false;
     }
+    const uint32_t ready = trp_channel_poll(channel);
     trp_tsan_take(channel);
     trp_core(d)->should_spin = trp_core(d)->should_spin || from < d->runtime->len;
     uint32_t len = ready < len_max ? ready : len_max;
@@ -281,24 +284,61 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     return true;
 }
 
-/* Drains up to `len_max` entries of each channel in turn, until the dispatcher is behind. Always drains at least one
- * channel. */
+/* The first channel set from `from` on whose channel is polled, or TRP_CHANNEL_SETS_MAX. */
+static inline uint32_t channel_next_active(trp_dispatcher_t *d, uint32_t from)
+{
+    for (; from < TRP_CHANNEL_SETS_MAX; from = (from | 63) + 1) {
+        const uint64_t bits = atomic_load_explicit(&trp_core(d)->active_channels.words[from / 64],
+                                                   memory_order_acquire) >>
+                              from % 64;
+        if (bits != 0) {
+            return from + (uint32_t)__builtin_ctzll(bits);
+        }
+    }
+    return TRP_CHANNEL_SETS_MAX;
+}
+
+static trp_channel_t *channel_from(const trp_dispatcher_t *d, uint32_t from)
+{
+    return __atomic_load_n(&trp_runtime_core(d->runtime)->channels[from][d->index],
+                           __ATOMIC_ACQUIRE);
+}
+
+static TRP_NOINLINE void channel_deactivate(trp_dispatcher_t *d, trp_channel_t *channel,
+                                            uint32_t from)
+{
+    _Atomic uint64_t *word = &trp_core(d)->active_channels.words[from / 64];
+    const uint64_t bit = UINT64_C(1) << from % 64;
+    channel->idle_rounds = 0;
+    atomic_fetch_and_explicit(word, ~bit, memory_order_relaxed);
+    /* Pairs with the fence in trp_channel_set_settle: either the producer sees its bit clear, or we see its message. */
+    atomic_thread_fence(memory_order_seq_cst);
+    if (trp_channel_poll(channel) > 0) {
+        atomic_fetch_or_explicit(word, bit, memory_order_relaxed);
+    }
+}
+
+/* Drains up to `len_max` entries of each active channel in turn, until the dispatcher is behind. Always drains at least
+ * one channel. */
 static bool round_channels(trp_dispatcher_t *d, uint32_t len_max)
 {
-    trp_runtime_t *runtime = d->runtime;
-    uint32_t len =
-        atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
-    uint32_t from = trp_core(d)->drain_next;
+    uint32_t end = TRP_CHANNEL_SETS_MAX;
     bool worked = false;
-    for (uint32_t i = 0; i < len && !(worked && dispatcher_is_behind(d)); i++) {
-        trp_channel_t *channel =
-            __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
-        if (channel != NULL) {
-            worked = channel_drain(d, channel, from, len_max) || worked;
+    for (uint32_t begin = trp_core(d)->drain_next; end > 0; end = begin, begin = 0) {
+        for (uint32_t from = begin; (from = channel_next_active(d, from)) < end; from++) {
+            trp_channel_t *channel = channel_from(d, from);
+            if (trp_channel_poll(channel) > 0) {
+                channel->idle_rounds = 0;
+                worked = channel_drain(d, channel, from, len_max) || worked;
+            } else if (++channel->idle_rounds == DRAIN_IDLE_ROUNDS) {
+                channel_deactivate(d, channel, from);
+            }
+            if (worked && dispatcher_is_behind(d)) {
+                trp_core(d)->drain_next = from + 1;
+                return true;
+            }
         }
-        from = from + 1 < len ? from + 1 : 0;
     }
-    trp_core(d)->drain_next = from;
     return worked;
 }
 
@@ -462,19 +502,15 @@ static bool dispatcher_round(trp_dispatcher_t *d)
 static bool dispatcher_has_work(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    trp_runtime_t *runtime = d->runtime;
     if (d->run_first != NULL || core->task_first != NULL ||
         !trp_injector_is_empty(&core->injector) ||
         atomic_load_explicit(&core->must_end, memory_order_acquire)) {
         return true;
     }
-    uint32_t len =
-        atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
-    len = core->flow.budget.is_intake_paused ? runtime->len : len;
-    for (uint32_t from = 0; from < len; from++) {
-        trp_channel_t *channel =
-            __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
-        if (channel != NULL && trp_channel_poll(channel) > 0) {
+    const uint32_t end =
+        core->flow.budget.is_intake_paused ? d->runtime->len : TRP_CHANNEL_SETS_MAX;
+    for (uint32_t from = 0; (from = channel_next_active(d, from)) < end; from++) {
+        if (trp_channel_poll(channel_from(d, from)) > 0) {
             return true;
         }
     }
@@ -672,8 +708,7 @@ void trp_dispatcher_take_injected(trp_dispatcher_t *d, trp_task_fn fn)
 void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn fn)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    trp_channel_t *channel =
-        __atomic_load_n(&trp_runtime_core(d->runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
+    trp_channel_t *channel = channel_from(d, from);
     /* Congested mail counts here. Otherwise a flood would keep the borrower from reading its inbox. */
     const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
     while (core->task_first == NULL && !dispatcher_is_behind(d) && d->backlog < backlog_max &&
