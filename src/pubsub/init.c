@@ -65,6 +65,7 @@ static void pubsub_detach(void *context, trp_dispatcher_t *d)
     trp_pubsub_shard_free_ops(shard);
     trp_subscriptions_fini(&shard->cache);
     trp_route_cache_fini(&shard->cache);
+    trp_intern_cache_fini(&shard->group_names);
     trp_map_fini(&shard->rotations);
     trp_map_fini(&shard->relayed);
     trp_free(shard->scratch);

@@ -68,9 +68,10 @@ struct trp_pubsub_shard {
     trp_dispatcher_t *d;
     int64_t until_sample; /* Deliveries that pass before the next one goes into `busiest`. */
     trp_route_cache_t cache;
-    trp_map_t ops;        /* Token -> trp_op_t */
-    trp_map_t confirms;   /* Token -> trp_confirm_t */
-    uint32_t confirm_len; /* Open, waiting ones too. */
+    trp_intern_cache_t group_names; /* For jobs to other nodes. */
+    trp_map_t ops;                  /* Token -> trp_op_t */
+    trp_map_t confirms;             /* Token -> trp_confirm_t */
+    uint32_t confirm_len;           /* Open, waiting ones too. */
     uint64_t next_token;
     uint64_t next_confirm;
     trp_map_t rotations; /* Round robin: topic id << 32 | group id -> next. */

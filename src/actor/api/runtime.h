@@ -71,7 +71,8 @@ typedef struct trp_runtime {
     trp_runtime_options_t options; /* With the defaults filled in. */
     uint64_t guardian_user;        /* The ids of /user and /system. */
     uint64_t guardian_system;
-    _Atomic uint64_t throttled; /* A Bloom filter of the destinations that flow control limits. */
+    /* TRP_THROTTLED_MEMORY and _SENDERS. The low half is the throttles' epoch: even, and 0 without throttles. */
+    _Atomic uint64_t throttled;
     _Atomic bool is_running;
     _Atomic uint8_t closed;               /* TRP_CLOSED_*. Bits are only added. */
     _Atomic uint32_t fork_depth;          /* trp_fork_depth at the start; UINT32_MAX before. */
@@ -107,6 +108,33 @@ static inline bool trp_runtime_is_inherited(const trp_runtime_t *runtime)
 static TRP_ALWAYS_INLINE bool trp_is_throttled(const trp_runtime_t *runtime)
 {
     return TRP_UNLIKELY(atomic_load_explicit(&runtime->throttled, memory_order_relaxed) != 0);
+}
+
+/* A *stamp* remembers whether a throttle may limit a destination: it is the epoch of that test, with this bit if so. Each
+ * new throttle begins a new epoch. A stamp starts as 0. */
+typedef uint32_t trp_throttle_stamp_t;
+#define TRP_THROTTLE_STAMP_LIMITED 1u
+
+/* Relaxed: as in trp_is_throttled. */
+static inline bool trp_throttle_stamp_is_current(const trp_runtime_t *runtime,
+                                                 trp_throttle_stamp_t stamp)
+{
+    return (stamp & ~TRP_THROTTLE_STAMP_LIMITED) ==
+           (uint32_t)atomic_load_explicit(&runtime->throttled, memory_order_relaxed);
+}
+
+/* Takes no lock. */
+trp_throttle_stamp_t trp_throttle_stamp(const trp_runtime_t *runtime, const trp_destination_t *to);
+
+/* A throttle may limit all sends of some actor, which no stamp covers. */
+#define TRP_THROTTLED_SENDERS (UINT64_C(1) << 62)
+bool trp_throttle_may_limit_sender(const trp_runtime_t *runtime, uint64_t sender);
+
+/* Whether flow control has nothing to do for any sender to the stamp's destination, and memory is not short. */
+static inline bool trp_throttle_stamp_is_clear(const trp_runtime_t *runtime,
+                                               trp_throttle_stamp_t stamp)
+{
+    return stamp == atomic_load_explicit(&runtime->throttled, memory_order_relaxed);
 }
 
 /* Public functions refuse an inherited node as they refuse NULL. */

@@ -153,9 +153,11 @@ static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_des
     }
 }
 
+/* A publisher has tested its stamp. For other sends, the filter is cheaper than the start of a batch. */
 TRP_NOINLINE void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender)
 {
-    if (d->current != NULL && !trp_id_is_ask(sender)) {
+    if (d->current != NULL && !trp_id_is_ask(sender) &&
+        (to->space == TRP_FLOW_TOPIC || trp_throttle_may_apply(d->runtime, to, d->current->id))) {
         pause_spend(d, d->current, to,
                     to->space == TRP_FLOW_ACTOR && d->message != NULL &&
                         troupe_ref_equal(trp_message_sender(d, d->message), to->ref));

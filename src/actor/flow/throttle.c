@@ -12,8 +12,6 @@
 #include "base/number.h"
 
 #define THROTTLES_MAX (1u << 20)
-#define THROTTLE_ANY_TOPIC                                                                         \
-    UINT64_C(1) /* The bit of patterns and sets in the runtime's `throttled`. */
 #define THROTTLE_REFETCH_NS (200 * TRP_NS_PER_MS)
 #define THROTTLE_PREPAID_MAX 64
 #define THROTTLE_PREPAID_SHARE 16 /* The part of the credit that one sender may take in advance. */
@@ -33,7 +31,6 @@ typedef struct throttle {
     trp_node_link_t link;
     trp_node_link_t unsettled_link;
     trp_throttle_waiters_t waiters;
-    uint64_t bit; /* In the runtime's `throttled`. */
     trp_topic_entries_t topics;
     throttle_fetch_t fetch;
     trp_credits_t credits;
@@ -42,6 +39,7 @@ typedef struct throttle {
     uint32_t share;    /* Sends in one turn. */
     uint64_t openings; /* Counts the settlements that woke threads. */
     bool has_told_of_replies;
+    bool is_of_sender;
     struct throttle *next_match;
     uint64_t match_number; /* The last search that found it. */
 } throttle_t;
@@ -72,20 +70,46 @@ static uint64_t throttle_sender_key(uint64_t sender)
     return trp_destination_key(&(trp_destination_t){.space = TRP_FLOW_SENDER, .ref.id = sender});
 }
 
-static uint64_t throttle_bit(uint64_t key)
+static bool throttle_may_limit(const trp_runtime_t *runtime, const trp_destination_t *to)
 {
-    return UINT64_C(2) << key % 62;
+    const trp_topic_index_t *index = &trp_runtime_core(runtime)->throttles.index;
+    return trp_key_filter_may_have(&index->filter, trp_destination_key(to)) ||
+           (to->space == TRP_FLOW_TOPIC && trp_topic_index_may_match(index, to->name));
+}
+
+bool trp_throttle_may_limit_sender(const trp_runtime_t *runtime, uint64_t sender)
+{
+    /* Relaxed: as in trp_is_throttled. */
+    const uint64_t throttled = atomic_load_explicit(&runtime->throttled, memory_order_relaxed);
+    return (throttled & TRP_THROTTLED_SENDERS) != 0 &&
+           trp_key_filter_may_have(&trp_runtime_core(runtime)->throttles.index.filter,
+                                   throttle_sender_key(sender));
 }
 
 bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_t *to,
                             uint64_t sender)
 {
-    uint64_t bits =
-        throttle_bit(trp_destination_key(to)) | throttle_bit(throttle_sender_key(sender));
-    bits |= to->space == TRP_FLOW_TOPIC ? THROTTLE_ANY_TOPIC : 0;
-    /* Relaxed: as in trp_is_throttled. */
-    return to->space == TRP_FLOW_KEY ||
-           (atomic_load_explicit(&runtime->throttled, memory_order_relaxed) & bits) != 0;
+    return throttle_may_limit(runtime, to) || trp_throttle_may_limit_sender(runtime, sender);
+}
+
+trp_throttle_stamp_t trp_throttle_stamp(const trp_runtime_t *runtime, const trp_destination_t *to)
+{
+    /* Acquire: pairs with throttle_show_epoch, so that the filter is at least as new as the epoch. */
+    const uint32_t epoch =
+        (uint32_t)atomic_load_explicit(&runtime->throttled, memory_order_acquire);
+    return epoch | (throttle_may_limit(runtime, to) ? TRP_THROTTLE_STAMP_LIMITED : 0);
+}
+
+/* Outdates all stamps. Call it after adding to the filter. */
+static void throttle_show_epoch(trp_throttles_t *throttles)
+{
+    _Atomic uint64_t *word = &throttles->runtime->throttled;
+    throttles->epoch = (uint32_t)trp_max((uint32_t)(throttles->epoch + 2), 2);
+    const uint64_t state = (trp_list_is_empty(&throttles->all) ? 0 : throttles->epoch) |
+                           (throttles->senders_len > 0 ? TRP_THROTTLED_SENDERS : 0);
+    /* Other threads change only TRP_THROTTLED_MEMORY. */
+    const uint64_t shown = atomic_load_explicit(word, memory_order_relaxed) & ~TRP_THROTTLED_MEMORY;
+    atomic_fetch_xor_explicit(word, shown ^ state, memory_order_release);
 }
 
 static throttle_t *throttle_find(const trp_throttles_t *throttles, uint64_t key)
@@ -160,6 +184,7 @@ static void throttle_add_names(trp_dispatcher_t *d, throttle_t *throttle,
                                 &by);
         }
     }
+    throttle_show_epoch(&trp_runtime_core(d->runtime)->throttles);
     fetch->is_needed = fetch->len < notice->members;
     fetch->due_at = (notice->flags & TRP_NOTICE_PAGE_END) != 0 ? 0 : d->now + THROTTLE_REFETCH_NS;
 }
@@ -169,6 +194,8 @@ static void throttle_add_names(trp_dispatcher_t *d, throttle_t *throttle,
 static void throttle_free(trp_throttles_t *throttles, throttle_t *throttle)
 {
     (void)trp_map_remove(&throttles->by_key, throttle->waiters.key, NULL);
+    trp_key_filter_count(&throttles->index.filter, throttle->waiters.key, -1);
+    throttles->senders_len -= throttle->is_of_sender ? 1 : 0;
     trp_list_remove(&throttle->link);
     trp_topic_index_remove(&throttles->index, &throttle->topics);
     trp_list_unlink(&throttle->unsettled_link);
@@ -223,21 +250,20 @@ static void throttle_unsettle(trp_throttles_t *throttles, throttle_t *throttle)
 
 bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d)
 {
-    uint64_t bits = 0;
     pthread_mutex_lock(&throttles->mutex);
     TRP_LIST_FOREACH (link, &throttles->all) {
         throttle_t *throttle = TRP_CONTAINER_OF(link, throttle_t, link);
         trp_credits_expire(&throttle->credits, d);
         throttle_unsettle(throttles, throttle);
-        bits |= throttle->bit;
     }
-    atomic_fetch_and(&throttles->runtime->throttled, bits | TRP_THROTTLED_MEMORY);
-    throttles->is_swept = bits != 0;
-    if (bits == 0) {
+    throttle_show_epoch(throttles);
+    const bool is_swept = !trp_list_is_empty(&throttles->all);
+    throttles->is_swept = is_swept;
+    if (!is_swept) {
         trp_map_fini(&throttles->readers);
     }
     pthread_mutex_unlock(&throttles->mutex);
-    return bits != 0;
+    return is_swept;
 }
 
 void trp_throttles_miss_sweep(trp_throttles_t *throttles)
@@ -259,16 +285,16 @@ static throttle_t *throttle_add(trp_throttles_t *throttles, uint64_t key,
         return NULL;
     }
     throttle->waiters.key = key;
-    throttle->bit = to->space == TRP_FLOW_PATTERN || to->space == TRP_FLOW_SET
-                        ? THROTTLE_ANY_TOPIC
-                        : throttle_bit(trp_destination_key(to));
+    throttle->is_of_sender = to->space == TRP_FLOW_SENDER;
+    throttles->senders_len += throttle->is_of_sender ? 1 : 0;
     throttle->fetch = (throttle_fetch_t){.set = to->ref.id, .is_needed = to->space == TRP_FLOW_SET};
     trp_credits_init(&throttle->credits, runtime->uid, now);
     trp_list_push_back(&throttles->all, &throttle->link);
     if (to->space == TRP_FLOW_PATTERN || to->to != TROUPE_TO_SUBSCRIBERS) {
         trp_topic_index_add(&throttles->index, &throttle->topics, to);
     }
-    atomic_fetch_or(&runtime->throttled, throttle->bit);
+    trp_key_filter_count(&throttles->index.filter, key, 1);
+    throttle_show_epoch(throttles);
     return throttle;
 }
 

@@ -7,6 +7,9 @@
  *
  * A thread waits here before it sends. An actor sends first, and is paused afterwards (pause.h).
  *
+ * Sends that no throttle limits stay away from the mutex: the index's filter also has the key of each throttle. Testing a
+ * topic is slow, so publishers keep the result in a stamp (api/runtime.h).
+ *
  * Thread rule: any thread, or the given dispatcher. */
 
 #ifndef TROUPE_ACTOR_FLOW_THROTTLE_H
@@ -26,13 +29,15 @@ typedef struct trp_throttles {
     pthread_cond_t changed;
     trp_map_t by_key;
     trp_list_t all;
-    trp_topic_index_t index;
     trp_token_bucket_fill_t fetches;
     uint64_t searches;
     trp_list_t unsettled; /* Those with new notices. */
     trp_map_t readers;    /* Maps an inbox's id to the key that its reader had to wait for. */
     bool is_swept;        /* A sweep is scheduled. */
     bool is_closed;
+    uint32_t epoch;       /* The last one that the runtime's `throttled` has shown. */
+    uint32_t senders_len; /* Throttles of TRP_FLOW_SENDER. */
+    trp_topic_index_t index;
 } trp_throttles_t;
 
 /* `throttles` is zeroed. */
@@ -74,7 +79,7 @@ typedef struct trp_spending {
     bool must_tell; /* The receiver is an inbox, and must learn that replies fill it. */
 } trp_spending_t;
 
-/* Whether trp_throttle_spend has anything to do. Takes no lock. */
+/* False if trp_throttle_spend has nothing to do. Takes no lock. */
 bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_t *to,
                             uint64_t sender);
 void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to,

@@ -63,6 +63,22 @@ static uint64_t tokens_key(const tokens_t *tokens, uint64_t shape)
     return key | 1;
 }
 
+/* Lists a shape in a free place (`before` is 0), or frees its place (`after` is 0). */
+static void index_relist(trp_topic_index_t *index, uint64_t before, uint64_t after)
+{
+    for (uint32_t i = 0; i < TRP_TOPIC_INDEX_SHAPES; i++) {
+        if (atomic_load_explicit(&index->listed_shapes[i], memory_order_relaxed) == before) {
+            atomic_store_explicit(&index->listed_shapes[i], after, memory_order_relaxed);
+            if (i >= atomic_load_explicit(&index->listed_len, memory_order_relaxed)) {
+                atomic_store_explicit(&index->listed_len, i + 1, memory_order_relaxed);
+            }
+            return;
+        }
+    }
+    atomic_fetch_add_explicit(&index->unlisted_len, after != 0 ? 1 : UINT32_MAX,
+                              memory_order_relaxed);
+}
+
 void trp_topic_index_add(trp_topic_index_t *index, trp_topic_entries_t *owner,
                          const trp_destination_t *by)
 {
@@ -81,9 +97,13 @@ void trp_topic_index_add(trp_topic_index_t *index, trp_topic_entries_t *owner,
         entry->shape = tokens.shape;
         key = tokens_key(&tokens, tokens.shape);
         const uint64_t *uses = trp_map_find(&index->shapes, entry->shape);
+        if (uses == NULL) {
+            index_relist(index, 0, entry->shape);
+        }
         (void)!trp_map_put(&index->shapes, entry->shape, uses != NULL ? *uses + 1 : 1);
     }
     trp_multimap_add(&index->entries, &entry->link, key);
+    trp_key_filter_count(&index->filter, key, 1);
     owner->first = entry;
     index->len++;
 }
@@ -95,14 +115,17 @@ void trp_topic_index_remove(trp_topic_index_t *index, trp_topic_entries_t *owner
         uint64_t *uses = entry->shape != 0 ? trp_map_find(&index->shapes, entry->shape) : NULL;
         if (uses != NULL && --*uses == 0) {
             (void)trp_map_remove(&index->shapes, entry->shape, NULL);
+            index_relist(index, entry->shape, 0);
         }
         owner->first = entry->next;
+        trp_key_filter_count(&index->filter, entry->link.key, -1);
         trp_multimap_remove(&index->entries, &entry->link);
         trp_free(entry);
     }
     if (index->len == 0) {
         trp_hash_table_fini(&index->entries);
         trp_map_fini(&index->shapes);
+        atomic_store_explicit(&index->listed_len, 0, memory_order_relaxed);
     }
 }
 
@@ -132,4 +155,22 @@ void trp_topic_index_search(const trp_topic_index_t *index, const trp_topic_sear
     {
         index_search_key(index, search, tokens_key(&tokens, shape->key));
     }
+}
+
+bool trp_topic_index_may_match(const trp_topic_index_t *index, trp_view_t topic)
+{
+    const uint32_t len = atomic_load_explicit(&index->listed_len, memory_order_relaxed);
+    if (len == 0 || topic.size == 0) {
+        return false;
+    }
+    tokens_t tokens;
+    tokens_split(topic, &tokens);
+    for (uint32_t i = 0; i < len; i++) {
+        const uint64_t shape = atomic_load_explicit(&index->listed_shapes[i], memory_order_relaxed);
+        const uint64_t key = tokens_key(&tokens, shape);
+        if (key != 0 && trp_key_filter_may_have(&index->filter, key)) {
+            return true;
+        }
+    }
+    return atomic_load_explicit(&index->unlisted_len, memory_order_relaxed) > 0;
 }

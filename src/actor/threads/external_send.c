@@ -223,7 +223,8 @@ void trp_external_charge_reply(trp_runtime_t *runtime, troupe_ref_t asker)
 bool trp_external_has_credit(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender)
 {
     return !trp_budget_must_wait(runtime, TRP_BUDGET_PRODUCERS) &&
-           trp_throttle_is_open(&trp_runtime_core(runtime)->throttles, to, sender);
+           (!trp_throttle_may_apply(runtime, to, sender) ||
+            trp_throttle_is_open(&trp_runtime_core(runtime)->throttles, to, sender));
 }
 
 static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,

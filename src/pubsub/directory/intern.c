@@ -15,6 +15,7 @@
 #include "base/memory.h"
 
 #define INTERN_CAPACITY_MIN 64u
+#define INTERN_CACHE_SIZE_MAX ((size_t)1024 * 1024) /* The bytes of one cache's copies. */
 
 troupe_err_t trp_intern_init(trp_intern_t *atoms, uint32_t len_max, uint64_t seed)
 {
@@ -179,6 +180,11 @@ static troupe_err_t intern_make(trp_intern_t *atoms, uint64_t hash, trp_space_t 
     return TROUPE_OK;
 }
 
+static _Atomic uint32_t *intern_drops(trp_intern_t *atoms, uint32_t id)
+{
+    return &atoms->drops[id % TRP_ARRAY_LEN(atoms->drops)];
+}
+
 static void intern_drop(trp_intern_t *atoms, trp_atom_t *name)
 {
     intern_bucket_t *bucket =
@@ -186,6 +192,7 @@ static void intern_drop(trp_intern_t *atoms, trp_atom_t *name)
     TRP_ASSERT(intern_name_in(atoms, bucket) == name);
     trp_hash_table_remove(&atoms->buckets, &intern_kind, bucket, NULL);
     atoms->entries[name->id].name = NULL;
+    atomic_fetch_add_explicit(intern_drops(atoms, name->id), 1, memory_order_relaxed);
     intern_give_id(atoms, name->id);
     trp_free(name);
 }
@@ -289,4 +296,60 @@ uint32_t trp_intern_len(trp_intern_t *atoms)
     uint32_t len = (uint32_t)atoms->buckets.len;
     pthread_mutex_unlock(&atoms->lock);
     return len;
+}
+
+/* ---- caches ---------------------------------------------------------------------------------- */
+
+void trp_intern_cache_fini(trp_intern_cache_t *cache)
+{
+    TRP_MAP_FOREACH(entry, &cache->copies)
+    {
+        trp_free((trp_atom_t *)(uintptr_t)entry->value);
+    }
+    trp_map_fini(&cache->copies);
+}
+
+/* Copies the name that has the id now. If the cache is full, or there is no memory, the copy is not kept. */
+static TRP_NOINLINE const trp_atom_t *intern_cache_fetch(trp_intern_cache_t *cache,
+                                                         trp_intern_t *atoms, uint32_t id)
+{
+    uint64_t outdated = 0;
+    if (trp_map_remove(&cache->copies, id, &outdated)) {
+        trp_atom_t *old = (trp_atom_t *)(uintptr_t)outdated;
+        cache->size -= sizeof(*old) + old->size;
+        trp_free(old);
+    }
+    trp_atom_t *uncached = (trp_atom_t *)(void *)cache->uncached;
+    pthread_mutex_lock(&atoms->lock);
+    const trp_atom_t *name = id < atoms->entry_len ? atoms->entries[id].name : NULL;
+    if (name == NULL) {
+        pthread_mutex_unlock(&atoms->lock);
+        return NULL;
+    }
+    const size_t size = sizeof(*name) + name->size;
+    memcpy(uncached, name, size);
+    uncached->refs = atomic_load_explicit(intern_drops(atoms, id), memory_order_relaxed);
+    pthread_mutex_unlock(&atoms->lock);
+    trp_atom_t *copy = cache->size < INTERN_CACHE_SIZE_MAX ? trp_memdup(uncached, size) : NULL;
+    if (copy == NULL || trp_map_put(&cache->copies, id, (uintptr_t)copy) != TROUPE_OK) {
+        trp_free(copy);
+        return uncached;
+    }
+    cache->size += size;
+    return copy;
+}
+
+const trp_atom_t *trp_intern_cache_get(trp_intern_cache_t *cache, trp_intern_t *atoms, uint32_t id,
+                                       uint32_t generation)
+{
+    if (id == 0) {
+        return NULL;
+    }
+    const uint64_t *found = trp_map_find(&cache->copies, id);
+    const trp_atom_t *copy = found != NULL ? (const trp_atom_t *)(uintptr_t)*found : NULL;
+    if (TRP_UNLIKELY(copy == NULL || copy->refs != atomic_load_explicit(intern_drops(atoms, id),
+                                                                        memory_order_relaxed))) {
+        copy = intern_cache_fetch(cache, atoms, id);
+    }
+    return copy != NULL && (generation == 0 || copy->generation == generation) ? copy : NULL;
 }

@@ -15,12 +15,14 @@
 #define TROUPE_PUBSUB_DIRECTORY_INTERN_H
 
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include <troupe/error.h>
 
 #include "base/hash_table.h"
+#include "base/map.h"
 #include "base/view.h"
 
 #define TRP_ATOM_SIZE_MAX 2048u
@@ -64,7 +66,19 @@ typedef struct trp_intern {
     uint32_t free_len;
     trp_intern_entry_t *entries;
     trp_hash_table_t buckets; /* The ids of the names that are alive. */
+    /* Counts the freed names, by id modulo the length. Relaxed: it publishes no data. */
+    _Atomic uint32_t drops[256];
 } trp_intern_t;
+
+/* Copies of names by id, for a sender that would otherwise lock for each message. They hold no reference, so they delay
+ * no eviction. Zeroed memory is an empty cache. It belongs to one thread at a time. */
+typedef struct trp_intern_cache {
+    trp_map_t
+        copies; /* Id -> trp_atom_t, whose `refs` holds its count in `drops` at the time of the copy. */
+    size_t size;
+    /* The last name that found no space. */
+    _Alignas(trp_atom_t) uint8_t uncached[sizeof(trp_atom_t) + TRP_ATOM_SIZE_MAX];
+} trp_intern_cache_t;
 
 /* `len_max` 0 means TRP_INTERN_LEN_DEFAULT. TROUPE_ENOMEM. */
 troupe_err_t trp_intern_init(trp_intern_t *names, uint32_t len_max, uint64_t seed);
@@ -90,6 +104,11 @@ troupe_err_t trp_intern_find(trp_intern_t *names, trp_space_t space, trp_view_t 
  * when it is gone. */
 troupe_err_t trp_intern_get(trp_intern_t *names, uint32_t id, uint32_t generation,
                             const trp_atom_t **ret_name);
+
+/* As trp_intern_get, but returns a copy that is valid until the cache's next use, or NULL. */
+const trp_atom_t *trp_intern_cache_get(trp_intern_cache_t *cache, trp_intern_t *names, uint32_t id,
+                                       uint32_t generation);
+void trp_intern_cache_fini(trp_intern_cache_t *cache);
 
 /* One more reference of a name that the caller holds. */
 const trp_atom_t *trp_intern_ref(trp_intern_t *names, const trp_atom_t *name);

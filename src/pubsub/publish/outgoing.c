@@ -148,6 +148,25 @@ bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
     return true;
 }
 
+/* ---- flow control ---------------------------------------------------------------------------- */
+
+void trp_publish_pace_throttled(trp_dispatcher_t *d, trp_route_cache_topic_t *topic,
+                                troupe_publish_to_t to, uint64_t sender)
+{
+    trp_throttle_stamp_t *stamp = trp_route_cache_stamp(topic);
+    if (d->current == NULL || trp_throttle_stamp_is_clear(d->runtime, *stamp)) {
+        return;
+    }
+    const trp_destination_t destination = trp_topic_destination(topic, to);
+    if (!trp_throttle_stamp_is_current(d->runtime, *stamp)) {
+        *stamp = trp_throttle_stamp(d->runtime, &destination);
+    }
+    if ((*stamp & TRP_THROTTLE_STAMP_LIMITED) != 0 ||
+        trp_throttle_may_limit_sender(d->runtime, d->current->id)) {
+        trp_pace(d, &destination, sender);
+    }
+}
+
 /* ---- dropping -------------------------------------------------------------------------------- */
 
 void trp_publish_text(const troupe_actor_t *cell, const trp_atom_t *name,
@@ -200,15 +219,15 @@ static void outgoing_name(const trp_atom_t *name, trp_link_name_t *ret_name)
     ret_name->bytes = trp_atom_view(name);
 }
 
-/* The group's name, with one reference. False when it is gone. */
-static bool outgoing_group(trp_pubsub_shard_t *shard, uint32_t id, trp_link_name_t *ret_name,
-                           const trp_atom_t **ret_interned)
+/* The group's name, which is valid until the next call. False when it is gone. */
+static bool outgoing_group(trp_pubsub_shard_t *shard, uint32_t id, trp_link_name_t *ret_name)
 {
-    if (trp_intern_get(&shard->pubsub->names, id, 0, ret_interned) != TROUPE_OK) {
-        return false;
+    const trp_atom_t *name =
+        trp_intern_cache_get(&shard->group_names, &shard->pubsub->names, id, 0);
+    if (name != NULL) {
+        outgoing_name(name, ret_name);
     }
-    outgoing_name(*ret_interned, ret_name);
-    return true;
+    return name != NULL;
 }
 
 static bool outgoing_done(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
@@ -234,7 +253,6 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
                                       const trp_routing_words_t *words, trp_view_t keys)
 {
     trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
-    const trp_atom_t *group = NULL;
     trp_link_publish_t publish = {.is_priority = trp_topic_is_priority(topic)};
     trp_link_t *link = shard->pubsub->link;
     outgoing_name(topic->name, &publish.topic);
@@ -250,7 +268,7 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
         }
         publish.has_token = publish.token != 0 || (words->route & TRP_ROUTE_HASHED) != 0;
         if ((words->route & TRP_ROUTE_GROUP) != 0 && keys.size == 0 &&
-            !outgoing_group(shard, words->group, &publish.group, &group)) {
+            !outgoing_group(shard, words->group, &publish.group)) {
             verdict.reason = TROUPE_DROP_NO_SUBSCRIBER;
             link = NULL;
         }
@@ -269,7 +287,6 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
     if (TRP_LIKELY(link != NULL)) {
         verdict = trp_link_publish(link, shard->d, node, &publish);
     }
-    trp_intern_unref(&shard->pubsub->names, &group);
     return outgoing_done(shard, topic, what, verdict);
 }
 

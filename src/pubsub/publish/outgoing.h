@@ -141,13 +141,15 @@ static inline trp_destination_t trp_topic_destination(const trp_route_cache_topi
                                to, .name = trp_atom_view(topic->name)};
 }
 
+void trp_publish_pace_throttled(trp_dispatcher_t *d, trp_route_cache_topic_t *topic,
+                                troupe_publish_to_t to, uint64_t sender);
+
 /* Charges a publish to the running actor. */
-static inline void trp_publish_pace(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+static inline void trp_publish_pace(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                     troupe_publish_to_t to, uint64_t sender)
 {
     if (trp_is_throttled(shard->d->runtime)) {
-        const trp_destination_t destination = trp_topic_destination(topic, to);
-        trp_pace(shard->d, &destination, sender);
+        trp_publish_pace_throttled(shard->d, topic, to, sender);
     }
 }
 

@@ -226,7 +226,9 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
     trp_route_cache_topic_t *topic =
         TRP_LIKELY(shard != NULL) ? trp_route_cache_at(&shard->cache, handle.id, handle.generation)
                                   : NULL;
-    if (TRP_UNLIKELY(topic == NULL) || trp_is_throttled(d->runtime)) {
+    if (TRP_UNLIKELY(topic == NULL) ||
+        (trp_is_throttled(d->runtime) &&
+         !trp_throttle_stamp_is_clear(d->runtime, *trp_route_cache_stamp(topic)))) {
         return publish_any(self, handle, type, body, size);
     }
     return trp_topic_has_one_node(topic) ? publish_extend_run(self, topic, type, body, size)

@@ -79,7 +79,8 @@ static troupe_err_t cache_reserve(trp_route_cache_t *cache, uint32_t id)
     }
     memset(cache->chunks + before, 0, (cache->chunk_len - before) * sizeof(*cache->chunks));
     if (cache->chunks[chunk] == NULL) {
-        size_t size = TRP_ROUTE_CACHE_CHUNK_LEN * sizeof(trp_route_cache_topic_t);
+        size_t size = TRP_ROUTE_CACHE_CHUNK_LEN *
+                      (sizeof(trp_route_cache_topic_t) + sizeof(trp_throttle_stamp_t));
         cache->chunks[chunk] = trp_calloc_aligned(size);
         if (cache->chunks[chunk] == NULL) {
             return TROUPE_ENOMEM;
@@ -194,6 +195,7 @@ static troupe_err_t cache_enter(trp_route_cache_t *cache, trp_resolved_t *resolv
     topic->name = name;
     topic->id = id;
     topic->generation = name->generation;
+    *trp_route_cache_stamp(topic) = 0;
     cache_set_targets(cache, topic, resolved->targets);
     cache_slot_t *slot = trp_hash_table_add(&cache->index, &cache_kind, name->hash);
     *slot = (cache_slot_t){id, cache_hash(name->hash)};

@@ -5,6 +5,7 @@
  *
  *     chunks[id / 1024][id % 1024] -> one cache line a topic:
  *         name, snapshot | first subscriber or list | other dispatchers | flags
+ *     behind a chunk's lines, a throttle stamp for each
  *
  * A topic's entry fills one cache line, and is called its *line*. A publish reads that line, and then one for each
  * subscriber. Only the immutable snapshots and names are shared with other threads. A topic is *resolved* through
@@ -22,6 +23,7 @@
 #include <troupe/error.h>
 #include <troupe/pubsub.h>
 
+#include "actor/api/runtime.h"
 #include "base/attr.h"
 #include "base/map.h"
 #include "base/view.h"
@@ -131,6 +133,12 @@ static inline trp_route_cache_topic_t *trp_route_cache_at(const trp_route_cache_
     }
     trp_route_cache_topic_t *topic = &cache->chunks[chunk][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
     return TRP_LIKELY(topic->generation == generation && generation != 0) ? topic : NULL;
+}
+
+static inline trp_throttle_stamp_t *trp_route_cache_stamp(trp_route_cache_topic_t *topic)
+{
+    const uint32_t at = topic->id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1);
+    return (trp_throttle_stamp_t *)(void *)(topic - at + TRP_ROUTE_CACHE_CHUNK_LEN) + at;
 }
 
 /* Whatever topic has that id now. */

@@ -48,6 +48,15 @@ static TRP_ALWAYS_INLINE bool port_is_new_topic(const trp_port_publisher_t *publ
            publish->handle.generation != publisher->handle.generation;
 }
 
+/* With the mutex held. NULL: the handle is closed. */
+static const trp_atom_t *port_find_name(trp_port_publisher_t *publisher, troupe_topic_t handle)
+{
+    trp_pubsub_t *pubsub = publisher->runtime->topics.context;
+    const trp_atom_t *name =
+        trp_intern_cache_get(&publisher->names, &pubsub->names, handle.id, handle.generation);
+    return name != NULL && name->space == TRP_SPACE_TOPIC ? name : NULL;
+}
+
 /* With the mutex held. The name of a handle goes into the record, because the handle may be closed before the record is
  * published. */
 static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_publish_t *publish,
@@ -58,13 +67,9 @@ static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_p
     if (TRP_LIKELY(!*ret_is_new)) {
         return TROUPE_OK;
     }
-    trp_pubsub_t *pubsub = publisher->runtime->topics.context;
-    const trp_atom_t *interned = NULL;
     if (name.size == 0) {
-        troupe_err_t err = trp_intern_get(&pubsub->names, publish->handle.id,
-                                          publish->handle.generation, &interned);
-        if (err != TROUPE_OK || interned->space != TRP_SPACE_TOPIC) {
-            trp_intern_unref(&pubsub->names, &interned);
+        const trp_atom_t *interned = port_find_name(publisher, publish->handle);
+        if (interned == NULL) {
             return TROUPE_ENOENT;
         }
         name = trp_atom_view(interned);
@@ -73,7 +78,7 @@ static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_p
     publisher->name_size = name.size;
     publisher->handle = publish->handle;
     publisher->prepaid = 0;
-    trp_intern_unref(&pubsub->names, &interned);
+    publisher->stamp = 0;
     return TROUPE_OK;
 }
 
@@ -107,6 +112,44 @@ static TRP_ALWAYS_INLINE void port_append(trp_port_publisher_t *publisher,
     trp_prefetch_write((const void *)((uintptr_t)at + PORT_PREFETCH_SIZE));
     buffer->size += (size_t)(at - begin);
     buffer->weight += (size_t)(at - begin);
+}
+
+static uint64_t port_sender(const port_publish_t *publish)
+{
+    return publish->options != NULL && publish->options->extra.sender != 0
+               ? publish->options->extra.sender
+               : trp_port_actor(publish->publisher);
+}
+
+/* With the mutex held. True if no throttle limits the publish. */
+static TRP_NOINLINE bool port_is_unlimited(trp_port_publisher_t *publisher,
+                                           const port_publish_t *publish)
+{
+    const trp_runtime_t *runtime = publisher->runtime;
+    const trp_pubsub_t *pubsub = runtime->topics.context;
+    const trp_atom_t *interned = NULL;
+    const bool is_new = port_is_new_topic(publisher, publish);
+    if (!is_new && trp_throttle_stamp_is_clear(runtime, publisher->stamp)) {
+        return true;
+    }
+    if (publish->name.size == 0 &&
+        (interned = port_find_name(publisher, publish->handle)) == NULL) {
+        return false;
+    }
+    const trp_view_t name = interned != NULL ? trp_atom_view(interned) : publish->name;
+    const uint64_t hash =
+        interned != NULL ? interned->hash : trp_intern_hash(&pubsub->names, TRP_SPACE_TOPIC, name);
+    trp_port_stamp_t *known = &publisher->stamps[hash % TRP_ARRAY_LEN(publisher->stamps)];
+    if (known->topic != hash || !trp_throttle_stamp_is_current(runtime, known->stamp)) {
+        known->topic = hash;
+        known->stamp =
+            trp_throttle_stamp(runtime, &(trp_destination_t){TRP_FLOW_TOPIC, .name = name});
+    }
+    if (!is_new) {
+        publisher->stamp = known->stamp;
+    }
+    return (known->stamp & TRP_THROTTLE_STAMP_LIMITED) == 0 &&
+           !trp_throttle_may_limit_sender(runtime, port_sender(publish));
 }
 
 /* With the mutex held. Pays in advance from the second publish in a row to one topic. */
@@ -143,8 +186,7 @@ static TRP_NOINLINE troupe_err_t port_pace(const port_publish_t *publish, uint64
     const trp_destination_t to = {TRP_FLOW_TOPIC, extra.to,
                                   .name =
                                       interned != NULL ? trp_atom_view(interned) : publish->name};
-    const troupe_ref_t from = {publisher->runtime->uid,
-                               extra.sender != 0 ? extra.sender : trp_port_actor(publisher)};
+    const troupe_ref_t from = {publisher->runtime->uid, port_sender(publish)};
     if (is_refused) {
         trp_port_refuse(publisher, &to, from, 0, !extra.choice.never_wait);
     } else if (!extra.choice.never_wait) {
@@ -220,7 +262,7 @@ static troupe_err_t port_write(void *context, uint64_t deadline_ns)
     pthread_mutex_lock(&publisher->mutex);
     troupe_err_t err = port_await_room(publisher, deadline_ns);
     if (trp_is_throttled(publisher->runtime) && err == TROUPE_OK &&
-        !port_is_prepaid(publisher, publish)) {
+        !port_is_unlimited(publisher, publish) && !port_is_prepaid(publisher, publish)) {
         pthread_mutex_unlock(&publisher->mutex);
         err = port_pace(publish, deadline_ns, false);
         pthread_mutex_lock(&publisher->mutex);

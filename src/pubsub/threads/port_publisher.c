@@ -25,6 +25,7 @@ static void port_unref(void *context)
     if (trp_refs_drop(&publisher->refs)) {
         (void)pthread_cond_destroy(&publisher->changed);
         (void)pthread_mutex_destroy(&publisher->mutex);
+        trp_intern_cache_fini(&publisher->names);
         trp_free(publisher->buffers);
         trp_free(publisher);
     }

@@ -69,6 +69,11 @@ typedef struct trp_port_refusal {
     uint8_t name[TRP_ATOM_SIZE_MAX];
 } trp_port_refusal_t;
 
+typedef struct trp_port_stamp {
+    uint64_t topic; /* The hash of its name. */
+    trp_throttle_stamp_t stamp;
+} trp_port_stamp_t;
+
 typedef struct trp_port_publisher {
     _Atomic uint32_t refs; /* The port's, and the actor's from the beginning of its spawn. */
     trp_runtime_t *runtime;
@@ -84,9 +89,10 @@ typedef struct trp_port_publisher {
     uint64_t intake_pause_ns; /* The start of the last pause of the intake that it saw. */
     bool is_reminded; /* The actor has a message that makes it drain. Only the actor uses this. */
     bool is_over;     /* Closed or stopped. */
-    troupe_topic_t handle; /* The handle that `name` belongs to; generation 0: none. */
-    uint32_t prepaid;      /* Publishes to `name`, without options, that have their credit. */
-    size_t name_size;      /* The size of the last record's topic. */
+    troupe_topic_t handle;      /* The handle that `name` belongs to; generation 0: none. */
+    uint32_t prepaid;           /* Publishes to `name`, without options, that have their credit. */
+    trp_throttle_stamp_t stamp; /* For `name`. */
+    size_t name_size;           /* The size of the last record's topic. */
     uint8_t name[TRP_ATOM_SIZE_MAX];
     struct trp_port_publisher *self; /* The args of the spawn. */
     troupe_spawn_options_t spawn;
@@ -96,6 +102,8 @@ typedef struct trp_port_publisher {
     /* If not 0, `fd` is not readable, and the actor polls for space at this interval. */
     uint64_t look_ns;
     trp_alarm_t look;
+    trp_intern_cache_t names;     /* The names of handles. */
+    trp_port_stamp_t stamps[128]; /* For recent topics, by hash. */
 } trp_port_publisher_t;
 
 static inline size_t trp_port_pad(size_t size)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/memory.h"
 #include "base/random.h"
 #include "pubsub/directory/intern.h"
 #include "support/check.h"
@@ -157,6 +158,53 @@ static void interning_survives_failing_allocations(void)
     CHECK_ALLOCATIONS(step_intern, NULL);
 }
 
+static void a_cache_keeps_no_name_alive_and_sees_its_id_reused(void)
+{
+    trp_intern_t atoms;
+    trp_intern_cache_t cache = {0};
+    const trp_atom_t *name = NULL;
+    const trp_atom_t *copy = NULL;
+    REQUIRE_OK(trp_intern_init(&atoms, 1, 1)); /* With a single id. */
+    REQUIRE_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text("old"), &name));
+    const trp_atom_t old = *name;
+    copy = trp_intern_cache_get(&cache, &atoms, old.id, old.generation);
+    CHECK_TRUE(copy != NULL && trp_atom_is(copy, TRP_SPACE_TOPIC, text("old")));
+    trp_intern_unref(&atoms, &name);
+    CHECK_EQ_U64(trp_intern_len(&atoms), 0);
+    REQUIRE_OK(trp_intern_add(&atoms, TRP_SPACE_GROUP, text("new"), &name));
+    CHECK_EQ_U64(name->id, old.id);
+    CHECK_NULL(trp_intern_cache_get(&cache, &atoms, old.id, old.generation));
+    copy = trp_intern_cache_get(&cache, &atoms, old.id, 0);
+    CHECK_TRUE(copy != NULL && trp_atom_is(copy, TRP_SPACE_GROUP, text("new")));
+    trp_intern_unref(&atoms, &name);
+    CHECK_NULL(trp_intern_cache_get(&cache, &atoms, old.id, 0));
+    CHECK_NULL(trp_intern_cache_get(&cache, &atoms, 0, 0));
+    CHECK_NULL(trp_intern_cache_get(&cache, &atoms, UINT32_MAX, 1));
+    CHECK_EQ_U64(cache.size, 0);
+    trp_intern_cache_fini(&cache);
+    trp_intern_fini(&atoms);
+}
+
+static void a_cache_that_is_full_or_has_no_memory_still_finds_each_name(void)
+{
+    trp_intern_t atoms;
+    trp_intern_cache_t cache = {0};
+    uint32_t bytes[TRP_ATOM_SIZE_MAX / sizeof(uint32_t)] = {0};
+    const trp_view_t view = trp_view_make(bytes, sizeof(bytes));
+    REQUIRE_OK(trp_intern_init(&atoms, 0, 1));
+    for (; bytes[0] < 2000; bytes[0]++) {
+        const trp_atom_t *name = NULL;
+        REQUIRE_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, view, &name));
+        trp_memory_fail_after(bytes[0] % 3);
+        name = trp_intern_cache_get(&cache, &atoms, name->id, 0);
+        (void)trp_memory_fail_off();
+        REQUIRE(name != NULL && trp_atom_is(name, TRP_SPACE_TOPIC, view));
+    }
+    CHECK(cache.copies.len > 400 && cache.copies.len <= 512);
+    trp_intern_cache_fini(&cache);
+    trp_intern_fini(&atoms);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_name_is_interned_once_in_its_space),
     CHECK_CASE(names_have_1_to_2048_bytes_of_any_value),
@@ -164,6 +212,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_full_table_is_a_typed_error),
     CHECK_CASE(names_that_come_and_go_are_all_found),
     CHECK_CASE(interning_survives_failing_allocations),
+    CHECK_CASE(a_cache_keeps_no_name_alive_and_sees_its_id_reused),
+    CHECK_CASE(a_cache_that_is_full_or_has_no_memory_still_finds_each_name),
 };
 
 CHECK_MAIN("pubsub.atoms", cases)
