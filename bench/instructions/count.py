@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Counts the library's instructions for one message on each hot path, and compares them with recorded.tsv.
 
-Exits with 1 if a path has risen by more than 3 %, or allocates. The recorded counts are of one compiler and
-architecture. With another, only the allocations are judged.
+Exits with 1 if a path has risen by more than 3 %, allocates, or takes a node-wide lock for more than one message in
+20, or if a single message costs 1.3 times as much among 64 dispatchers as among two. The recorded counts are of one
+compiler and architecture. With another, they are not compared.
 """
 
 import argparse
@@ -27,6 +28,14 @@ ALLOCATORS = {"trp_alloc", "trp_calloc", "trp_realloc", "trp_alloc_aligned", "tr
               "trp_memdup"}
 # The simulator digests each packet with this function of the library.
 DIGEST = "trp_hash_stable"
+LOCKS_MAX = 0.05
+LOCK = re.compile(r"trp_fake_pthread_(mutex|rwlock|spin)_(try|timed|rd|wr)?lock$")
+# Every lock counts as node-wide, except in the functions that lock one port, inbox, dispatcher or tray of the depot.
+PRIVATE_LOCKERS = re.compile(r"(trp_|troupe_)?(port|inbox|letter_queue|tray)_"
+                             r"|trp_mutex_lock_soon|dispatcher_poll|borrow")
+# These send one message at a time. Each then bears a frame's locks in the link, and much of the node's periodic work.
+SINGLE_FEW, SINGLE_MANY = "single-among-2", "single-among-64"
+SINGLE_RATIO_MAX = 1.3
 
 
 @dataclasses.dataclass
@@ -35,9 +44,13 @@ class Count:
 
     by_function: dict[str, float]
     allocations: float
+    locks_by_function: dict[str, float]
 
     def total(self) -> float:
         return sum(self.by_function.values())
+
+    def locks(self) -> float:
+        return sum(self.locks_by_function.values())
 
 
 def output_of(*command: object) -> str:
@@ -63,6 +76,7 @@ def read_profile(text: str, functions: set[str], messages: int, callees: re.Patt
     Calls that leave the library count for their caller if they match `callees`.
     """
     instructions: collections.Counter[str] = collections.Counter()
+    locks: collections.Counter[str] = collections.Counter()
     allocations = 0
     function = callee = ""
     is_call = False
@@ -76,6 +90,8 @@ def read_profile(text: str, functions: set[str], messages: int, callees: re.Patt
             is_call = True
             if function in functions and function not in ALLOCATORS and callee in ALLOCATORS:
                 allocations += int(value.split()[0])
+            if function in functions and LOCK.match(callee) and not PRIVATE_LOCKERS.match(function):
+                locks[function] += int(value.split()[0])
         elif line[:1].isdigit():
             if not is_call and function in functions:
                 instructions[function] += int(line.split()[1])
@@ -84,7 +100,8 @@ def read_profile(text: str, functions: set[str], messages: int, callees: re.Patt
             elif is_call and callee == DIGEST and function not in functions:
                 instructions[callee] -= int(line.split()[1])
             is_call = False
-    return Count({name: count / messages for name, count in instructions.items()}, allocations / messages)
+    return Count({name: count / messages for name, count in instructions.items()}, allocations / messages,
+                 {name: count / messages for name, count in locks.items()})
 
 
 def profiles_of(*command: object) -> tuple[str, list[str]]:
@@ -104,14 +121,23 @@ def count_path(program: pathlib.Path, functions: set[str], path: str) -> Count:
 
 def report(counts: dict[str, Count], recorded: dict[str, str], is_comparable: bool) -> bool:
     holds = True
-    print(f"{'path':28}{'instructions':>14}{'recorded':>10}{'mallocs':>9}")
+    print(f"{'path':28}{'instructions':>14}{'recorded':>10}{'mallocs':>9}{'locks':>8}")
     for path, count in counts.items():
         verdict = ""
-        if count.allocations > ALLOCATIONS_MAX:
+        is_flood = path not in (SINGLE_FEW, SINGLE_MANY)
+        if is_flood and count.allocations > ALLOCATIONS_MAX:
             verdict = "  FAILED: it allocates"
+        elif is_flood and count.locks() > LOCKS_MAX:
+            verdict = "  FAILED: it locks in " + max(count.locks_by_function, key=count.locks_by_function.__getitem__)
         elif is_comparable and count.total() > float(recorded.get(path, 0)) * RISE_MAX:
             verdict = "  FAILED: more than 3 % above the record"
-        print(f"{path:28}{count.total():14.1f}{recorded.get(path, '-'):>10}{count.allocations:9.3f}{verdict}")
+        print(f"{path:28}{count.total():14.1f}{recorded.get(path, '-'):>10}{count.allocations:9.3f}"
+              f"{count.locks():8.3f}{verdict}")
+        holds = holds and not verdict
+    if SINGLE_FEW in counts and SINGLE_MANY in counts:
+        ratio = counts[SINGLE_MANY].total() / counts[SINGLE_FEW].total()
+        verdict = f"  FAILED: more than {SINGLE_RATIO_MAX}" if ratio > SINGLE_RATIO_MAX else ""
+        print(f"A single message among 64 dispatchers over 2: {ratio:.2f}{verdict}")
         holds = holds and not verdict
     return holds
 
@@ -136,6 +162,8 @@ def main() -> int:
         for cost, name in sorted(((cost, name) for name, cost in count.by_function.items()), reverse=True):
             if cost >= 1:
                 print(f"{cost:10.1f}  {name}")
+        for name, locks in count.locks_by_function.items():
+            print(f"{locks:10.3f}  locks in {name}")
     recorded = dict(line.split("\t") for line in RECORDED.read_text().splitlines())
     if options.record:
         recorded |= {"toolchain": toolchain(program)} | {path: f"{count.total():.1f}" for path, count in counts.items()}

@@ -12,14 +12,27 @@
 #include <troupe/troupe.h>
 
 #define PATHS_BURST 1000u /* Messages in each millisecond. */
-#define PATHS_WARM_BURSTS 40u
 #define PATHS_BURSTS 40u
+#define PATHS_SIZE 32u
+#define PATHS_SIZE_MAX 16384u
+#define PATHS_SLOW_TOPICS 50u
+#define PATHS_SLOW_MEMORY ((size_t)32 * 1024 * 1024)
 #define PATHS_RECEIVERS_MAX 16u
 #define PATHS_ENTITIES 1000u
 #define PATHS_PATIENCE_MS 10000u
 #define MUST(call) paths_must((call), #call)
 
-typedef enum path_way { WAY_TELL, WAY_ASK, WAY_PUBLISH, WAY_PORT, WAY_ENTITY } path_way_t;
+typedef enum path_way {
+    WAY_TELL,
+    WAY_ASK,
+    WAY_PUBLISH,
+    WAY_JOB,
+    WAY_ENTITY,
+    WAY_PORT, /* By name, to an inbox. From here on, the main thread sends. */
+    WAY_PORT_NAMES,
+    WAY_PORT_HANDLES,
+    WAY_PORT_TELL,
+} path_way_t;
 
 typedef struct path {
     const char *name;
@@ -28,24 +41,42 @@ typedef struct path {
     uint32_t dispatcher;  /* Of the first receiver. */
     uint32_t receivers;   /* Each has its own topic. They are sent to in turn. */
     uint32_t dispatchers; /* That the receivers are spread over. */
+    uint32_t bursts;      /* That are counted, after as many to warm up. */
+    /* 0 selects the default of each of these. */
+    uint32_t burst;
+    uint32_t size;
+    uint32_t node_dispatchers;
+    bool has_slow_neighbour; /* An unrelated subscriber of many topics limits its publisher. */
 } path_t;
 
 static const path_t paths[] = {
-    {"tell", WAY_TELL, 0, 0, 1, 1},
-    {"tell-across", WAY_TELL, 0, 1, 1, 1},
-    {"ask", WAY_ASK, 0, 0, 1, 1},
-    {"publish", WAY_PUBLISH, 0, 1, 1, 1},
-    {"remote-publish", WAY_PUBLISH, 1, 0, 1, 1},
-    {"remote-publish-16-topics", WAY_PUBLISH, 1, 0, 16, 1},
-    {"remote-tell", WAY_TELL, 1, 0, 1, 1},
-    {"remote-tell-16-actors", WAY_TELL, 1, 0, 16, 1},
-    {"remote-tell-16-dispatchers", WAY_TELL, 1, 0, 16, 16},
-    {"port-to-inbox", WAY_PORT, 1, 0, 1, 1},
-    {"entity", WAY_ENTITY, 0, 0, 0, 1},
+    {"tell", WAY_TELL, 0, 0, 1, 1, .bursts = PATHS_BURSTS},
+    {"tell-across", WAY_TELL, 0, 1, 1, 1, .bursts = PATHS_BURSTS},
+    {"ask", WAY_ASK, 0, 0, 1, 1, .bursts = PATHS_BURSTS},
+    {"publish", WAY_PUBLISH, 0, 1, 1, 1, .bursts = PATHS_BURSTS},
+    {"remote-publish", WAY_PUBLISH, 1, 0, 1, 1, .bursts = PATHS_BURSTS},
+    {"remote-publish-16-topics", WAY_PUBLISH, 1, 0, 16, 1, .bursts = PATHS_BURSTS},
+    {"remote-tell", WAY_TELL, 1, 0, 1, 1, .bursts = PATHS_BURSTS},
+    {"remote-tell-16-actors", WAY_TELL, 1, 0, 16, 1, .bursts = PATHS_BURSTS},
+    {"remote-tell-16-dispatchers", WAY_TELL, 1, 0, 16, 16, .bursts = PATHS_BURSTS},
+    {"port-to-inbox", WAY_PORT, 1, 0, 1, 1, .bursts = PATHS_BURSTS},
+    {"entity", WAY_ENTITY, 0, 0, 0, 1, .bursts = PATHS_BURSTS},
+    {"publish-beside-slow", WAY_PUBLISH, 0, 1, 1, 1, .bursts = 5, .has_slow_neighbour = true},
+    {"tell-beside-slow", WAY_TELL, 0, 0, 16, 1, .bursts = 5, .has_slow_neighbour = true},
+    {"port-beside-slow", WAY_PORT_NAMES, 0, 0, 16, 1, .bursts = 5, .has_slow_neighbour = true},
+    {"port-16-handles", WAY_PORT_HANDLES, 0, 0, 16, 1, .bursts = 5},
+    {"port-tell-1-kib", WAY_PORT_TELL, 0, 0, 1, 1, .bursts = 5, .size = 1024},
+    {"publish-4-kib", WAY_PUBLISH, 0, 1, 1, 1, .bursts = 5, .size = 4096},
+    {"publish-16-kib", WAY_PUBLISH, 0, 1, 1, 1, .bursts = 2, .size = PATHS_SIZE_MAX},
+    {"remote-job", WAY_JOB, 1, 0, 1, 1, .bursts = 40, .burst = 500},
+    {"single-among-2", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1},
+    {"single-among-64", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1, .node_dispatchers = 64},
 };
 
 static struct {
     const path_t *path;
+    uint32_t burst;
+    uint32_t size;
     troupe_sim_t *sim;
     troupe_ref_t sender;
     troupe_ref_t receivers[PATHS_RECEIVERS_MAX];
@@ -54,10 +85,11 @@ static struct {
     char keys[PATHS_ENTITIES][8];
     troupe_port_t *port;
     troupe_inbox_t *inbox;
+    troupe_inbox_t *slow_inbox;
     uint64_t received;
 } run;
 
-static const uint64_t body[4];
+static const uint8_t body[PATHS_SIZE_MAX];
 
 static void paths_must(troupe_err_t err, const char *call)
 {
@@ -79,10 +111,14 @@ static troupe_topic_t paths_topic(uint32_t node, uint32_t index)
 
 static troupe_err_t receiver_init(troupe_actor_t *self, void *state, const void *args)
 {
+    const path_way_t way = run.path->way;
+    const troupe_subscribe_options_t group = {sizeof(group), .group = "g", .group_size = 1};
     (void)state;
-    return run.path->way == WAY_PUBLISH
-               ? troupe_subscribe(self, *(const troupe_topic_t *)args, NULL)
-               : TROUPE_OK;
+    if (way == WAY_PUBLISH || way == WAY_JOB || way == WAY_PORT_NAMES || way == WAY_PORT_HANDLES) {
+        return troupe_subscribe(self, *(const troupe_topic_t *)args,
+                                way == WAY_JOB ? &group : NULL);
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
@@ -90,7 +126,7 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
 {
     (void)state;
     if (run.path->way == WAY_ASK) {
-        return troupe_reply(self, TROUPE_TYPE_BYTES, body, sizeof(body));
+        return troupe_reply(self, TROUPE_TYPE_BYTES, body, run.size);
     }
     run.received += message->type.id == TROUPE_TYPE_BYTES.id;
     return TROUPE_OK;
@@ -102,9 +138,9 @@ static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const tro
     (void)state;
     (void)context;
     MUST(reply->error);
-    return ++run.received % PATHS_BURST == 0
+    return ++run.received % run.burst == 0
                ? TROUPE_OK
-               : troupe_ask(self, run.receivers[0], TROUPE_TYPE_BYTES, body, sizeof(body),
+               : troupe_ask(self, run.receivers[0], TROUPE_TYPE_BYTES, body, run.size,
                             PATHS_PATIENCE_MS, sender_on_reply, NULL);
 }
 
@@ -112,23 +148,26 @@ static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const tro
 static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
+    static const troupe_publish_options_t job = {sizeof(job), .to = TROUPE_TO_GROUPS};
     const path_t *path = run.path;
     (void)state;
     (void)message;
     if (path->way == WAY_ASK) {
-        return troupe_ask(self, run.receivers[0], TROUPE_TYPE_BYTES, body, sizeof(body),
+        return troupe_ask(self, run.receivers[0], TROUPE_TYPE_BYTES, body, run.size,
                           PATHS_PATIENCE_MS, sender_on_reply, NULL);
     }
-    for (uint32_t i = 0; i < PATHS_BURST; i++) {
+    for (uint32_t i = 0; i < run.burst; i++) {
         if (path->way == WAY_ENTITY) {
             MUST(troupe_entity_tell(self, troupe_entity(run.kind, run.keys[i % PATHS_ENTITIES]),
-                                    TROUPE_TYPE_BYTES, body, sizeof(body)));
+                                    TROUPE_TYPE_BYTES, body, run.size));
         } else if (path->way == WAY_TELL) {
             MUST(troupe_tell(self, run.receivers[i % path->receivers], TROUPE_TYPE_BYTES, body,
-                             sizeof(body)));
+                             run.size));
+        } else if (path->way == WAY_JOB) {
+            MUST(troupe_publish_with(self, run.topics[0], &job, TROUPE_TYPE_BYTES, body, run.size));
         } else {
             MUST(troupe_publish(self, run.topics[i % path->receivers], TROUPE_TYPE_BYTES, body,
-                                sizeof(body)));
+                                run.size));
         }
     }
     return TROUPE_OK;
@@ -145,6 +184,12 @@ static void paths_configure(uint32_t index, troupe_node_options_t *options, void
 {
     (void)user;
     options->dispatchers = index == 1 && run.path->dispatchers > 1 ? run.path->dispatchers : 2;
+    if (run.path->node_dispatchers != 0) {
+        options->dispatchers = run.path->node_dispatchers;
+    }
+    if (run.path->has_slow_neighbour) {
+        options->memory_size_max = PATHS_SLOW_MEMORY; /* So that its inbox is soon full. */
+    }
     options->log_level = TROUPE_LOG_ERROR;
 }
 
@@ -164,6 +209,18 @@ static void paths_spawn_receiver(uint32_t index)
         MUST(troupe_node_spawn(troupe_sim_node(run.sim, path->node), &receiver_behavior, &options,
                                &run.receivers[index]));
     }
+}
+
+/* Publishes to an inbox that nobody reads, until flow control refuses that for a while. */
+static void paths_fill_slow_inbox(void)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; err == TROUPE_OK; i++) {
+        char name[16];
+        (void)snprintf(name, sizeof(name), "slow.%u", i % PATHS_SLOW_TOPICS);
+        err = troupe_port_publish(run.port, name, TROUPE_TYPE_BYTES, body, 1024, 100);
+    }
+    MUST(err == TROUPE_EFULL ? TROUPE_OK : err);
 }
 
 static void paths_set_up(void)
@@ -192,6 +249,11 @@ static void paths_set_up(void)
         }
     }
     troupe_sim_sleep(run.sim, 3000);
+    if (run.path->has_slow_neighbour) {
+        MUST(troupe_inbox_open(node, NULL, &run.slow_inbox));
+        MUST(troupe_inbox_subscribe_pattern(run.slow_inbox, "slow.>", NULL));
+        paths_fill_slow_inbox();
+    }
 }
 
 static void paths_read_inbox(void)
@@ -203,16 +265,31 @@ static void paths_read_inbox(void)
     run.received += len;
 }
 
-static void paths_send(uint32_t bursts)
+static troupe_err_t paths_send_by_port(uint32_t receiver)
 {
-    for (uint32_t burst = 0; burst < bursts; burst++) {
-        const uint64_t expected = run.received + PATHS_BURST;
+    const char name[] = {'t', (char)('a' + receiver), '\0'};
+    if (run.path->way == WAY_PORT_TELL) {
+        return troupe_port_tell(run.port, run.receivers[receiver], troupe_ref_none(),
+                                TROUPE_TYPE_BYTES, body, run.size, PATHS_PATIENCE_MS);
+    }
+    if (run.path->way == WAY_PORT_HANDLES) {
+        return troupe_port_publish_with(run.port, run.topics[receiver], NULL, TROUPE_TYPE_BYTES,
+                                        body, run.size, PATHS_PATIENCE_MS);
+    }
+    return troupe_port_publish(run.port, name, TROUPE_TYPE_BYTES, body, run.size,
+                               PATHS_PATIENCE_MS);
+}
+
+static void paths_send(void)
+{
+    const bool is_by_port = run.path->way >= WAY_PORT;
+    for (uint32_t burst = 0; burst < run.path->bursts; burst++) {
+        const uint64_t expected = run.received + run.burst;
         const uint64_t end_ms = troupe_sim_now_ms(run.sim) + PATHS_PATIENCE_MS;
-        for (uint32_t i = 0; i < PATHS_BURST && run.inbox != NULL; i++) {
-            MUST(troupe_port_publish(run.port, "ta", TROUPE_TYPE_BYTES, body, sizeof(body),
-                                     PATHS_PATIENCE_MS));
+        for (uint32_t i = 0; i < run.burst && is_by_port; i++) {
+            MUST(paths_send_by_port(i % run.path->receivers));
         }
-        if (run.inbox == NULL) {
+        if (!is_by_port) {
             MUST(troupe_port_tell(run.port, run.sender, troupe_ref_none(), TROUPE_TYPE_TEXT, "", 0,
                                   PATHS_PATIENCE_MS));
         }
@@ -253,11 +330,19 @@ int main(int argc, char **argv)
     if (run.path == NULL) {
         return argc == 1 ? 0 : 2;
     }
+    run.burst = run.path->burst != 0 ? run.path->burst : PATHS_BURST;
+    run.size = run.path->size != 0 ? run.path->size : PATHS_SIZE;
     paths_set_up();
-    paths_send(PATHS_WARM_BURSTS);
+    paths_send();
     count_begin();
-    paths_send(PATHS_BURSTS);
+    paths_send();
     count_end();
+    if (run.slow_inbox != NULL &&
+        troupe_port_publish(run.port, "slow.0", TROUPE_TYPE_BYTES, body, 1, 0) != TROUPE_EFULL) {
+        (void)fprintf(stderr, "the slow neighbour has not limited its publisher\n");
+        return 1;
+    }
+    troupe_inbox_close(&run.slow_inbox);
     troupe_inbox_close(&run.inbox);
     troupe_port_close(&run.port);
     troupe_sim_destroy(&run.sim);
