@@ -51,7 +51,7 @@ static troupe_node_t *start_node(const char *seed, bool is_direct)
 
 static void *read_letters(void *inbox)
 {
-    for (uint32_t i = 0; i < 2 * SERIES_LEN; i++) {
+    for (;;) {
         troupe_letter_t *letter = NULL;
         MUST(troupe_inbox_receive(inbox, WAIT_MS, &letter));
         troupe_letter_free(&letter);
@@ -84,19 +84,24 @@ int main(int argc, char **argv)
         return EXIT_FAILURE;
     }
     troupe_node_t *receiver = start_node(NULL, is_direct);
+    troupe_inbox_t *inbox = NULL;
+    MUST(troupe_inbox_open(receiver, NULL, &inbox));
+    MUST(troupe_inbox_subscribe(inbox, "alarms", NULL));
+    MUST(troupe_inbox_subscribe(inbox, "ticks", NULL));
     troupe_node_t *sender = start_node(troupe_node_address(receiver), is_direct);
     troupe_topic_options_t options = TROUPE_TOPIC_OPTIONS_INIT;
     options.priority = true;
     troupe_topic_t topic;
-    troupe_inbox_t *inbox = NULL;
     troupe_port_t *port = NULL;
     pthread_t reader;
     MUST(troupe_topic_open(sender, "alarms", strlen("alarms"), &options, &topic));
-    MUST(troupe_inbox_open(receiver, NULL, &inbox));
-    MUST(troupe_inbox_subscribe(inbox, "ticks", NULL));
-    MUST(troupe_inbox_subscribe(inbox, "alarms", NULL));
     MUST(troupe_port_open(sender, &port));
     MUST(pthread_create(&reader, NULL, read_letters, inbox) == 0 ? TROUPE_OK : TROUPE_ESYSTEM);
+    while (atomic_load(&received) ==
+           0) { /* On a busy machine, a node may be up before it knows the subscribers. */
+        MUST(troupe_port_publish(port, "ticks", TROUPE_TYPE_BYTES, "", 0, WAIT_MS));
+        (void)usleep(10 * PAUSE_US);
+    }
     publish_series(port, "ticks");
     publish_series(port, "alarms");
     _exit(EXIT_SUCCESS); /* An orderly stop would only take time. */
