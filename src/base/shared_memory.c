@@ -13,6 +13,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/cancel.h"
+
 #ifndef F_SEAL_FUTURE_WRITE
 #define F_SEAL_FUTURE_WRITE 0x0010
 #endif
@@ -22,6 +24,7 @@
 
 void *trp_shared_memory_create(size_t size, int *ret_fd)
 {
+    TRP_DEFER_CANCEL();
     const size_t file_size = size + TRP_SHARED_MEMORY_TAIL_MAX;
     struct rlimit limit;
     if (getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur < file_size) {
@@ -53,6 +56,7 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
 
 void trp_shared_memory_destroy(void *bytes, size_t size, int fd)
 {
+    TRP_DEFER_CANCEL();
     const size_t page = (size_t)getpagesize();
     (void)munmap((char *)bytes + TRP_SHARED_MEMORY_PRIVATE_SIZE - page, page + size);
     (void)close(fd);

@@ -31,6 +31,11 @@ static void entities_arrive(trp_dispatcher_t *d, trp_message_t *message)
 {
     trp_local_t *local = trp_local_of(d);
     bool is_local = message->type == local->entities->local_type.id;
+    if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0) &&
+        !trp_envelope_make_writable(message)) {
+        trp_drop(d, message, TROUPE_DROP_OVERLOAD);
+        return;
+    }
     if (!is_local &&
         (message->type != local->entities->wire_type.id || message->sender == 0 ||
          !trp_envelope_is_valid(trp_view_make(trp_envelope_bytes(message), message->size)))) {

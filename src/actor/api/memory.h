@@ -209,6 +209,10 @@ trp_body_t *trp_body_with_headers(trp_depot_t *depot, uint16_t type, trp_view_t 
 /* The same for more than TRP_POOL_BLOCK_MAX bytes that are stored elsewhere. They still count towards the ceiling.
  * `data` gets `own_size` bytes for use by `release`. Also NULL while the node has a backlog: copy the bytes then. */
 trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size);
+/* The same for `size` bytes of another process's shared memory (base/shared_memory.h), followed by `tail`. */
+trp_body_t *trp_body_map(trp_depot_t *depot, int loan, size_t offset, size_t size, trp_view_t tail);
+/* Whether the bytes are such memory. Then not even the body's only holder can write to them. */
+bool trp_body_is_mapped(trp_body_t *body);
 /* A body that refers to the first `size` bytes of `whole`, and has a copy of the headers. NULL at the ceiling. */
 trp_body_t *trp_body_slice(trp_body_t *whole, uint16_t type, size_t size, trp_view_t headers);
 /* A body with a copy of a user message's bytes. NULL at the ceiling. */

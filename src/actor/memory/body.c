@@ -79,6 +79,33 @@ trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t o
     return body;
 }
 
+static void body_unmap(void *context)
+{
+    const trp_view_t *mapping = context;
+    trp_shared_memory_unmap(mapping->data, mapping->size);
+}
+
+trp_body_t *trp_body_map(trp_depot_t *depot, int loan, size_t offset, size_t size, trp_view_t tail)
+{
+    trp_view_t mapping = {trp_shared_memory_map(loan, offset + size, tail),
+                          offset + size + tail.size};
+    if (mapping.data == NULL) {
+        return NULL;
+    }
+    trp_shared_block_reclaim(
+        depot); /* Or blocks that this node has lent could look like a backlog. */
+    trp_body_t *body = trp_body_new_external(
+        depot, trp_view_make(mapping.data + offset, size + tail.size), sizeof(mapping));
+    if (body == NULL) {
+        body_unmap(&mapping);
+        return NULL;
+    }
+    memcpy(body->data, &mapping, sizeof(mapping));
+    body->release = body_unmap;
+    body->release_context = body->data;
+    return body;
+}
+
 static void body_release_whole(void *whole)
 {
     trp_body_unref(whole);
@@ -104,6 +131,11 @@ trp_body_t *trp_body_slice(trp_body_t *whole, uint16_t type, size_t size, trp_vi
 static trp_body_t *body_whole(trp_body_t *body)
 {
     return body->release == body_release_whole ? body->release_context : body;
+}
+
+bool trp_body_is_mapped(trp_body_t *body)
+{
+    return body_whole(body)->release == body_unmap;
 }
 
 bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)

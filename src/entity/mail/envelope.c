@@ -53,6 +53,23 @@ trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_
     return message;
 }
 
+bool trp_envelope_make_writable(trp_message_t *message)
+{
+    trp_body_t *mapped = trp_message_body(message);
+    if (!trp_body_is_mapped(mapped)) {
+        return true;
+    }
+    trp_body_t *copy =
+        trp_body_copy(mapped->depot, mapped->type, trp_body_bytes(mapped), mapped->size);
+    if (copy == NULL) {
+        return false;
+    }
+    message->size = trp_body_weight(copy);
+    memcpy(trp_message_payload(message), &copy, sizeof(trp_body_t *));
+    trp_body_unref(mapped);
+    return true;
+}
+
 /* ---- types on the wire ----------------------------------------------------------------------- */
 
 /* Versions of a contract's message may differ, as far as its decoder allows. Other types must have the same version. */

@@ -85,6 +85,9 @@ static inline trp_envelope_view_t trp_envelope_view(trp_message_t *message)
 /* Makes a local envelope one for another node. False: it was dropped. */
 bool trp_envelope_export(trp_local_t *local, trp_envelope_view_t *envelope);
 
+/* Copies a shared body that cannot be written. False: no memory. */
+bool trp_envelope_make_writable(trp_message_t *message);
+
 /* Sets the view's type to this node's id, or to 0 if the type is unknown. The bytes stay as they are. */
 void trp_envelope_import(trp_local_t *local, trp_envelope_view_t *envelope);
 

@@ -3,6 +3,7 @@
 
 /* Large bodies between whole nodes: with headers, and in shared memory. */
 
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +19,7 @@
 #include "base/memory.h"
 #include "base/shared_memory.h"
 #include "net/link/link.h"
+#include "net/link/state.h"
 #include "node/node_private.h"
 #include "support/check.h"
 
@@ -305,6 +307,86 @@ static void a_body_does_not_change_after_its_readers_node_has_stopped(void)
     finish();
 }
 
+/* ---- bodies that cannot be taken as they are ------------------------------------------------- */
+
+/* Returns the bodies of the writer that the reader's link remembers. */
+static size_t remembered(const party_t *reader)
+{
+    trp_link_t *link = trp_node_of(reader->node)->link;
+    trp_thread_lock_begin(&link->thread_lock);
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, troupe_node_uid(writer.node));
+    const size_t len = trp_table_len(&peer->bulk_in.table);
+    trp_peer_unref(&peer);
+    trp_thread_lock_end(&link->thread_lock);
+    trp_waker_wake(link->work_queue.waker);
+    return len;
+}
+
+static bool forgets_all_but_the_last(party_t *reader)
+{
+    publish(0, 70000, 0);
+    (void)consume(reader, 0, 70000, 0);
+    return remembered(reader) == 1;
+}
+
+/* The reader confirms such a body at its first chunk, so later offers overtake the other chunks. */
+static void a_body_that_is_too_large_for_the_reader_leaves_nothing_behind(void)
+{
+    begin(true, 512 * MIB);
+    add_reader(&readers[0], true, 32 * MIB);
+    for (uint32_t round = 0; round < 10; round++) {
+        publish(0, 20 * MIB, 0);
+        for (uint32_t n = 0; n < 8; n++) {
+            publish(n, 70000, 0);
+            (void)consume(&readers[0], n, 70000, 0);
+        }
+    }
+    CHECK_EVENTUALLY(forgets_all_but_the_last(&readers[0]), WAIT_MS);
+    finish();
+}
+
+static _Atomic uint32_t entity_mail_len;
+
+static troupe_err_t count_mail(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    atomic_fetch_add(&entity_mail_len,
+                     message->size == 70000 && memcmp(message->body, pattern, 70000) == 0);
+    return TROUPE_OK;
+}
+
+/* A node writes into the envelopes that it returns or passes on. */
+static void large_mail_follows_entities_from_a_node_that_leaves(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "sink", .receive = count_mail};
+    troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
+    troupe_kind_t *kind = NULL;
+    uint32_t sent = 0;
+    options.name = "sink";
+    options.behavior = &behavior;
+    begin(true, 0);
+    REQUIRE_OK(troupe_kind_offer(writer.node, &options, &kind));
+    for (uint32_t i = 0; i < READERS_MAX; i++) {
+        add_reader(&readers[i], true, 0);
+        REQUIRE_OK(troupe_kind_offer(readers[i].node, &options, NULL));
+    }
+    for (uint32_t i = 0; i < READERS_MAX; i++) {
+        for (uint32_t n = 0; n < 1000; n++, sent++) {
+            char key[16];
+            (void)snprintf(key, sizeof(key), "k%u", n % 50);
+            REQUIRE_OK(troupe_inbox_entity_tell(writer.inbox, troupe_entity(kind, key), writer.type,
+                                                pattern, 70000, WAIT_MS));
+            if (n == 300) {
+                REQUIRE_OK(troupe_node_leave(readers[i].node));
+            }
+        }
+        CHECK_EVENTUALLY(atomic_load(&entity_mail_len) == sent, WAIT_MS);
+    }
+    finish();
+}
+
 /* ---- the system ------------------------------------------------------------------------------ */
 
 static void a_loan_lasts_until_its_last_holder_is_killed_and_cannot_be_written(void)
@@ -352,6 +434,26 @@ static void a_forked_child_that_releases_a_body_leaves_the_parents_reference(voi
     finish();
 }
 
+static void *publish_while_cancelled(void *has_returned)
+{
+    (void)pthread_cancel(pthread_self());
+    *(bool *)has_returned =
+        troupe_port_publish(port, "frames", writer.type, pattern, MIB, 0) == TROUPE_OK;
+    return NULL;
+}
+
+static void a_thread_is_not_cancelled_while_it_makes_shared_memory(void)
+{
+    bool has_returned = false;
+    pthread_t thread;
+    begin(true, 0);
+    add_reader(&readers[0], true, 0);
+    REQUIRE(pthread_create(&thread, NULL, publish_while_cancelled, &has_returned) == 0);
+    REQUIRE(pthread_join(thread, NULL) == 0 && has_returned);
+    CHECK(consume(&readers[0], 0, MIB, 0));
+    finish();
+}
+
 static void a_writer_that_may_make_no_large_file_sends_chunks(void)
 {
     struct rlimit before;
@@ -393,6 +495,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(kept_bodies_take_a_bounded_number_of_descriptors),
     CHECK_CASE(a_body_does_not_change_after_its_readers_node_has_stopped),
     CHECK_CASE(a_forked_child_that_releases_a_body_leaves_the_parents_reference),
+    CHECK_CASE(a_body_that_is_too_large_for_the_reader_leaves_nothing_behind),
+    CHECK_CASE(large_mail_follows_entities_from_a_node_that_leaves),
+    CHECK_CASE(a_thread_is_not_cancelled_while_it_makes_shared_memory),
     CHECK_CASE(a_writer_that_may_make_no_large_file_sends_chunks),
     CHECK_CASE(a_reader_of_another_user_gets_chunks),
 };

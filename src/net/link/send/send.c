@@ -271,7 +271,7 @@ static void send_set_deadline(const trp_outbox_t *outbox, const trp_out_t *out,
     }
 }
 
-/* A shared body's headers follow its bytes and are sent with them. The token carries their size. */
+/* A shared body's headers are sent after its bytes. The token carries their size. */
 static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
                              trp_envelope_t *envelope, send_bytes_t *bytes)
 {

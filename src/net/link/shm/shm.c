@@ -5,6 +5,7 @@
 
 #include "net/link/shm/shm.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -42,6 +43,7 @@ struct trp_shm {
     trp_watch_t watch;
     trp_list_t pending;
     uint32_t pending_len;
+    bool lacked_descriptors; /* A connection may still wait to be accepted. */
     uint8_t tail[TRP_SHARED_MEMORY_TAIL_MAX];
 };
 
@@ -172,9 +174,22 @@ static bool shm_receive(trp_shm_t *shm, int fd, shm_head_t *ret_head, trp_shm_ev
 
 /* ---- opening a socket ------------------------------------------------------------------------ */
 
+/* The listener is edge-triggered, so that a lack of descriptors causes no busy loop. EPOLL_CTL_MOD reports it again. */
+static bool shm_watch_listener(const trp_shm_t *shm, int operation)
+{
+    struct epoll_event event = {.events = EPOLLIN | EPOLLET};
+    return epoll_ctl(shm->ready_fd, operation, shm->listener, &event) == 0;
+}
+
 void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
 {
-    const int fd = link->shm != NULL && peer->session.shm_out == NULL ? shm_new_fd() : -1;
+    if (link->shm == NULL) {
+        return;
+    }
+    if (link->shm->lacked_descriptors) {
+        link->shm->lacked_descriptors = !shm_watch_listener(link->shm, EPOLL_CTL_MOD);
+    }
+    const int fd = peer->session.shm_out == NULL ? shm_new_fd() : -1;
     if (fd < 0) {
         return;
     }
@@ -198,25 +213,21 @@ void trp_shm_connect(trp_link_t *link, trp_peer_t *peer)
     }
 }
 
-/* The listener is edge-triggered, so that a lack of descriptors causes no busy loop. */
-static bool shm_accept(trp_link_t *link)
+static void shm_accept(trp_link_t *link)
 {
     trp_shm_t *shm = link->shm;
     const int fd = accept4(shm->listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
-    trp_shm_socket_t *socket = fd >= 0 ? shm_add_socket(shm, fd) : NULL;
+    if (fd < 0) {
+        shm->lacked_descriptors = errno != EAGAIN;
+        return;
+    }
+    trp_shm_socket_t *socket = shm_add_socket(shm, fd);
     if (socket != NULL) {
         trp_list_push_back(&shm->pending, &socket->link);
         shm->pending_len++;
         shm_limit_pending(link, SHM_PENDING_MAX);
     }
-    return fd >= 0;
-}
-
-static troupe_err_t shm_watch_listener(const trp_shm_t *shm, int operation)
-{
-    struct epoll_event event = {.events = EPOLLIN | EPOLLET};
-    return epoll_ctl(shm->ready_fd, operation, shm->listener, &event) == 0 ? TROUPE_OK
-                                                                           : TROUPE_ESYSTEM;
+    (void)shm_watch_listener(shm, EPOLL_CTL_MOD); /* More may be waiting. */
 }
 
 static bool shm_on_open(trp_link_t *link, trp_shm_socket_t *socket, const shm_head_t *head)
@@ -268,9 +279,7 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
     }
     trp_shm_socket_t *socket = ready.data.ptr;
     if (socket == NULL) {
-        if (shm_accept(link)) {
-            (void)shm_watch_listener(link->shm, EPOLL_CTL_MOD); /* More may be waiting. */
-        }
+        shm_accept(link);
         return false;
     }
     shm_head_t head = {0};
@@ -306,40 +315,16 @@ bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_ou
     if (loan < 0) {
         return false;
     }
+    /* An offer can overtake chunks of finished bodies, and the receiver must still know those bodies then. */
+    const bool may_forget = peer->session.bulk_sent == peer->session.bulk_released;
     const shm_head_t offer = {.kind = TRP_SHM_OFFER,
                               .id = chunk->bulk_id,
                               .size = out->body->size,
-                              .floor = chunk->floor,
+                              .floor = may_forget ? chunk->floor : 0,
                               .offset = offset};
     const bool is_sent = shm_send(peer->session.shm_out, offer, out->tail, loan);
     (void)close(loan);
     return is_sent;
-}
-
-static void shm_unmap(void *context)
-{
-    const trp_view_t *mapping = context;
-    trp_shared_memory_unmap(mapping->data, mapping->size);
-}
-
-trp_body_t *trp_shm_map(trp_link_t *link, const trp_shm_event_t *offer)
-{
-    const size_t size = (size_t)(offer->offset + offer->chunk.size);
-    trp_view_t mapping = {trp_shared_memory_map(offer->loan, size - offer->tail.size, offer->tail),
-                          size};
-    if (mapping.data == NULL) {
-        return NULL;
-    }
-    const trp_view_t bytes = trp_view_make(mapping.data + offer->offset, (size_t)offer->chunk.size);
-    trp_body_t *body = trp_body_new_external(link->budget.depot, bytes, sizeof(mapping));
-    if (body == NULL) {
-        shm_unmap(&mapping);
-        return NULL;
-    }
-    memcpy(body->data, &mapping, sizeof(mapping));
-    body->release = shm_unmap;
-    body->release_context = body->data;
-    return body;
 }
 
 void trp_shm_answer(trp_link_t *link, const trp_shm_event_t *offer, bool is_taken)
@@ -373,8 +358,7 @@ static bool shm_listen(trp_link_t *link, trp_shm_t *shm)
     shm->listener = shm_new_fd();
     return shm->ready_fd >= 0 && shm->listener >= 0 && trp_shared_memory_works() &&
            bind(shm->listener, (struct sockaddr *)&address, size) == 0 &&
-           listen(shm->listener, SHM_PENDING_MAX) == 0 &&
-           shm_watch_listener(shm, EPOLL_CTL_ADD) == TROUPE_OK &&
+           listen(shm->listener, SHM_PENDING_MAX) == 0 && shm_watch_listener(shm, EPOLL_CTL_ADD) &&
            trp_watch_add_fd(link, shm->ready_fd, &shm->watch) == TROUPE_OK;
 }
 

@@ -51,8 +51,6 @@ bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_ou
 
 /* Reads one ready socket. Returns false if that yields no event. Each OFFER needs a call of trp_shm_answer. */
 bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event);
-/* Returns the offered body, with its tail, or NULL. */
-trp_body_t *trp_shm_map(trp_link_t *link, const trp_shm_event_t *offer);
 void trp_shm_answer(trp_link_t *link, const trp_shm_event_t *offer, bool is_taken);
 
 #endif
