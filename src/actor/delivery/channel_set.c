@@ -70,8 +70,8 @@ void trp_channel_set_settle(trp_channel_set_t *channel_set)
     channel_set->unfenced_len = 0;
 }
 
-static TRP_NOINLINE bool channel_set_put_any(trp_channel_set_t *channel_set, uint32_t target_index,
-                                             trp_message_t *message)
+bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
+                         trp_message_t *message)
 {
     trp_channel_t *channel = channel_set->out[target_index];
     bool is_high = trp_channel_put(channel, message);
@@ -84,17 +84,6 @@ static TRP_NOINLINE bool channel_set_put_any(trp_channel_set_t *channel_set, uin
         channel_set_publish(channel_set, target_index);
     }
     return is_high;
-}
-
-bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
-                         trp_message_t *message)
-{
-    trp_channel_t *channel = channel_set->out[target_index];
-    if (TRP_LIKELY(trp_channel_may_chain(channel, message))) {
-        trp_channel_append(channel, message);
-        return false;
-    }
-    return channel_set_put_any(channel_set, target_index, message);
 }
 
 bool trp_channel_set_publish(trp_channel_set_t *channel_set)

@@ -71,16 +71,6 @@ static inline void publish_go(trp_pubsub_shard_t *shard, trp_route_cache_topic_t
                               const trp_publication_t *what)
 {
     trp_publish_pace(shard, topic, TROUPE_TO_SUBSCRIBERS, what->sender);
-    if (TRP_LIKELY(topic->flags == TRP_ROUTE_CACHE_HERE && topic->near_len == 0)) {
-        if (TRP_UNLIKELY(trp_fanout_plain(shard, topic, what).found == 0)) {
-            trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
-        }
-        return;
-    }
-    if (TRP_LIKELY(topic->flags == 0 && topic->near_len == 1)) {
-        trp_publish_near(shard, topic, topic->near[0], what);
-        return;
-    }
     trp_publish_all(shard, topic, what, TRP_SCOPE_ALL);
 }
 
