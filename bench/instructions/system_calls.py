@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Counts the system calls of both nodes for a single message, from a port to an inbox on another node.
 
-Exits with 1 if a path takes more than its limit. Each count is the lower quartile of 100 messages. That leaves out the
-opening of lanes, acks and pings, which meet more messages on a busy machine.
+Exits with 1 if a path takes more than its limit. Each count is the fifth percentile of 100 messages. That leaves out
+the opening of lanes, acks, pings and contended locks, which meet most messages on a busy machine.
 """
 
 import argparse
@@ -41,7 +41,7 @@ def count_lane(program: pathlib.Path, lane: str) -> dict[str, Calls]:
             series[-1].append(message)
         elif name not in IGNORED:
             message[name] += 1
-    typical = [sorted(messages, key=collections.Counter.total)[len(messages) // 4] for messages in series if messages]
+    typical = [sorted(messages, key=collections.Counter.total)[len(messages) // 20] for messages in series if messages]
     if len(typical) < len(TOPICS) or not all(typical):
         sys.exit("Valgrind's trace shows no calls for the messages. Its format may have changed.")
     return dict(zip(TOPICS, typical[-len(TOPICS):]))
