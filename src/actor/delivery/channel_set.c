@@ -211,7 +211,7 @@ static troupe_err_t channel_set_register(trp_channel_set_t *channel_set)
             err = trp_channel_set_connect(channel_set);
             uint32_t seen = atomic_load_explicit(&core->channel_sets_len, memory_order_relaxed);
             if (i >= seen) {
-                /* Release: pairs with the acquire in the dispatcher's drain. */
+                /* Release: pairs with the acquire of the threads that walk all channels. */
                 atomic_store_explicit(&core->channel_sets_len, i + 1, memory_order_release);
             }
         }
