@@ -221,7 +221,7 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
         loop_drain_waker(link);
         break;
     case TRP_WATCH_ROUTER:
-        break; /* Every round reads the ROUTER and the inbound direct lanes. */
+        break; /* The next round reads it. */
     case TRP_WATCH_LISTENER:
         trp_router_take_events(link);
         break;

@@ -8,6 +8,7 @@
 
 #include <openssl/ssl.h>
 
+#include "net/link/direct/direct.h"
 #include "net/link/direct/lane.h"
 #include "proxy.h"
 #include "scene.h"
@@ -540,6 +541,40 @@ static void a_priority_lane_that_is_cut_or_silent_loses_and_repeats_nothing(void
     finish();
 }
 
+/* Makes b look as if its dispatchers had just fallen behind. Returns whether a has heard that. */
+static bool withholds_acks(void)
+{
+    trp_peer_t *peer = enter(&b);
+    peer->session.control_ns = trp_clock_now();
+    b.end.link->now = peer->session.control_ns;
+    leave(&b, peer);
+    send_urgent();
+    peer = enter(&a);
+    const bool is_told = peer->session.keeps_control;
+    if (is_told) {
+        trp_direct_check(a.end.link, peer);
+        trp_direct_check(a.end.link, peer);
+    }
+    leave(&a, peer);
+    return is_told;
+}
+
+static void a_priority_lane_stays_while_the_peer_withholds_its_acks(void)
+{
+    start_urgent(false, TRP_LANE_ORDINARY);
+    REQUIRE(CHECK_WAIT(probe_urgent().is_used, PAIR_WAIT_MS));
+    trp_peer_t *peer = enter(&b);
+    atomic_fetch_add(&peer->control_held, TRP_LINK_WINDOW);
+    leave(&b, peer);
+    CHECK_EVENTUALLY(withholds_acks(), PAIR_WAIT_MS);
+    CHECK_EQ_U64(info().direct_fallbacks, 0);
+    peer = enter(&b);
+    atomic_fetch_sub(&peer->control_held, TRP_LINK_WINDOW);
+    leave(&b, peer);
+    await_urgent();
+    finish();
+}
+
 static void an_older_peer_is_not_asked_for_a_priority_lane(void)
 {
     start_urgent(false, TRP_LANE_ORDINARY);
@@ -567,6 +602,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(tls_changes_its_keys_on_a_long_lived_lane),
     CHECK_CASE(priority_publishes_pass_a_full_lane_on_their_own),
     CHECK_CASE(a_priority_lane_that_is_cut_or_silent_loses_and_repeats_nothing),
+    CHECK_CASE(a_priority_lane_stays_while_the_peer_withholds_its_acks),
     CHECK_CASE(an_older_peer_is_not_asked_for_a_priority_lane),
 };
 

@@ -104,7 +104,7 @@ static void the_padding_of_a_definition_is_zero(void)
     begin(TRP_LINK_CAP_DESCRIPTIONS);
     uint32_t conn = puppet_meet(&puppet, &node.end, NONCE, &nonce);
     CHECK_OK(stage_do(&node.stage, actor, act_fill, NULL));
-    const trp_link_ack_t all = {1, 0, puppet_hear(&puppet, TRP_FRAME_DATA).size, 0, false};
+    const trp_link_ack_t all = {1, 0, puppet_hear(&puppet, TRP_FRAME_DATA).size, 0, false, false};
     trp_wire_put_ack(ack, &all);
     CHECK_EQ_I64(zmq_send(puppet.conns[conn], ack, sizeof(ack), 0), sizeof(ack));
     CHECK_EVENTUALLY(stage_stats(&node.stage).user.in_flight == 0, PAIR_WAIT_MS);

@@ -114,15 +114,15 @@ static void only_a_slow_lap_ends_large_chunks(void)
 }
 
 /* The frames of that size that a peer without those capabilities sends for one ack. */
-static uint32_t frames_per_ack(uint64_t lacks, uint32_t size)
+static uint32_t frames_per_ack(uint64_t lacks, trp_lane_t lane, uint32_t size)
 {
-    static trp_link_t link;
+    static trp_link_t link = {.window = 65536};
     uint32_t len = 0;
     trp_peer_t *peer = trp_peer_new(&link, PEER, 1);
     REQUIRE(peer != NULL);
     trp_peer_set_capabilities(peer, TRP_LINK_CAPS & ~lacks);
     do {
-        trp_credit_took(&link, peer, size);
+        trp_credit_took(&link, peer, lane, size);
     } while (++len < 1000 && peer->session.frames_owed > 0);
     trp_peer_unref(&peer);
     return len;
@@ -131,9 +131,16 @@ static uint32_t frames_per_ack(uint64_t lacks, uint32_t size)
 /* An older peer delays its frames once 40 are unacknowledged. */
 static void only_small_frames_of_a_new_peer_get_rare_acks(void)
 {
-    CHECK_EQ_U64(frames_per_ack(0, TRP_LINK_SMALL_FRAME_SIZE), 256);
-    CHECK_EQ_U64(frames_per_ack(0, TRP_LINK_SMALL_FRAME_SIZE + 1), 32);
-    CHECK_EQ_U64(frames_per_ack(TRP_LINK_CAP_RARE_ACKS, TRP_LINK_SMALL_FRAME_SIZE), 32);
+    CHECK_EQ_U64(frames_per_ack(0, TRP_LANE_ORDINARY, TRP_LINK_SMALL_FRAME_SIZE), 256);
+    CHECK_EQ_U64(frames_per_ack(0, TRP_LANE_ORDINARY, TRP_LINK_SMALL_FRAME_SIZE + 1), 32);
+    CHECK_EQ_U64(
+        frames_per_ack(TRP_LINK_CAP_RARE_ACKS, TRP_LANE_ORDINARY, TRP_LINK_SMALL_FRAME_SIZE), 32);
+}
+
+/* Otherwise they would fill the peer's queue, and park its other senders. */
+static void control_frames_get_an_ack_at_a_quarter_of_the_window(void)
+{
+    CHECK_EQ_U64(frames_per_ack(0, TRP_LANE_CONTROL, 1000), 17);
 }
 
 /* The mark of a peer with that window, after a ping that has taken at least that long. */
@@ -166,6 +173,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_older_peer_gets_only_small_chunks),
     CHECK_CASE(only_a_slow_lap_ends_large_chunks),
     CHECK_CASE(only_small_frames_of_a_new_peer_get_rare_acks),
+    CHECK_CASE(control_frames_get_an_ack_at_a_quarter_of_the_window),
     CHECK_CASE(only_senders_to_a_near_peer_are_parked_at_half_its_window),
 };
 

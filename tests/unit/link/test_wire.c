@@ -129,7 +129,7 @@ static void a_standin_of_another_size_is_refused(void)
 static void acks_and_chunks_are_read_as_written(void)
 {
     uint8_t bytes[TRP_WIRE_CHUNK_SIZE];
-    const trp_link_ack_t ack = {1, 2, UINT64_MAX, 4, true};
+    const trp_link_ack_t ack = {1, 2, UINT64_MAX, 4, true, false};
     trp_link_ack_t read_ack = {0};
     trp_wire_put_ack(bytes, &ack);
     CHECK_OK(trp_wire_get_ack(trp_view_make(bytes, TRP_WIRE_ACK_SIZE), &read_ack));

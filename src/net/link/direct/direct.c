@@ -232,8 +232,9 @@ void trp_direct_check(trp_link_t *link, trp_peer_t *peer)
     }
     trp_direct_session_t *control = &peer->session.direct_control;
     const uint64_t before = control->awaited;
-    control->awaited =
-        control->is_used && peer->control.sent_weight > 0 ? peer->control.acked + 1 : 0;
+    const bool is_awaited =
+        control->is_used && peer->control.sent_weight > 0 && !peer->session.keeps_control;
+    control->awaited = is_awaited ? peer->control.acked + 1 : 0;
     if (before != 0 && before == control->awaited) {
         direct_fail(link, control->out, "the peer acknowledges nothing on it");
     }

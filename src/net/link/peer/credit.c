@@ -26,8 +26,6 @@
 #define CREDIT_CONTROL_MARK TRP_LINK_WINDOW
 /* Checks per stall timeout for a peer that gives no credit. */
 #define CREDIT_STALL_CHECKS 4u
-/* So many small frames restart the ack timer, so that a steady stream is acknowledged by its count alone. */
-#define CREDIT_STEADY_FRAMES (TRP_LINK_ACK_FRAMES / TRP_LINK_FRAME_WEIGHT)
 /* A lower mark would leave too few frames in flight. */
 #define CREDIT_NEAR_MARK_MIN (8u * TRP_LINK_BATCH_SIZE)
 
@@ -73,14 +71,19 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
     if (!credit_delays_control(link, peer)) {
         session->control_acked = peer->next_control;
     }
-    trp_link_ack_t ack = {peer->next_ordinary, session->control_acked, session->frame_bytes_acked,
-                          session->chunk_bytes_acked, peer->late.kept + peer->waiting.size > 0};
+    trp_link_ack_t ack = {peer->next_ordinary,
+                          session->control_acked,
+                          session->frame_bytes_acked,
+                          session->chunk_bytes_acked,
+                          peer->late.kept + peer->waiting.size > 0,
+                          session->control_acked != peer->next_control};
     uint8_t frame[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(frame, &ack);
     session->frames_owed = 0;
+    session->control_owed = 0;
     credit_send(peer, frame, sizeof(frame));
     if (session->frame_received > session->frame_bytes + atomic_load(&peer->due) ||
-        ack.keeps_bulk || session->control_acked != peer->next_control) {
+        ack.keeps_bulk || ack.keeps_control) {
         trp_credit_owe(link, peer);
     }
 }
@@ -128,21 +131,21 @@ void trp_credit_owe(trp_link_t *link, trp_peer_t *peer)
     }
 }
 
-void trp_credit_took(trp_link_t *link, trp_peer_t *peer, uint32_t size)
+void trp_credit_took(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, uint32_t size)
 {
+    trp_session_t *session = &peer->session;
     if (atomic_load_explicit(&peer->control_held, memory_order_relaxed) < CREDIT_CONTROL_MARK) {
-        peer->session.control_ns = link->now;
+        session->control_ns = link->now;
     }
-    const uint32_t weight = peer->takes_rare_acks ? trp_frame_weight(size) : TRP_LINK_FRAME_WEIGHT;
-    peer->session.frames_owed += weight;
-    if (peer->session.frames_owed >= TRP_LINK_ACK_FRAMES) {
+    session->frames_owed += peer->takes_rare_acks ? trp_frame_weight(size) : TRP_LINK_FRAME_WEIGHT;
+    /* Control frames are never released, but they fill the peer's queue until they are acknowledged. */
+    session->control_owed += lane == TRP_LANE_CONTROL ? size : 0;
+    if (session->frames_owed >= TRP_LINK_ACK_FRAMES ||
+        session->control_owed > link->window / 8 * TRP_LINK_ACK_EIGHTHS) {
         credit_ack(link, peer);
-        return;
+    } else {
+        trp_credit_owe(link, peer);
     }
-    if (weight == 1 && peer->session.frames_owed % CREDIT_STEADY_FRAMES == 0) {
-        trp_timer_cancel(link, &peer->ack_timer);
-    }
-    trp_credit_owe(link, peer);
 }
 
 void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id, uint32_t size)
@@ -603,6 +606,7 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_lin
         return TROUPE_EPROTOCOL; /* The peer released unacknowledged bytes. */
     }
     session->keeps_bulk = ack->keeps_bulk;
+    session->keeps_control = ack->keeps_control;
     if (ack->bulk_released > session->bulk_released) {
         credit_grant_bulk(link, peer, ack->bulk_released);
     }

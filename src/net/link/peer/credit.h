@@ -82,8 +82,8 @@ troupe_err_t trp_credit_answered(trp_peer_t *peer);
 
 /* Dispatchers have released `size` bytes of frames. */
 void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id, uint32_t size);
-/* A frame was taken: acknowledges it within TRP_LINK_ACK_FRAMES frames, or TRP_LINK_ACK_MS after a steady stream. */
-void trp_credit_took(trp_link_t *link, trp_peer_t *peer, uint32_t size);
+/* A frame was taken: acknowledges it within TRP_LINK_ACK_MS, or TRP_LINK_ACK_FRAMES frames. */
+void trp_credit_took(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, uint32_t size);
 
 /* ---- large bodies that wait for dispatchers -------------------------------------------------- */
 

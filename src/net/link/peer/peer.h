@@ -110,6 +110,7 @@ typedef struct trp_session {
     uint64_t bulk_due_ns;      /* Since then an ack for chunks is due, if one is. */
     bool is_bulk_fast;         /* The verdict of the last lap. */
     bool keeps_bulk;           /* The peer withholds chunk credit because of a backlog. */
+    bool keeps_control;        /* Likewise the acks of the control stream. */
     uint64_t heard_ns;         /* When the last frame came on the control lane. */
     int control_fd;            /* The connection on which that frame came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
@@ -125,6 +126,7 @@ typedef struct trp_session {
     uint64_t chunk_ns;      /* When a chunk was last taken, or waited for memory. */
     uint32_t deferrals;     /* trp_budget_deferrals at the last timed ack. */
     uint32_t frames_owed;   /* Taken since the last ack, by weight. */
+    uint32_t control_owed;  /* The bytes of those on the control stream. */
     uint32_t answered;      /* Frames answered since the peer last answered a ping. */
     uint32_t ends_len;
     uint64_t ends[TRP_LINK_BULK_ENDS_MAX];       /* Bodies whose BULK_END goes with the next ack. */

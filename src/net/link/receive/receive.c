@@ -182,7 +182,7 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
         if (!is_posted && header->lane == TRP_LANE_ORDINARY) {
             trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
         }
-        trp_credit_took(link, peer, (uint32_t)size + TRP_WIRE_FRAME_SIZE);
+        trp_credit_took(link, peer, (trp_lane_t)header->lane, (uint32_t)size + TRP_WIRE_FRAME_SIZE);
         err = receive_own(link, peer, &scan, receive_view(&kept));
     }
     (void)zmq_msg_close(&kept);

@@ -281,10 +281,10 @@ static void transmit_queue(trp_link_t *link, trp_peer_t *peer, trp_frame_t *fram
     trp_retransmit_t *stream = trp_peer_stream(peer, (trp_lane_t)frame->lane);
     bool must_wait =
         !peer->session.is_up || !trp_credit_has(&peer->session) || transmit_is_behind(peer);
-    if (!must_wait) {
-        trp_retransmit_push(stream, trp_frame_shrink(&link->small_frames, frame));
-    } else if (trp_retransmit_join(stream, frame)) {
+    if (must_wait && trp_retransmit_join(stream, frame)) {
         atomic_fetch_sub(&peer->outstanding, TRP_WIRE_FRAME_SIZE); /* One header less. */
+    } else if (!must_wait || (peer->session.is_up && frame->lane == TRP_LANE_CONTROL)) {
+        trp_retransmit_push(stream, trp_frame_shrink(&link->small_frames, frame));
     } else {
         trp_retransmit_push(stream, frame);
     }

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 
 #define WIRE_ACK_KEEPS_BULK (1u << 0) /* Of an ack's flags. */
+#define WIRE_ACK_KEEPS_CONTROL (1u << 1)
 
 static const uint8_t wire_magic[4] = {'T', 'R', 'P', TRP_WIRE_VERSION};
 
@@ -125,7 +126,9 @@ void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_link_ack_t *ack)
 {
     trp_frame_header_t header = {.kind = TRP_FRAME_ACK,
                                  .lane = TRP_LANE_CONTROL,
-                                 .flags = ack->keeps_bulk ? WIRE_ACK_KEEPS_BULK : 0};
+                                 .flags =
+                                     (uint16_t)((ack->keeps_bulk ? WIRE_ACK_KEEPS_BULK : 0) |
+                                                (ack->keeps_control ? WIRE_ACK_KEEPS_CONTROL : 0))};
     trp_wire_put_frame(out, &header);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE, ack->taken_ordinary);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE + 8, ack->taken_control);
@@ -140,8 +143,12 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
     }
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
     uint16_t flags = trp_load_le16(frame.data + 6);
-    *ret_ack = (trp_link_ack_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16),
-                                trp_load_le64(in + 24), (flags & WIRE_ACK_KEEPS_BULK) != 0};
+    *ret_ack = (trp_link_ack_t){trp_load_le64(in),
+                                trp_load_le64(in + 8),
+                                trp_load_le64(in + 16),
+                                trp_load_le64(in + 24),
+                                (flags & WIRE_ACK_KEEPS_BULK) != 0,
+                                (flags & WIRE_ACK_KEEPS_CONTROL) != 0};
     return TROUPE_OK;
 }
 

@@ -117,6 +117,7 @@ typedef struct trp_link_ack {
     uint64_t released;      /* Bytes of frames of this session released by dispatchers. */
     uint64_t bulk_released; /* Bytes of chunks of this session. */
     bool keeps_bulk;        /* More came, and is released when dispatchers have taken what waits. */
+    bool keeps_control;     /* Likewise, more came on the control stream. */
 } trp_link_ack_t;
 
 enum {
