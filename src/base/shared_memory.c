@@ -6,6 +6,8 @@
 #include "base/shared_memory.h"
 
 #include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -14,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/cancel.h"
+#include "base/number.h"
 
 #ifndef F_SEAL_FUTURE_WRITE
 #define F_SEAL_FUTURE_WRITE 0x0010
@@ -22,6 +25,24 @@
 /* Nobody can change the size, and only the mapping that exists already can write. */
 #define SHARED_MEMORY_SEALS (F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL)
 
+/* New descriptors get the lowest free number, so the highest numbers are the last to be taken. */
+static bool shared_memory_has_spare_descriptors(void)
+{
+    struct pollfd highest[TRP_SHARED_MEMORY_SPARE_DESCRIPTORS];
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0) {
+        return false;
+    }
+    for (size_t i = 0; i < TRP_ARRAY_LEN(highest); i++) {
+        highest[i] = (struct pollfd){.fd = (int)trp_min(limit.rlim_cur, INT_MAX) - 1 - (int)i};
+    }
+    bool are_free = poll(highest, TRP_ARRAY_LEN(highest), 0) > 0;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(highest); i++) {
+        are_free = are_free && highest[i].revents == POLLNVAL;
+    }
+    return are_free;
+}
+
 void *trp_shared_memory_create(size_t size, int *ret_fd)
 {
     TRP_DEFER_CANCEL();
@@ -29,6 +50,9 @@ void *trp_shared_memory_create(size_t size, int *ret_fd)
     struct rlimit limit;
     if (getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur < file_size) {
         return NULL; /* A larger file would raise SIGXFSZ. */
+    }
+    if (!shared_memory_has_spare_descriptors()) {
+        return NULL;
     }
     const int fd = memfd_create("troupe", MFD_CLOEXEC | MFD_ALLOW_SEALING);
     if (fd < 0) {

@@ -24,6 +24,9 @@
 /* The first bytes of the memory are private. They hold the writer's state, which a forked child must not change. */
 #define TRP_SHARED_MEMORY_PRIVATE_SIZE 128u
 
+/* Memory is made only while so many descriptors are free. Connections need them more. */
+#define TRP_SHARED_MEMORY_SPARE_DESCRIPTORS 128u
+
 /* Returns `size` resident bytes, or NULL. A loan begins after the private ones. */
 void *trp_shared_memory_create(size_t size, int *ret_fd);
 /* The pages stay until the last loan ends. */

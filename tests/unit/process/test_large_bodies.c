@@ -467,6 +467,42 @@ static void a_writer_that_may_make_no_large_file_sends_chunks(void)
     finish();
 }
 
+static size_t inbound_len(const party_t *reader)
+{
+    trp_link_t *link = trp_node_of(reader->node)->link;
+    trp_thread_lock_begin(&link->thread_lock);
+    const size_t len = trp_table_len(&link->inbounds);
+    trp_thread_lock_end(&link->thread_lock);
+    trp_waker_wake(link->work_queue.waker);
+    return len;
+}
+
+static void a_writer_that_is_short_of_descriptors_sends_chunks_on_the_same_session(void)
+{
+    struct rlimit before;
+    begin(true, 0);
+    add_reader(&readers[0], true, 0);
+    publish(0, MIB, 0);
+    CHECK(consume(&readers[0], 0, MIB, 0));
+    /* The first chunk would otherwise still have to wait for its connection. */
+    REQUIRE(CHECK_WAIT(inbound_len(&readers[0]) >= TRP_LANE_LEN, WAIT_MS));
+    REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
+    const int lowest_free = dup(STDERR_FILENO);
+    REQUIRE(close(lowest_free) == 0);
+    const rlim_t limits[] = {(rlim_t)lowest_free + 100, 16};
+    for (uint32_t n = 0; n < TRP_ARRAY_LEN(limits); n++) {
+        const size_t size = (2 - n) * MIB; /* The second one fits the first block. */
+        REQUIRE(setrlimit(RLIMIT_NOFILE, &(struct rlimit){limits[n], before.rlim_max}) == 0);
+        publish(n, size, 0);
+        troupe_letter_t *letter = receive(&readers[0], n, size, 0);
+        REQUIRE(setrlimit(RLIMIT_NOFILE, &before) == 0);
+        CHECK_FALSE(is_shared(letter));
+        troupe_letter_free(&letter);
+    }
+    CHECK_EQ_U64(link_to(&readers[0]).sessions, 1);
+    finish();
+}
+
 /* The raw system call changes only this thread, and the threads that it starts. */
 static void a_reader_of_another_user_gets_chunks(void)
 {
@@ -499,6 +535,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(large_mail_follows_entities_from_a_node_that_leaves),
     CHECK_CASE(a_thread_is_not_cancelled_while_it_makes_shared_memory),
     CHECK_CASE(a_writer_that_may_make_no_large_file_sends_chunks),
+    CHECK_CASE(a_writer_that_is_short_of_descriptors_sends_chunks_on_the_same_session),
     CHECK_CASE(a_reader_of_another_user_gets_chunks),
 };
 

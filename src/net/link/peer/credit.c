@@ -17,6 +17,7 @@
 #include "net/link/peer/session.h"
 #include "net/link/send/outbox.h"
 #include "net/link/send/transmit.h"
+#include "net/link/shm/shm.h"
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
@@ -367,6 +368,7 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
         return;
     }
     trp_direct_check(link, peer);
+    trp_shm_connect(link, peer);
     if (atomic_load(&peer->outstanding) > trp_credit_park_low(link, peer)) {
         trp_credit_wait(link, peer); /* The last pong may have lowered the marks. */
     }

@@ -73,18 +73,20 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
         if (!trp_bulk_queue_next(&peer->bulk_out, size_max, &out, &chunk, &size)) {
             return;
         }
+        trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);
+        if (socket == NULL) {
+            return;
+        }
         if (trp_credit_bulk_in_flight(peer) == 0) {
             session->credit_ns[TRP_PARK_BULK] = link->now; /* The stall timeout starts now. */
         }
         if (out->way == TRP_BULK_UNSENT && trp_shm_offer(peer, &chunk, out)) {
             trp_bulk_queue_offer(&peer->bulk_out, out);
+            /* The lane stays open, because chunks may be needed just when descriptors run out. */
+            socket->used_ns = link->now;
             continue;
         }
         out->way = TRP_BULK_CHUNKS;
-        trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);
-        if (socket == NULL) {
-            return;
-        }
         session->bulk_sent += size;
         if (!trp_socket_send_chunk(socket, &chunk, out, size)) {
             trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the bulk connection was lost");

@@ -3,7 +3,7 @@
 
 /* Passes large bodies to peers of the same host and user as shared memory, over a Unix socket for each direction.
  *
- *     sender --OPEN(uid, nonce)---------------------------> receiver     at a ping or a pong, until it succeeds
+ *     sender --OPEN(uid, nonce)---------------------------> receiver     repeated until it succeeds
  *            <-ACCEPT(nonce)-------------------------------
  *            --OFFER(id, size, floor, offset, tail, loan)->              instead of the body's chunks
  *            <-TAKEN(id) or DECLINED(id)-------------------              a declined body is sent in chunks
@@ -42,7 +42,7 @@ void trp_shm_open(trp_link_t *link);
 /* Call it after all sessions have ended. */
 void trp_shm_close(trp_link_t *link);
 
-/* Call it when the peer's end of the session is known to be up. Connects, unless the session has a socket. */
+/* Connects, unless the session has a socket. The peer refuses until its own end of the session is up. */
 void trp_shm_connect(trp_link_t *link, trp_peer_t *peer);
 void trp_shm_end_session(trp_link_t *link, trp_peer_t *peer);
 
