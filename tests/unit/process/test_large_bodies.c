@@ -404,8 +404,9 @@ static void a_loan_lasts_until_its_last_holder_is_killed_and_cannot_be_written(v
     (void)close(loan);
     const pid_t child = fork();
     REQUIRE(child >= 0);
-    while (child == 0) {
+    if (child == 0) {
         (void)pause();
+        _exit(0);
     }
     trp_shared_memory_unmap(view, MIB + 4);
     CHECK(trp_shared_memory_is_lent(fd));
