@@ -129,7 +129,8 @@ def headlines(ratios: dict[str, float]) -> str:
 def fanout_headlines(ratios: dict[str, float]) -> str:
     lines = [f"| Work | {' | '.join(f'Beside {peer}' for peer in FANOUT_PEERS)} |", "|---|---|---|---|"]
     for work, name in FANOUT_HEADLINES:
-        cells = (winner(peer, name, ratios[name.format(label)]) for peer, label in FANOUT_PEERS.items())
+        cells = (winner(peer, name, ratios[name.format(label)]) if name.format(label) in ratios else "not measured"
+                 for peer, label in FANOUT_PEERS.items())
         lines.append(f"| {work} | {' | '.join(cells)} |")
     return "\n".join(lines)
 

@@ -371,7 +371,7 @@ CASES = {
     "requests": Case("64 requests in flight between two plain threads", "mix", REQUESTS, {"zeromq": REQUESTS}),
     "fanout": fanout_case("2,000 messages a second to eight processes", PACED_FANOUT),
     "fanout-direct": fanout_case("the same with link.direct", PACED_FANOUT, "direct=1"),
-    "fanout-flood": fanout_case("a flood to eight processes", FANOUT),
+    "fanout-flood": Case("a flood to eight processes", "mix", FANOUT, {"zeromq": FANOUT, "zenoh": FANOUT}),
     **dict(frame_cases()),
     "beside-slow": Case("one node: publishes beside an unrelated slow subscriber of 50 topics", "cores",
                         ["beside-slow"], {"troupe:alone": ["alone"]}),
