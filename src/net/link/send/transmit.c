@@ -176,7 +176,8 @@ static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
  * removed. */
 static bool transmit_is_next(trp_link_t *link)
 {
-    const uint32_t len_max = link->direct != NULL ? TRANSMIT_DIRECT_ITEMS_MAX : TRANSMIT_ITEMS_MAX;
+    const uint32_t len_max =
+        link->options.is_direct ? TRANSMIT_DIRECT_ITEMS_MAX : TRANSMIT_ITEMS_MAX;
     uint32_t len = 0;
     for (const trp_work_item_t *item = trp_work_queue_peek(&link->work_queue); item != NULL;
          item = item->next) {
