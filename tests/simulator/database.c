@@ -140,6 +140,32 @@ bool database_was_hindered(const life_t *life, uint64_t since_ms)
     return false;
 }
 
+/* A fault that all nodes have had since before the blackout makes none of them look dead. */
+static bool database_hides_nodes(const trp_fault_t *fault, const trp_fault_t *blackout)
+{
+    const bool is_shared =
+        fault->from == (1u << record.plan->nodes) - 1 && fault->at_ms < blackout->at_ms;
+    return (fault->kind == TRP_FAULT_STORE_OUTAGE || fault->kind == TRP_FAULT_STORE_DELAY) &&
+           fault->from != 0 && !is_shared && fault->at_ms <= record_now() &&
+           fault->at_ms < blackout->at_ms + blackout->duration_ms &&
+           blackout->at_ms < fault->at_ms + fault->duration_ms;
+}
+
+bool database_has_failed_in_blackout(void)
+{
+    const trp_fault_t *blackout = database_fault(TRP_FAULT_BLACKOUT);
+    if (blackout == NULL || record_now() < blackout->at_ms ||
+        record_now() > (uint64_t)blackout->at_ms + blackout->duration_ms + RECORD_RECOVERY_MS) {
+        return false;
+    }
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        if (database_hides_nodes(&record.plan->faults.items[i], blackout)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- other databases ------------------------------------------------------------------------- */
 
 void database_keep(const trp_plan_player_t *player)

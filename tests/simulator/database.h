@@ -14,6 +14,10 @@ void database_draw(trp_random_t *random, plan_t *plan);
 /* The plan's last fault of that kind, or NULL. */
 const trp_fault_t *database_fault(trp_fault_kind_t kind);
 
+/* Whether the present or recent blackout has met a store that is away or slow for only some nodes, or that became so
+ * during the blackout. */
+bool database_has_failed_in_blackout(void);
+
 void database_on_begin(const trp_fault_t *fault);
 
 /* Before the plan is played. Keeps each database that a restore, or the end of a copy, is about to discard. */

@@ -332,6 +332,13 @@ static bool must_yield(const life_t *life)
     return false;
 }
 
+/* The needless restarts that the guarantees allow with the lease. */
+static excuse_t lease_limit_excuse(const life_t *life)
+{
+    return excuse_either(excuse_if(is_orphan(life), EXCUSE_MEMBERS_GONE),
+                         excuse_if(database_has_failed_in_blackout(), EXCUSE_BLACKOUT_STORE));
+}
+
 /* Two clusters can take any time to meet. A fault that is long over explains nothing else. */
 static void check_down(const life_t *life)
 {
@@ -341,7 +348,8 @@ static void check_down(const life_t *life)
         excuse != EXCUSE_NONE &&
         (must_yield(life) || is_orphan(life) ||
          (life->must_lose_ms != 0 && record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS));
-    if (record_check("needless-down", !must_lose, excuse)) {
+    if (record_check("needless-down", !must_lose,
+                     excuse == EXCUSE_NONE && has_lease() ? lease_limit_excuse(life) : excuse)) {
         record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
     }
 }
@@ -493,12 +501,20 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
     }
 }
 
+/* Two primaries have each let one side win, and the sides still use different ones. */
+static bool has_won_on_another_primary(const life_t *life, const life_t *other)
+{
+    return has_lease() && life->opinions[other->index].is_down &&
+           trp_world.hosts[life->host].store_copy != trp_world.hosts[other->host].store_copy;
+}
+
 /* A verdict ends with the last node that knows it. */
 static bool is_down_for_a_running_node(const life_t *life)
 {
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         const life_t *other = record.hosts[i].life;
-        if (other != NULL && !other->has_ended && other->opinions[life->index].is_down) {
+        if (other != NULL && !other->has_ended && other->opinions[life->index].is_down &&
+            !has_won_on_another_primary(life, other)) {
             return true;
         }
     }

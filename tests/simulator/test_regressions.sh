@@ -15,6 +15,10 @@ fi
 
 "$program" --plans "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt" --count "$schedules"
 
+# A store that fails in a blackout excuses a restart. These plans need no excuse, because all nodes have the same fault.
+"$program" --strict needless-down --count "$schedules" --plans \
+    <(grep -E '^seed=(495000185|505003336|507002335) ' "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt")
+
 # The seeds found a cluster beside a majority that is out of sight. The two merge, and no durable entity has two
 # owners meanwhile.
 report=$("$program" --count "$schedules" --plan "seed=1 nodes=7 seeds=3 strategy=1 form_quorum=2 \

@@ -9,6 +9,7 @@
 static uint32_t by_majority; /* A bit for each node that still has keep-majority. */
 static bool is_strict;
 static uint32_t new_seeds; /* A bit for each node whose only seed is itself. */
+static uint32_t no_seeds;  /* The same for nodes without seeds. */
 static uint64_t uids[NODES_MAX];
 
 static void configure(uint32_t index, troupe_node_options_t *options, void *user)
@@ -20,6 +21,9 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
     if ((new_seeds >> index & 1) != 0) {
         options->seeds.items = &options->advertise;
         options->seeds.len = 1;
+    }
+    if ((no_seeds >> index & 1) != 0) {
+        options->seeds.len = 0;
     }
 }
 
@@ -50,6 +54,7 @@ static void begin_with(uint32_t nodes, bool is_durable, uint32_t majority_nodes)
     by_majority = majority_nodes;
     is_strict = false;
     new_seeds = 0;
+    no_seeds = 0;
     scene_begin();
     (void)survivors();
 }
@@ -270,6 +275,46 @@ static void without_a_common_seed_only_a_live_lease_leads_to_its_cluster(void)
     }
 }
 
+static void a_node_without_seeds_calls_only_the_holder_of_a_live_lease(void)
+{
+    for (uint32_t has_copy = 0; has_copy < 2; has_copy++) {
+        begin(4);
+        scene_stop(3);
+        troupe_sim_sleep(scene.sim, 3000);
+        no_seeds = 1u << 3;
+        REQUIRE_OK(troupe_sim_store_copy(scene.sim, 3, has_copy));
+        REQUIRE_OK(troupe_sim_start(scene.sim, 3));
+        CHECK_EQ_U64(comes_up(3, 10000), !has_copy);
+        troupe_sim_sleep(scene.sim, 15000);
+        CHECK(is_up(3));
+        CHECK_EQ_U64(scene_info(0).nodes, 4 - has_copy);
+        CHECK_NULL(strstr(scene.errors, "store.refused"));
+        scene_end();
+    }
+}
+
+/* Node 1 joins without the database, so it never learns the term of its cluster. */
+static void a_freed_lease_stops_a_loser_that_has_never_read_it(void)
+{
+    begin_with(2, false, 0);
+    scene_stop(1);
+    troupe_sim_sleep(scene.sim, 3000);
+    set_outage(2);
+    REQUIRE_OK(troupe_sim_start(scene.sim, 1));
+    CHECK(comes_up(1, 10000));
+    troupe_sim_sleep(scene.sim, 3000);
+    (void)survivors();
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){1}, 1));
+    troupe_sim_sleep(scene.sim, 12000);
+    scene_stop(0);
+    troupe_sim_sleep(scene.sim, 3000);
+    CHECK_EQ_U64(survivors(), 2);
+    set_outage(0);
+    troupe_sim_sleep(scene.sim, 6000);
+    CHECK_EQ_U64(survivors(), 0);
+    scene_end();
+}
+
 static void a_node_founds_nothing_on_a_refused_database(void)
 {
     begin(3);
@@ -372,6 +417,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(any_node_founds_once_the_lease_is_free),
     CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
     CHECK_CASE(without_a_common_seed_only_a_live_lease_leads_to_its_cluster),
+    CHECK_CASE(a_node_without_seeds_calls_only_the_holder_of_a_live_lease),
+    CHECK_CASE(a_freed_lease_stops_a_loser_that_has_never_read_it),
     CHECK_CASE(a_node_founds_nothing_on_a_refused_database),
     CHECK_CASE(a_later_lease_in_another_database_displaces_no_cluster),
     CHECK_CASE(a_damaged_record_is_replaced),

@@ -38,7 +38,7 @@ typedef struct lease_record {
     uint64_t cluster; /* 0: the lease is free. */
     uint64_t term;    /* Rises whenever another cluster takes the lease. */
     uint64_t epoch;
-    uint64_t holder;
+    uint64_t holder; /* In a free lease, the cluster that has left it. */
     uint64_t len;
     const uint8_t *voters; /* Ordered by uid. */
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
@@ -116,7 +116,7 @@ static void lease_encode(const trp_cluster_core_t *core, const lease_record_t *h
     lease_put(out, head->cluster);
     lease_put(out, head->term);
     lease_put(out, head->epoch);
-    lease_put(out, core->self->uid);
+    lease_put(out, head->cluster != 0 ? core->self->uid : core->cluster);
     lease_put(out, voters->len);
     for (size_t i = 0; i < voters->len; i++) {
         const trp_member_t *member = trp_members_find(&core->members, voters->items[i]);
@@ -216,7 +216,7 @@ static void lease_seek(trp_cluster_core_t *core, const lease_record_t *record,
     }
     /* A copy of the database also names a running cluster, but nobody renews its lease. */
     lease->renewed_by = lease->versions_seen >= LEASE_ALIEN_WRITES ? record->cluster : 0;
-    if (record->cluster != 0 && strcmp(record->address, core->self->identity->address) != 0 &&
+    if (lease->renewed_by != 0 && strcmp(record->address, core->self->identity->address) != 0 &&
         trp_contacts_add(core, record->address, TRP_CONTACT_MET) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }
@@ -382,8 +382,11 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
     trp_split_lease_t *lease = &core->lease;
     const bool may_write =
         exchange->is_verified && core->self->is_settled && trp_voters_are_known(core);
-    const bool has_cluster_left = record->cluster == 0 && record->term == lease->term;
-    if (record->cluster == core->cluster || (has_cluster_left && lease->term != 0)) {
+    /* Release 0.4 frees the lease without naming the cluster, so there only the term tells. */
+    const bool has_cluster_left =
+        record->cluster == 0 &&
+        (record->holder == core->cluster || (lease->term != 0 && record->term == lease->term));
+    if (record->cluster == core->cluster || has_cluster_left) {
         lease->term = record->term;
         if (lease_excludes(record, core->self)) {
             if (core->self->state < TROUPE_MEMBER_LEAVING) {
@@ -414,8 +417,8 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
     }
 }
 
-/* The last member frees the lease, so that the next cluster need not wait for it. The term and the epoch
- * stay, so that the loser of an earlier split still learns that it is down. */
+/* The last member frees the lease, so that the next cluster need not wait for it. The record keeps the
+ * cluster's id, term and epoch, so that the loser of an earlier split still learns that it is down. */
 static void lease_release(const trp_cluster_core_t *core, const lease_record_t *record,
                           trp_buf_t *out)
 {
