@@ -32,7 +32,7 @@ typedef enum troupe_lease_verdict {
 TROUPE_API troupe_err_t troupe_entry_keep(const troupe_entry_t *entry, troupe_lease_t *ret_lease);
 
 /* From a thread: gives the verdict on a kept entry of the consumer with the topic and name of `options`, and returns
- * after its commit. Once the lease has ended, only DONE has an effect. EINVAL, ETHREAD, ETIMEOUT. Since 0.4. */
+ * after its commit. A verdict counts even after the lease's timeout. EINVAL, ETHREAD, ETIMEOUT. Since 0.4. */
 TROUPE_API troupe_err_t troupe_consumer_settle(troupe_node_t *node,
                                                const troupe_consumer_options_t *options,
                                                troupe_lease_t lease, troupe_lease_verdict_t verdict,

@@ -3,11 +3,13 @@
 
 """JetStream's pull consumers on a bare socket. test_clients.py has the real libraries."""
 
+import contextlib
 import datetime
 import json
 import os
 import re
 import signal
+import sqlite3
 import time
 
 from harness import ACTORS, Client, Node, block, equal, jetstream_server, pub, run, scratch_file, until
@@ -429,6 +431,51 @@ def test_delays_and_stated_settings_outlive_a_restart(*_):
     equal((tries(worker.next()), worker.next(no_wait=True).headers), (("soon", 2), EMPTY))
     assert stated.items() <= worker.create().state()["config"].items()
     equal(worker.create(max_ack_pending=-1).state()["config"]["max_ack_pending"], 1024)
+
+
+def test_late_verdicts_apply_by_number(*_):
+    node = Node(f"--store.url={scratch_file()}.db")
+    worker = Worker(node, "slow").create("given up", "failed", ack_wait=50 * MS, max_deliver=2)
+    worker.pull(batch=2)
+    given_up, failed, again = worker.read(), worker.read(), worker.next()
+    worker.create(ack_wait=600000 * MS).settle(again, "+WPI")
+    equal([tries(again), tries(worker.next())], [("given up", 2), ("failed", 2)])
+    worker.settle(given_up, "+TERM")
+    worker.settle(failed, "-NAK")  # The last delivery goes on.
+    equal((worker.state()["num_ack_pending"], worker.next(no_wait=True).headers), (1, EMPTY))
+    until(lambda: re.search("consumer.gave_up .*seq=1 failures=2 reason=given_up", node.log()))
+
+
+def cell_sizes(path):
+    with contextlib.closing(sqlite3.connect(path)) as database:
+        return dict(database.execute("SELECT name, length(type) + length(body) FROM troupe_cells"))
+
+
+def test_a_crash_keeps_deliveries_and_delays(*_):
+    path = f"{scratch_file()}.db"
+    node = Node(f"--store.url={path}")
+    later = Worker(node, "crash", "later").create(*map(str, range(300)), ack_wait=600000 * MS)
+    entries = [later.next() for _ in range(300)]
+    for entry in entries[1:]:
+        later.settle(entry, f'-NAK {{"delay": {(600000 + int(entry.body) * 1000) * MS}}}')
+    later.settle(entries[0], "-NAK")
+    once = Worker(node, "crash", "once").create(max_deliver=1, max_ack_pending=2, ack_wait=600000 * MS)
+    held = [once.next(), once.next()]
+    node.crash()
+    assert cell_sizes(path)[b"clater"] < 1500  # Most records are in a cell that is seldom written.
+    for count in 2, 3:
+        node = Node(f"--store.url={path}")
+        later, once = Worker(node, "crash", "later"), Worker(node, "crash", "once")
+        equal((tries(entry := later.next()), later.next(no_wait=True).headers), (("0", count), EMPTY))
+        later.settle(entry, "-NAK")
+        equal(once.next(no_wait=True).headers, EMPTY)
+        node.crash()
+    node = Node(f"--store.url={path}")
+    (once := Worker(node, "crash", "once")).settle(held[0])
+    equal(tries(once.next()), ("2", 1))
+    node.tool("durable", "crash", "delete", "--consumer", "later", "--yes")
+    node.crash()
+    equal([name for name in cell_sizes(path) if name[:1] == b"C"], [b"Conce"])
 
 
 def test_a_connection_pulls_from_many_consumers(_, edge):

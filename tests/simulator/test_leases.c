@@ -229,7 +229,127 @@ static void an_orderly_stop_of_a_worker_fails_no_entry(void)
     troupe_sim_destroy(&sim);
 }
 
+/* ---- crashes and late verdicts --------------------------------------------------------------- */
+
+static void crash_owner(void)
+{
+    REQUIRE_OK(troupe_sim_crash(sim, find_owner()));
+    troupe_sim_sleep(sim, 15000);
+    REQUIRE_OK(troupe_sim_start_all(sim));
+}
+
+static void a_crash_keeps_leases_and_back_offs(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.ack_timeout_ms = 200000;
+    consumer.backoff_ms = 100000;
+    publish(node, 1, 3);
+    CHECK_EQ_U64(take(node), 3);
+    for (uint32_t i = 0; i < 2; i++) {
+        crash_owner();
+        CHECK_EQ_U64(take(node), 0);
+        settle(node, 1, TROUPE_LEASE_RETRY); /* The repeat changes nothing. */
+    }
+    settle(node, 2, TROUPE_LEASE_DONE);
+    troupe_sim_sleep(sim, 90000);
+    CHECK(take(node) == 1 && seen.last.seq == 1 && seen.last.failures == 1);
+    settle(node, 1, TROUPE_LEASE_DONE);
+    troupe_sim_sleep(sim, 250000);
+    seen.len_max = 1;
+    seen.len = 0;
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, note, &seen));
+    CHECK(seen.last.seq == 3 && seen.last.failures == 1);
+    troupe_sim_destroy(&sim);
+}
+
+static void a_verdict_counts_after_its_timeout(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.backoff_ms = 1;
+    publish(node, 1, 3);
+    CHECK_EQ_U64(take(node), 3);
+    const troupe_lease_t late[] = {leases[1], leases[2], leases[3]};
+    troupe_sim_sleep(sim, 35000);
+    CHECK_EQ_U64(take(node), 3);
+    troupe_sim_sleep(sim, 20000);
+    CHECK_OK(troupe_consumer_settle(node, &consumer, late[0], TROUPE_LEASE_GIVE_UP, PATIENCE_MS));
+    CHECK_OK(troupe_consumer_settle(node, &consumer, late[1], TROUPE_LEASE_WORKING, PATIENCE_MS));
+    CHECK_OK(troupe_consumer_settle(node, &consumer, late[2], TROUPE_LEASE_RETRY, PATIENCE_MS));
+    CHECK_EQ_U64(take(node), 0);
+    troupe_sim_sleep(sim, 12000);
+    CHECK(take(node) == 1 && seen.last.seq == 3 && seen.last.failures == 2);
+    CHECK_OK(troupe_durable_read_dead(node, TOPIC, 0, PATIENCE_MS, note, &seen));
+    CHECK_EQ_U64(seen.last.origin_seq, 1);
+    troupe_sim_destroy(&sim);
+}
+
+static troupe_err_t give_up_late(const troupe_entry_t *entry, void *node)
+{
+    troupe_sim_sleep(sim, 37000);
+    CHECK_EQ_U64(take(node), 1);
+    return troupe_entry_give_up(entry);
+}
+
+static void a_slow_callback_can_give_up(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.backoff_ms = 1;
+    publish(node, 1, 1);
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 1000, give_up_late, node), TROUPE_ETIMEOUT);
+    seen.len = 0;
+    CHECK_OK(troupe_durable_read_dead(node, TOPIC, 0, PATIENCE_MS, note, &seen));
+    CHECK_EQ_U64(seen.len, 1);
+    troupe_sim_destroy(&sim);
+}
+
+/* The lease on a further entry stores the record of the batch too. */
+static troupe_err_t crash_in_batch(const troupe_entry_t *entry TRP_UNUSED, void *node)
+{
+    publish(node, 4, 4);
+    CHECK_EQ_U64(take(node), 1);
+    crash_owner();
+    consume(node, 1, 3);
+    CHECK_EQ_U64(seen.last.failures, 0);
+    return TROUPE_EEND;
+}
+
+static void a_crash_of_the_topic_fails_no_batch_of_another_node(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.tries_max = 1;
+    publish(node, 1, 3);
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, crash_in_batch, node));
+    troupe_sim_destroy(&sim);
+}
+
+/* A dead letter waits for room in the store. */
+static void an_entry_stays_given_up_through_a_move(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    troupe_producer_t *producer = NULL;
+    publish(node, 1, 1);
+    CHECK_EQ_U64(take(node), 1);
+    REQUIRE_OK(troupe_sim_store_full(sim, true));
+    REQUIRE_OK(troupe_producer_open(node, "other", 0, &producer));
+    send_values(producer, 1, 1);
+    troupe_sim_sleep(sim, 500);
+    settle(node, 1, TROUPE_LEASE_GIVE_UP);
+    restart_owner();
+    REQUIRE_OK(troupe_sim_store_full(sim, false));
+    troupe_sim_sleep(sim, 10000);
+    CHECK_EQ_U64(take(node), 0);
+    CHECK_OK(troupe_durable_read_dead(node, TOPIC, 0, PATIENCE_MS, note, &seen));
+    CHECK_EQ_U64(seen.len, 1);
+    troupe_producer_close(&producer);
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_crash_keeps_leases_and_back_offs),
+    CHECK_CASE(a_verdict_counts_after_its_timeout),
+    CHECK_CASE(a_slow_callback_can_give_up),
+    CHECK_CASE(a_crash_of_the_topic_fails_no_batch_of_another_node),
+    CHECK_CASE(an_entry_stays_given_up_through_a_move),
     CHECK_CASE(large_kept_entries_fill_the_window),
     CHECK_CASE(an_orderly_stop_of_a_worker_fails_no_entry),
     CHECK_CASE(each_kept_entry_has_its_own_verdict_and_timeout),

@@ -11,6 +11,7 @@
 
 #define CONSUMERS_MAX 256u
 #define CONSUMER_WAITERS_MAX 1024u
+#define CONSUMER_KEEP (TRP_DURABLE_GIVE_BACK + 1u) /* A verdict that only a FETCH has. */
 
 /* ---- describing ------------------------------------------------------------------------------ */
 
@@ -97,47 +98,110 @@ static uint64_t consumer_last_known(const trp_durable_topic_t *topic, const trp_
                : 0;
 }
 
-static troupe_err_t consumer_acknowledge(trp_window_t *window, uint64_t seq)
+/* The last owner vouches for the leases that it has stored, also for those that it had from earlier owners. */
+static uint64_t consumer_last_vouched(const trp_durable_topic_t *topic, const trp_cursor_t *cursor)
 {
-    const troupe_err_t err = trp_window_reach(window, seq);
-    trp_window_slot_t *slot = trp_window_find(window, seq);
-    if (slot != NULL) {
-        trp_window_finish(window, slot);
+    const uint64_t epoch = trp_max(cursor->loaded_epoch, topic->loaded_epoch);
+    return consumer_last_known(topic, cursor, trp_max(cursor->window.generation, epoch));
+}
+
+/* If that owner is not believed, its leases end here, so that this owner does not vouch for them in turn. */
+troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
+{
+    troupe_err_t err = TROUPE_OK;
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        trp_cursor_t *cursor = TRP_CURSOR_OF(link);
+        if (err == TROUPE_OK) {
+            err = trp_window_restore_records(topic, &cursor->window, trp_buf_view(&cursor->recent),
+                                             trp_buf_view(&cursor->archive),
+                                             consumer_last_vouched(topic, cursor) > 0);
+        }
+        trp_buf_fini(&cursor->recent);
+        trp_buf_fini(&cursor->archive);
     }
     return err;
 }
 
-/* Applies the verdicts, and takes back the worker's other entries, which it has not received or not begun. A kept entry
- * passes to its lease. A repeated FETCH has old verdicts, which must not fail the entries that its first copy took. */
+/* A late failure was counted when its lease ended, unless a crash has lost the lease. It adds only its delay, and leaves
+ * the entry with its next worker. */
+static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                          trp_window_slot_t *slot, const trp_durable_settlement_t *settlement,
+                          bool is_held, bool is_blamed)
+{
+    const bool gives_up = settlement->verdict == TROUPE_LEASE_GIVE_UP;
+    if (is_held || (slot->worker != 0 ? gives_up : slot->failures == 0)) {
+        trp_cursor_fail(topic, cursor, slot, gives_up ? TRP_WINDOW_GIVEN_UP : TRP_WINDOW_FAILED,
+                        is_blamed);
+    }
+    if (gives_up) {
+        slot->is_doomed = true;
+        slot->cause = TRP_WINDOW_GIVEN_UP;
+    } else if (settlement->delay_ms > 0 && !slot->is_doomed) {
+        slot->due_ns = trp_max(slot->due_ns,
+                               troupe_now(topic->self) + trp_clock_from_ms(settlement->delay_ms));
+    }
+    slot->spent = settlement->lease.id;
+    slot->is_archived = false;
+    cursor->window.is_changed = true;
+    cursor->has_worker = true; /* After a move, the dead letter must not wait for a FETCH. */
+}
+
+/* Applies any verdict by the entry's number. It can overtake the FETCH which says that the entry is kept. After a worker
+ * has reported a failure, only an acknowledgement counts for that lease, so a repeated request changes nothing. */
+static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                   const trp_durable_settlement_t *settlement, bool is_blamed)
+{
+    const troupe_lease_t lease = settlement->lease;
+    const uint64_t verdict = settlement->verdict;
+    trp_window_slot_t *slot = trp_window_find(&cursor->window, lease.seq);
+    const bool is_held =
+        slot != NULL && slot->worker != 0 &&
+        (slot->worker == lease.id || trp_durable_lease_id(slot->worker, slot->serial) == lease.id);
+    if (lease.seq > consumer_last_known(topic, cursor, lease.generation) &&
+        (!is_held || lease.seq > consumer_last_vouched(topic, cursor))) {
+        return TROUPE_OK;
+    }
+    const troupe_err_t err = trp_window_reach(&cursor->window, lease.seq);
+    slot = trp_window_find(&cursor->window, lease.seq);
+    if (slot == NULL || (!is_held && verdict != TROUPE_LEASE_DONE && slot->spent == lease.id)) {
+        return err;
+    }
+    if (verdict == TROUPE_LEASE_DONE) {
+        trp_window_finish(&cursor->window, slot);
+    } else if (verdict == TROUPE_LEASE_RETRY || verdict == TROUPE_LEASE_GIVE_UP) {
+        consumer_fail(topic, cursor, slot, settlement, is_held, is_blamed);
+    } else if (verdict == TROUPE_LEASE_WORKING) {
+        slot->due_ns = trp_max(slot->due_ns, trp_cursor_deadline(topic, cursor, slot->node == 0));
+    } else if (is_held && verdict == CONSUMER_KEEP) {
+        slot->worker = lease.id;
+        trp_cursor_keep(topic, cursor, slot);
+    } else if (is_held) {
+        trp_cursor_give_back(topic, cursor, slot);
+    }
+    return err;
+}
+
+/* Applies the verdicts on the worker's last batch, and takes back its other entries, which it has not received or not
+ * begun. The entries that an earlier copy of this FETCH took have the next lease, so the verdicts do not fail them. */
 static troupe_err_t consumer_take_verdicts(trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                            const trp_durable_frame_t *frame)
 {
     trp_window_t *window = &cursor->window;
-    trp_view_t verdicts =
-        frame->generation >= window->generation ? frame->items : trp_view_make(NULL, 0);
-    const uint64_t last = consumer_last_known(topic, cursor, frame->generation);
-    uint64_t seq = 0;
+    trp_view_t verdicts = frame->items;
+    trp_durable_settlement_t next = {
+        {0, trp_durable_lease_id(frame->id, frame->serial - 1), frame->generation}, 0, 0};
+    uint64_t otherwise =
+        TROUPE_LEASE_RETRY; /* An item with the number 0 sets it for the next one. */
     bool is_done = false;
     troupe_err_t err = TROUPE_OK;
-    for (int prefix = -1; err == TROUPE_OK && trp_durable_take_verdict(&verdicts, &seq, &is_done);
-         prefix = seq == 0 ? is_done : -1) {
-        if (is_done && seq <= last) {
-            err = consumer_acknowledge(window, seq);
+    while (err == TROUPE_OK && trp_durable_take_verdict(&verdicts, &next.lease.seq, &is_done)) {
+        if (next.lease.seq == 0) {
+            otherwise = is_done == TRP_DURABLE_KEEPS ? CONSUMER_KEEP : TROUPE_LEASE_GIVE_UP;
             continue;
         }
-        trp_window_slot_t *slot = trp_window_find(window, seq);
-        if (slot == NULL || slot->worker != frame->id || slot->serial >= frame->serial) {
-            continue;
-        }
-        if (is_done) { /* The lease has come through several owners. */
-            trp_window_finish(window, slot);
-        } else if (prefix == TRP_DURABLE_KEEPS) {
-            slot->worker = trp_durable_lease_id(slot->worker, slot->serial);
-            trp_cursor_keep(cursor, slot);
-        } else {
-            slot->is_doomed = prefix == TRP_DURABLE_GIVES_UP;
-            trp_cursor_fail(topic, cursor, slot, (frame->flags & TRP_DURABLE_BLAMES_ALL) == 0);
-        }
+        next.verdict = is_done ? TROUPE_LEASE_DONE : otherwise;
+        otherwise = TROUPE_LEASE_RETRY;
+        err = consumer_apply(topic, cursor, &next, (frame->flags & TRP_DURABLE_BLAMES_ALL) == 0);
     }
     trp_window_compact(window);
     TRP_WINDOW_FOREACH (slot, window) {
@@ -238,34 +302,6 @@ static void consumer_note_progress(const trp_durable_topic_t *topic, trp_cursor_
     }
 }
 
-/* The verdict can overtake the FETCH which says that the entry is kept. */
-static troupe_err_t consumer_settle_one(trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                                        const trp_durable_settlement_t *settlement)
-{
-    const troupe_lease_t lease = settlement->lease;
-    trp_window_slot_t *slot = trp_window_find(&cursor->window, lease.seq);
-    const bool is_held =
-        slot != NULL && slot->worker != 0 && lease.generation >= cursor->window.generation &&
-        (slot->worker == lease.id || trp_durable_lease_id(slot->worker, slot->serial) == lease.id);
-    if (settlement->verdict == TROUPE_LEASE_DONE &&
-        (is_held || lease.seq <= consumer_last_known(topic, cursor, lease.generation))) {
-        return consumer_acknowledge(&cursor->window, lease.seq);
-    }
-    if (is_held && settlement->verdict == TROUPE_LEASE_WORKING) {
-        slot->due_ns = trp_cursor_deadline(topic, cursor, slot->node == 0);
-    } else if (is_held && settlement->verdict == TRP_DURABLE_GIVE_BACK) {
-        trp_cursor_give_back(topic, cursor, slot);
-    } else if (is_held) {
-        slot->is_doomed = settlement->verdict == TROUPE_LEASE_GIVE_UP;
-        trp_cursor_fail(topic, cursor, slot, true);
-        if (!slot->is_doomed && settlement->delay_ms > 0) {
-            slot->due_ns = troupe_now(topic->self) + trp_clock_from_ms(settlement->delay_ms);
-        }
-        cursor->has_worker = true; /* After a move, the dead letter must not wait for a FETCH. */
-    }
-    return TROUPE_OK;
-}
-
 static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                     const trp_durable_frame_t *frame)
 {
@@ -273,10 +309,10 @@ static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cu
         {frame->seq, frame->id, frame->generation}, frame->len, 0};
     trp_view_t items = frame->items;
     troupe_err_t err = frame->op == TRP_DURABLE_SETTLE
-                           ? consumer_settle_one(topic, cursor, &settlement)
+                           ? consumer_apply(topic, cursor, &settlement, true)
                            : TROUPE_OK;
     while (err == TROUPE_OK && trp_durable_take_settlement(&items, &settlement)) {
-        err = consumer_settle_one(topic, cursor, &settlement);
+        err = consumer_apply(topic, cursor, &settlement, true);
     }
     trp_window_compact(&cursor->window);
     err = err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
@@ -299,6 +335,7 @@ static void consumer_seek(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint
                     seq == 0 ? topic->entries.expired : trp_min(seq - 1, topic->entries.last));
     window->options = options;
     window->generation = trp_max(generation, trp_clock_wall_ms());
+    window->has_archive = true;
     window->is_changed = true;
     window->has_second_cell = true;
 }

@@ -21,6 +21,7 @@
 #define CURSOR_WAKE_TIMER 1u
 /* How often to check for workers whose node is down, and for room in the store. */
 #define CURSOR_LOOK_NS (100 * TRP_NS_PER_MS)
+#define CURSOR_SAVE_NS (100 * TRP_NS_PER_MS) /* A new lease waits this long for another write. */
 /* Once a callback has written this many bytes, further dead letters wait. */
 #define CURSOR_ROWS_SIZE_MAX ((size_t)2 * 1024 * 1024)
 
@@ -59,7 +60,14 @@ trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name)
     return cursor;
 }
 
-/* Release 0.2 deletes a consumer without its second cell. */
+static troupe_err_t cursor_copy(trp_buf_t *copy, troupe_text_t text)
+{
+    trp_buf_fini(copy);
+    trp_buf_init(copy, text.size + 1);
+    return trp_buf_append(copy, text.data, text.size);
+}
+
+/* Release 0.2 deletes a consumer without its second cell, and releases up to 0.4 without its archive. */
 troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
     const trp_view_t name = trp_durable_view(row->name);
@@ -67,6 +75,14 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
     const trp_view_t consumer = trp_view_make(name.data + 1, name.size - 1);
     if (consumer.size == 0 || consumer.size > TROUPE_DURABLE_NAME_SIZE_MAX) {
         return TROUPE_EBODY;
+    }
+    if (name.data[0] == TRP_DURABLE_CELL_CONSUMER && consumer.data[0] == 0) {
+        trp_cursor_t *cursor = trp_cursor_find(topic, trp_durable_view(row->type));
+        if (cursor == NULL) {
+            return TROUPE_OK;
+        }
+        cursor->window.has_archive = true;
+        return cursor_copy(&cursor->archive, row->body);
     }
     if (name.data[0] == TRP_DURABLE_CELL_CONSUMER) {
         trp_cursor_t *cursor = trp_cursor_find(topic, consumer);
@@ -87,22 +103,8 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
         return TROUPE_ENOMEM;
     }
     cursor->loaded_epoch = row->version;
-    trp_buf_init(&cursor->leases, row->type.size + 1);
-    const troupe_err_t err = trp_buf_append(&cursor->leases, row->type.data, row->type.size);
+    const troupe_err_t err = cursor_copy(&cursor->recent, row->type);
     return err == TROUPE_OK ? trp_window_restore(&cursor->window, body) : err;
-}
-
-troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
-{
-    troupe_err_t err = TROUPE_OK;
-    TRP_LIST_FOREACH (link, &topic->cursors) {
-        trp_cursor_t *cursor = TRP_CURSOR_OF(link);
-        err = err == TROUPE_OK
-                  ? trp_window_restore_leases(topic, &cursor->window, trp_buf_view(&cursor->leases))
-                  : err;
-        trp_buf_fini(&cursor->leases);
-    }
-    return err;
 }
 
 void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter)
@@ -128,7 +130,8 @@ static void cursor_destroy(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     trp_cursor_dismiss_waiters(topic, cursor);
     TRP_ASSERT(cursor->waiters_len == 0 && topic->cursors_len > 0);
     trp_window_fini(&cursor->window);
-    trp_buf_fini(&cursor->leases);
+    trp_buf_fini(&cursor->recent);
+    trp_buf_fini(&cursor->archive);
     trp_durable_remove_gauge(troupe_actor_node(topic->self), &cursor->gauge);
     trp_list_remove(&cursor->link);
     trp_table_remove(&topic->cursors_by_name, &cursor->by_name);
@@ -139,7 +142,7 @@ static void cursor_destroy(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 
 troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
-    troupe_err_t err = trp_window_save(topic, NULL, cursor->gauge.consumer);
+    troupe_err_t err = trp_window_remove(topic, cursor->gauge.consumer);
     cursor_destroy(topic, cursor);
     return err;
 }
@@ -153,20 +156,12 @@ troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic)
     return err;
 }
 
-/* The stored cell counts a failure in advance for each entry that a local worker holds, so it changes with the holder. */
-static void cursor_set_worker(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                              trp_window_slot_t *slot, uint64_t worker)
-{
-    cursor->window.is_changed |= slot->node == topic->self->dispatcher->uid;
-    slot->worker = worker;
-}
-
 void trp_durable_cursors_fini(trp_durable_topic_t *topic)
 {
     TRP_LIST_FOREACH_SAFE (link, &topic->cursors) {
         trp_cursor_t *cursor = TRP_CURSOR_OF(link);
         if (topic->bad_cells.size == 0) {
-            (void)!trp_window_hand_over(topic, &cursor->window, cursor->gauge.consumer);
+            (void)!trp_window_save(topic, &cursor->window, cursor->gauge.consumer, true);
         }
         cursor_destroy(topic, cursor);
     }
@@ -312,10 +307,23 @@ void trp_durable_cursors_purge(trp_durable_topic_t *topic)
     }
 }
 
-void trp_cursor_keep(trp_cursor_t *cursor, trp_window_slot_t *slot)
+/* A worker on this node may crash the node, so its entries are stored before they leave. */
+static bool cursor_is_local(const trp_durable_topic_t *topic, const trp_window_slot_t *slot)
+{
+    return slot->node == topic->self->dispatcher->uid;
+}
+
+/* Only an entry's last try is stored at once. A commit for each lease would slow a client that pulls one by one. */
+void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                     trp_window_slot_t *slot)
 {
     TRP_ASSERT(slot->worker != 0);
     slot->is_kept = true;
+    slot->is_archived = false;
+    cursor->window.is_changed |= slot->failures + 1 >= cursor->window.options.tries_max;
+    if (cursor->save_ns == 0) {
+        cursor->save_ns = troupe_now(topic->self) + CURSOR_SAVE_NS;
+    }
     if (cursor->window.loaded_size > CURSOR_LOADED_SIZE_MAX / 2) {
         trp_window_unload(&cursor->window, slot);
     }
@@ -324,7 +332,9 @@ void trp_cursor_keep(trp_cursor_t *cursor, trp_window_slot_t *slot)
 void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                           trp_window_slot_t *slot)
 {
-    cursor_set_worker(topic, cursor, slot, 0);
+    cursor->window.is_changed |= slot->is_kept || cursor_is_local(topic, slot);
+    slot->is_archived = false;
+    slot->worker = 0;
     slot->due_ns = 0;
 }
 
@@ -332,13 +342,16 @@ void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor
 
 /* Entries that wait for a retry leave half of the memory to the others. */
 void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                     trp_window_slot_t *slot, bool is_blamed)
+                     trp_window_slot_t *slot, trp_window_cause_t cause, bool is_blamed)
 {
     trp_window_t *window = &cursor->window;
     const uint64_t doublings = trp_min(slot->failures, CURSOR_DOUBLINGS_MAX);
-    TRP_ASSERT(slot->worker != 0);
     slot->failures += slot->failures < UINT32_MAX - 1;
-    slot->is_doomed |= (is_blamed || slot->is_alone) && slot->failures >= window->options.tries_max;
+    slot->cause = (uint8_t)cause;
+    slot->is_doomed |=
+        cause == TRP_WINDOW_GIVEN_UP ||
+        ((is_blamed || slot->is_alone) && slot->failures >= window->options.tries_max);
+    slot->is_archived = false;
     slot->worker = 0;
     slot->due_ns =
         slot->is_doomed || slot->node == 0
@@ -353,6 +366,10 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
 static troupe_err_t cursor_bury(trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                 trp_window_slot_t *slot)
 {
+    static const char reasons[][10] = {[TRP_WINDOW_FAILED] = "failed",
+                                       [TRP_WINDOW_GIVEN_UP] = "given_up",
+                                       [TRP_WINDOW_TIMED_OUT] = "timed_out",
+                                       [TRP_WINDOW_NODE_LOST] = "node_lost"};
     TRP_ASSERT(slot->worker == 0 && !slot->is_done);
     char texts[2][TRP_LOG_TEXT_SIZE_MAX / 4];
     trp_dispatcher_t *d = topic->self->dispatcher;
@@ -365,10 +382,10 @@ static troupe_err_t cursor_bury(trp_durable_topic_t *topic, trp_cursor_t *cursor
     letter.consumer = names->consumer;
     TRP_LOG_LIMITED(
         d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
-        "consumer.gave_up", "topic=%s consumer=%s seq=%llu failures=%u",
+        "consumer.gave_up", "topic=%s consumer=%s seq=%llu failures=%u reason=%s",
         trp_text_escape(texts[0], sizeof(texts[0]), names->topic.data, names->topic.size),
         trp_text_escape(texts[1], sizeof(texts[1]), names->consumer.data, names->consumer.size),
-        (unsigned long long)slot->seq, slot->failures);
+        (unsigned long long)slot->seq, slot->failures, reasons[slot->cause]);
     trp_durable_count_dead_letter(troupe_actor_node(topic->self));
     troupe_err_t err = trp_durable_log_append_dead(topic, letter);
     trp_window_finish(&cursor->window, slot);
@@ -379,10 +396,10 @@ static troupe_err_t cursor_bury(trp_durable_topic_t *topic, trp_cursor_t *cursor
 static bool cursor_check_worker(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                 trp_window_slot_t *slot, uint64_t *alive)
 {
-    const bool is_remote = slot->node != 0 && slot->node != topic->self->dispatcher->uid;
+    const bool is_remote = slot->node != 0 && !cursor_is_local(topic, slot);
     if (is_remote && slot->node != *alive && trp_journal_is_gone(topic->self, slot->node)) {
         if (!trp_journal_has_left(topic->self, slot->node)) {
-            trp_cursor_fail(topic, cursor, slot, false);
+            trp_cursor_fail(topic, cursor, slot, TRP_WINDOW_NODE_LOST, false);
         }
         trp_cursor_give_back(topic, cursor, slot);
         return false;
@@ -396,13 +413,13 @@ static bool cursor_check_worker(const trp_durable_topic_t *topic, trp_cursor_t *
             slot->due_ns, resumed_ns + trp_clock_from_ms(cursor->window.options.ack_timeout_ms));
     }
     if (slot->due_ns <= troupe_now(topic->self) && cursor->waiters_len > 0) {
-        trp_cursor_fail(topic, cursor, slot, slot->node == 0);
+        trp_cursor_fail(topic, cursor, slot, TRP_WINDOW_TIMED_OUT, slot->node == 0);
     }
     return is_remote && slot->worker != 0;
 }
 
 /* Checks the workers, and writes the dead letters. `wake_ns` is lowered to the next time at which a slot may change.
- * Failures that were counted in advance are judged here. The first of them may be another entry's fault. */
+ * Failures that were counted at the load are judged here. The first of them may be another entry's fault. */
 static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                   uint64_t *wake_ns)
 {
@@ -498,7 +515,9 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         TRP_ASSERT(!slot->is_done);
         last = slot;
         slot->node = waiter->is_pull ? 0 : waiter->asker.node;
-        cursor_set_worker(topic, cursor, slot, waiter->worker);
+        slot->worker = waiter->worker;
+        window->is_changed |= cursor_is_local(topic, slot);
+        slot->is_archived = false;
         slot->serial = waiter->serial;
         slot->due_ns = deadline_ns;
         slot->is_alone = false;
@@ -507,7 +526,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         slot->entry->missed = slot->seq == window->missed_at ? window->missed : 0;
         err = trp_durable_answer_add(topic, slot->entry, waiter->flags);
         if (waiter->is_pull) {
-            trp_cursor_keep(cursor, slot);
+            trp_cursor_keep(topic, cursor, slot);
         }
         if (++len >= len_max || goes_alone || topic->out.size >= TRP_DURABLE_BATCH_SIZE) {
             break;
@@ -574,7 +593,17 @@ uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cu
            trp_min(topic->entries.last, high);
 }
 
-/* The timer is set only while a worker waits. Otherwise the next request handles the timeouts. */
+static troupe_err_t cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor)
+{
+    if (!cursor->window.is_changed && troupe_now(topic->self) < cursor->save_ns) {
+        return cursor_wake_at(topic, cursor->save_ns);
+    }
+    cursor->window.is_changed |= cursor->save_ns != 0;
+    cursor->save_ns = 0;
+    return trp_window_save(topic, &cursor->window, cursor->gauge.consumer, false);
+}
+
+/* Timeouts set the timer only while a worker waits. Otherwise the next request handles them. */
 troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     uint64_t wake_ns = trp_cursor_deadline(topic, cursor, false);
@@ -588,7 +617,7 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     const uint64_t lag = trp_cursor_lag(topic, cursor);
     atomic_store(&cursor->gauge.value, lag);
     topic->is_caught_up = topic->is_caught_up && lag == 0;
-    return err == TROUPE_OK ? trp_window_save(topic, &cursor->window, cursor->gauge.consumer) : err;
+    return err == TROUPE_OK ? cursor_save(topic, cursor) : err;
 }
 
 troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)

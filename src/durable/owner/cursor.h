@@ -13,7 +13,7 @@
 
 #include "durable/owner/log.h"
 
-/* Takes either cell of a cursor at the load. */
+/* Takes any cell of a cursor at the load. */
 troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
 /* Answers the waiting workers, so that they ask the next owner, and frees all cursors. */
 void trp_durable_cursors_fini(trp_durable_topic_t *topic);
@@ -36,7 +36,7 @@ troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic);
 void trp_durable_cursors_purge(trp_durable_topic_t *topic);
 troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic);
 
-/* After the last cell: gives workers back the entries that they held when the topic stopped. ENOMEM. */
+/* After the last cell: restores the leases and the delays. ENOMEM. */
 troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic);
 
 #endif

@@ -28,7 +28,9 @@ typedef struct trp_cursor {
     trp_node_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
-    trp_buf_t leases;      /* As they were stored, until the topic starts. */
+    trp_buf_t recent; /* These two are the stored records, until the topic starts. */
+    trp_buf_t archive;
+    uint64_t save_ns;      /* When the new leases must be stored; 0: there are none. */
     uint64_t loaded_epoch; /* The epoch of the owner that last stored the window. */
     bool has_worker;     /* A worker has come since the load. Until then, no entries are loaded. */
     uint64_t reading;    /* The first entry of the page that is being read; 0: none. */
@@ -58,10 +60,10 @@ void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter)
 void trp_cursor_dismiss_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Removes the stored cells too. */
 troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor);
-/* Counts a failure of a held entry. If `is_blamed` is false, another entry of its batch may be the cause, so the
- * entry gets at least one more try, alone. A pulled entry has no back-off. */
+/* Counts a failure, and takes the entry from its worker. If `is_blamed` is false, another entry of its batch may be the
+ * cause, so the entry gets at least one more try, alone. A pulled entry has no back-off. */
 void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                     trp_window_slot_t *slot, bool is_blamed);
+                     trp_window_slot_t *slot, trp_window_cause_t cause, bool is_blamed);
 /* The time at which an entry that is delivered now times out. */
 uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_t *cursor,
                              bool is_pulled);
@@ -72,7 +74,8 @@ uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cu
 /* Starts to read the entries that are delivered next, unless they are in memory. */
 troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Marks a held entry as kept. If memory is short, drops the copy, so that kept entries can fill the whole window. */
-void trp_cursor_keep(trp_cursor_t *cursor, trp_window_slot_t *slot);
+void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                     trp_window_slot_t *slot);
 /* Takes the entry from its worker without a failure. It is due at once. */
 void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                           trp_window_slot_t *slot);

@@ -92,8 +92,6 @@ typedef struct trp_durable_topic {
     trp_log_limit_t log_limit;
     trp_buf_t out;  /* The frame that is being written. */
     trp_buf_t cell; /* The body of the row that is being written. */
-    trp_view_t
-        leases; /* While the topic stops: the `type` of the cursor's cell that is being written (window.h). */
 } trp_durable_topic_t;
 
 /* Starts an ANSWER in `out`, to which entries may be added. */

@@ -3,6 +3,7 @@
 
 #include "durable/owner/window.h"
 
+#include "base/bytes.h"
 #include "base/copy.h"
 #include "base/memory.h"
 #include "entity/state/journal.h"
@@ -10,6 +11,19 @@
 #define WINDOW_SPAN TROUPE_CONSUMER_WINDOW_MAX /* The numbers that the first cell covers. */
 #define WINDOW_DONE 255u                       /* Marks a finished entry in the first cell. */
 #define WINDOW_SLOTS_SIZE_MAX (sizeof(trp_window_slot_t) * 4 * WINDOW_SPAN)
+#define WINDOW_RECENT_SIZE_MAX 1024u
+/* Begins the records of a topic that still runs. No entry has this number, so release 0.4 reads no further. */
+#define WINDOW_RUNNING ((uint64_t)INT64_MAX)
+
+/* A record's flags. Release 0.4 takes any flag of a held entry for WINDOW_ALONE. */
+enum {
+    WINDOW_ALONE = 1 << 0,
+    WINDOW_BATCHED = 1 << 1, /* The entry is held, but not kept. */
+    WINDOW_DOOMED = 1 << 2,
+    WINDOW_CAUSE_SHIFT = 3,
+    WINDOW_CAUSE_MASK = 3,
+    WINDOW_RUN_SHIFT = 5, /* The rest counts the following entries that share the record. */
+};
 
 void trp_window_init(trp_window_t *window, uint64_t finished)
 {
@@ -174,17 +188,172 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
     }
 }
 
-/* ---- the cells ------------------------------------------------------------------------------- */
+/* ---- records --------------------------------------------------------------------------------- */
 
-/* A worker on this node may crash the node, and then nobody could count the failure. So the failure is stored in
- * advance. */
-static uint64_t window_stored_failures(const trp_window_slot_t *slot, uint64_t node)
+/* A delay may be hours, and runs on while the topic does not, so its end takes the place of the serial. */
+static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_slot_t *slot, uint64_t len,
+                                      bool is_last)
 {
-    return (uint64_t)slot->failures + (slot->worker != 0 && slot->node == node);
+    const uint64_t left_ms = trp_clock_left_ms(slot->due_ns) - 1;
+    const uint64_t run = (len - 1) << WINDOW_RUN_SHIFT;
+    if (slot->worker == 0) {
+        const uint64_t doom = WINDOW_DOOMED | (uint64_t)slot->cause << WINDOW_CAUSE_SHIFT;
+        const uint64_t numbers[] = {slot->seq, 0,
+                                    0,         trp_clock_wall_ms() + left_ms,
+                                    left_ms,   run | (slot->is_doomed ? doom : 0)};
+        return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
+    }
+    const uint64_t flags = is_last ? slot->is_alone : run | (slot->is_kept ? 0 : WINDOW_BATCHED);
+    const uint64_t numbers[] = {slot->seq, slot->worker, slot->node, slot->serial, left_ms, flags};
+    return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
 }
 
+static bool window_continues_run(const trp_window_slot_t *slot)
+{
+    const trp_window_slot_t *before = slot - 1;
+    return slot->seq == before->seq + 1 && slot->worker == before->worker &&
+           slot->serial == before->serial && slot->due_ns == before->due_ns &&
+           slot->is_kept == before->is_kept && slot->is_archived == before->is_archived &&
+           slot->is_doomed == before->is_doomed && slot->cause == before->cause;
+}
+
+/* Appends all records, or with `is_update` those that replace the archive's. Release 0.4 knows no runs. */
+static troupe_err_t window_put_records(const trp_durable_topic_t *topic, const trp_window_t *window,
+                                       bool is_update, bool is_last, trp_buf_t *out)
+{
+    const trp_window_slot_t *slots = trp_window_slots(window);
+    const uint64_t now = troupe_now(topic->self);
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0, len = 1; i < trp_window_len(window) && err == TROUPE_OK; i += len, len = 1) {
+        const trp_window_slot_t *slot = &slots[i];
+        if (is_update ? slot->is_archived
+                      : slot->worker == 0 && slot->due_ns <= now && !slot->is_doomed) {
+            continue;
+        }
+        while (!is_last && i + len < trp_window_len(window) && window_continues_run(slot + len)) {
+            len++;
+        }
+        err = window_put_record(out, slot, len, is_last);
+    }
+    return err;
+}
+
+/* Stores `cell`. Releases 0.3 and 0.4 take the archive for the second cell of an unknown consumer, and skip it. */
+static troupe_err_t window_put_archive(trp_durable_topic_t *topic, trp_view_t name)
+{
+    uint8_t bytes[2 + sizeof(uint64_t)] = {TRP_DURABLE_CELL_CONSUMER, 0};
+    trp_store_be64(bytes + 2, trp_hash_bytes(name.data, name.size, 0));
+    return trp_durable_log_put_cell(topic, trp_view_make(bytes, sizeof(bytes)), name);
+}
+
+/* Leaves the records for the first cell in `out`, and writes or removes the archive. */
+static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t *window,
+                                        trp_view_t name, bool is_last)
+{
+    bool is_update = false;
+    for (size_t i = 0; window->has_archive && !is_last && i < trp_window_len(window); i++) {
+        is_update |= trp_window_slots(window)[i].is_archived;
+    }
+    uint64_t head[] = {WINDOW_RUNNING, troupe_self(topic->self).node, is_update};
+    trp_buf_clear(&topic->out);
+    trp_buf_clear(&topic->cell);
+    troupe_err_t err =
+        trp_durable_put_numbers(&topic->out, head, is_last ? 0 : TRP_ARRAY_LEN(head));
+    err =
+        err == TROUPE_OK ? window_put_records(topic, window, is_update, is_last, &topic->out) : err;
+    if (err == TROUPE_OK && !is_last && topic->out.size > WINDOW_RECENT_SIZE_MAX) {
+        TRP_WINDOW_FOREACH (slot, window) {
+            slot->is_archived = true;
+        }
+        head[2] = true;
+        trp_buf_clear(&topic->out);
+        err = trp_durable_put_numbers(&topic->out, head, TRP_ARRAY_LEN(head));
+        err =
+            err == TROUPE_OK ? window_put_records(topic, window, false, false, &topic->cell) : err;
+    } else if (is_update || !window->has_archive) {
+        return err;
+    }
+    window->has_archive = topic->cell.size > 0;
+    return err == TROUPE_OK ? window_put_archive(topic, name) : err;
+}
+
+/* A step of the wall clock can shorten a delay, but cannot extend it beyond the time that was left at the save. */
+static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_window_t *window,
+                                        trp_view_t in, uint64_t timeout_ms)
+{
+    uint64_t seq = 0;
+    uint64_t left_ms = 0;
+    uint64_t flags = 0;
+    trp_window_slot_t taken = {0};
+    uint64_t *const numbers[] = {&seq, &taken.worker, &taken.node, &taken.serial, &left_ms, &flags};
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && trp_durable_take_numbers(&in, numbers, TRP_ARRAY_LEN(numbers)) &&
+           seq <= topic->entries.last) {
+        const uint64_t last = seq + trp_min(flags >> WINDOW_RUN_SHIFT, WINDOW_SPAN);
+        left_ms = taken.worker != 0
+                      ? trp_max(left_ms, timeout_ms)
+                      : trp_min(left_ms, taken.serial - trp_min(taken.serial, trp_clock_wall_ms()));
+        taken.due_ns = troupe_now(topic->self) + trp_clock_from_ms(trp_min(left_ms, UINT32_MAX));
+        taken.is_alone = (flags & WINDOW_ALONE) != 0;
+        taken.is_kept = (flags & WINDOW_BATCHED) == 0;
+        taken.is_doomed = (flags & WINDOW_DOOMED) != 0 && taken.worker == 0;
+        taken.cause = (uint8_t)(flags >> WINDOW_CAUSE_SHIFT & WINDOW_CAUSE_MASK);
+        for (; err == TROUPE_OK && seq <= trp_min(last, topic->entries.last); seq++) {
+            err = trp_window_reach(window, seq);
+            trp_window_slot_t *slot = trp_window_find(window, seq);
+            if (slot != NULL) {
+                taken.seq = seq;
+                taken.failures = slot->failures;
+                *slot = taken;
+            }
+        }
+    }
+    return err;
+}
+
+/* If the last owner has crashed, its own workers may be the cause, so their entries count as failed. The batch of
+ * another worker may never have arrived, and goes back. A lease gets its whole timeout, since progress is not stored. */
+troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_window_t *window,
+                                        trp_view_t recent, trp_view_t archive, bool keeps_leases)
+{
+    uint64_t mark = 0;
+    uint64_t owner = 0;
+    uint64_t is_update = 0;
+    trp_view_t rest = recent;
+    const bool has_crashed =
+        trp_durable_take_numbers(&rest, (uint64_t *const[]){&mark, &owner, &is_update}, 3) &&
+        mark == WINDOW_RUNNING;
+    const uint64_t timeout_ms = has_crashed ? window->options.ack_timeout_ms : 0;
+    troupe_err_t err = has_crashed && is_update != 0
+                           ? window_take_records(topic, window, archive, timeout_ms)
+                           : TROUPE_OK;
+    err = err == TROUPE_OK
+              ? window_take_records(topic, window, has_crashed ? rest : recent, timeout_ms)
+              : err;
+    TRP_WINDOW_FOREACH (slot, window) {
+        if (slot->worker == 0) {
+            continue;
+        }
+        const bool is_lost =
+            has_crashed && slot->node == owner && owner != troupe_self(topic->self).node;
+        if (is_lost) {
+            slot->failures += slot->failures < UINT32_MAX - 1;
+            slot->cause = TRP_WINDOW_NODE_LOST;
+        }
+        if (is_lost || !slot->is_kept || !keeps_leases ||
+            (slot->node != 0 && !trp_journal_is_alive(topic->self, slot->node))) {
+            slot->worker = 0;
+            slot->due_ns = 0;
+            window->is_changed |= !keeps_leases;
+        }
+    }
+    return err;
+}
+
+/* ---- the cells ------------------------------------------------------------------------------- */
+
 /* `ret_is_whole` is false if some slots or counts do not fit, and need the second cell. */
-static troupe_err_t window_encode_first(const trp_window_t *window, uint64_t node, trp_buf_t *out,
+static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *out,
                                         bool *ret_is_whole)
 {
     const uint64_t finished = trp_window_finished(window);
@@ -194,7 +363,7 @@ static troupe_err_t window_encode_first(const trp_window_t *window, uint64_t nod
     *ret_is_whole = len == window->high - finished;
     memset(failures, WINDOW_DONE, len);
     TRP_WINDOW_FOREACH (slot, window) {
-        const uint64_t count = window_stored_failures(slot, node);
+        const uint64_t count = slot->failures;
         if (slot->seq - finished <= len) {
             failures[slot->seq - finished - 1] = (uint8_t)trp_min(count, WINDOW_DONE - 1);
         }
@@ -207,8 +376,7 @@ static troupe_err_t window_encode_first(const trp_window_t *window, uint64_t nod
     return err == TROUPE_OK ? trp_buf_append(out, failures, len) : err;
 }
 
-static troupe_err_t window_encode_second(const trp_window_t *window, uint64_t node, bool has_slots,
-                                         trp_buf_t *out)
+static troupe_err_t window_encode_second(const trp_window_t *window, bool has_slots, trp_buf_t *out)
 {
     const trp_window_options_t *options = &window->options;
     const uint64_t numbers[] = {options->len,       options->ack_timeout_ms,
@@ -218,52 +386,68 @@ static troupe_err_t window_encode_second(const trp_window_t *window, uint64_t no
     troupe_err_t err = trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     TRP_WINDOW_FOREACH (slot, window) {
         if (err == TROUPE_OK && has_slots) {
-            err = trp_durable_put_numbers(
-                out, (uint64_t[]){slot->seq - seq, window_stored_failures(slot, node)}, 2);
+            err = trp_durable_put_numbers(out, (uint64_t[]){slot->seq - seq, slot->failures}, 2);
         }
         seq = slot->seq;
     }
     return err;
 }
 
-troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name)
+/* Stores `cell` as the first or the second cell. */
+static troupe_err_t window_put_cell(trp_durable_topic_t *topic, uint8_t kind, trp_view_t name,
+                                    trp_view_t type)
 {
-    const uint64_t node = troupe_self(topic->self).node;
     uint8_t bytes[1 + TROUPE_DURABLE_NAME_SIZE_MAX];
-    const trp_view_t cell_name = trp_view_make(bytes, 1 + name.size);
+    bytes[0] = kind;
+    trp_copy(bytes + 1, name.data, name.size);
+    return trp_durable_log_put_cell(topic, trp_view_make(bytes, 1 + name.size), type);
+}
+
+troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name,
+                             bool is_last)
+{
     uint8_t room[4 * TRP_VARINT_SIZE_MAX + TRP_DURABLE_DESCRIPTION_SIZE];
     trp_buf_t stated = trp_buf_fixed(room, sizeof(room));
     bool is_whole = false;
-    if (window != NULL && !window->is_changed) {
+    if (!window->is_changed && !is_last) {
         return TROUPE_OK;
     }
-    bytes[0] = TRP_DURABLE_CELL_CURSOR;
-    trp_copy(bytes + 1, name.data, name.size);
-    trp_buf_clear(&topic->cell);
-    troupe_err_t err =
-        window != NULL ? window_encode_first(window, node, &topic->cell, &is_whole) : TROUPE_OK;
-    err = err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name, topic->leases) : err;
-    bytes[0] = TRP_DURABLE_CELL_CONSUMER;
-    trp_buf_clear(&topic->cell);
-    if (window != NULL) {
-        const bool is_needless = is_whole && !window->has_second_cell;
-        window->is_changed = false;
-        window->has_second_cell = !is_whole;
-        if (err != TROUPE_OK || is_needless) {
-            return err;
-        }
-        const uint64_t numbers[] = {window->options.start_seq, window->options.stated_len,
-                                    window->options.stated_timeout_ns,
-                                    window->options.stated_waiting};
-        const size_t text_size = strlen(window->options.description);
-        if ((numbers[0] | numbers[1] | numbers[2] | numbers[3] | text_size) != 0) {
-            (void)!trp_durable_put_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
-            (void)!trp_buf_append(&stated, window->options.description, text_size);
-        }
-        err = window_encode_second(window, node, !is_whole, &topic->cell);
+    troupe_err_t err = window_save_records(topic, window, name, is_last);
+    if (err != TROUPE_OK || (!window->is_changed && topic->out.size == 0)) {
+        return err;
     }
-    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name, trp_buf_view(&stated))
-                            : err;
+    trp_buf_clear(&topic->cell);
+    err = window_encode_first(window, &topic->cell, &is_whole);
+    if (err == TROUPE_OK) {
+        err = window_put_cell(topic, TRP_DURABLE_CELL_CURSOR, name, trp_buf_view(&topic->out));
+    }
+    const bool is_needless = is_whole && !window->has_second_cell;
+    window->is_changed = false;
+    window->has_second_cell = !is_whole;
+    if (err != TROUPE_OK || is_needless) {
+        return err;
+    }
+    const uint64_t numbers[] = {window->options.start_seq, window->options.stated_len,
+                                window->options.stated_timeout_ns, window->options.stated_waiting};
+    const size_t text_size = strlen(window->options.description);
+    if ((numbers[0] | numbers[1] | numbers[2] | numbers[3] | text_size) != 0) {
+        (void)!trp_durable_put_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
+        (void)!trp_buf_append(&stated, window->options.description, text_size);
+    }
+    trp_buf_clear(&topic->cell);
+    err = window_encode_second(window, !is_whole, &topic->cell);
+    return err == TROUPE_OK
+               ? window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, trp_buf_view(&stated))
+               : err;
+}
+
+troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name)
+{
+    const trp_view_t none = trp_view_make(NULL, 0);
+    trp_buf_clear(&topic->cell);
+    troupe_err_t err = window_put_cell(topic, TRP_DURABLE_CELL_CURSOR, name, none);
+    err = err == TROUPE_OK ? window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, none) : err;
+    return err == TROUPE_OK ? window_put_archive(topic, name) : err;
 }
 
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
@@ -336,59 +520,4 @@ troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body)
     }
     window->has_second_cell = high > 0;
     return generation == window->generation ? window_merge_slots(window, high, body) : TROUPE_OK;
-}
-
-/* ---- leases ---------------------------------------------------------------------------------- */
-
-troupe_err_t trp_window_hand_over(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name)
-{
-    troupe_err_t err = TROUPE_OK;
-    trp_buf_clear(&topic->out);
-    TRP_WINDOW_FOREACH (slot, window) {
-        /* A NATS client's delay is stored as a lease without a holder. It may be hours, and runs on while the topic does
-         * not, so its end takes the place of the serial. */
-        const uint64_t left_ms = trp_clock_left_ms(slot->due_ns);
-        if (slot->worker != 0 || (slot->node == 0 && slot->due_ns > troupe_now(topic->self))) {
-            const uint64_t numbers[] = {
-                slot->seq,  slot->worker,
-                slot->node, slot->worker != 0 ? slot->serial : trp_clock_wall_ms() + left_ms,
-                left_ms,    slot->is_alone};
-            err = err == TROUPE_OK
-                      ? trp_durable_put_numbers(&topic->out, numbers, TRP_ARRAY_LEN(numbers))
-                      : err;
-            slot->worker = 0;
-            window->is_changed = true;
-        }
-    }
-    /* Without memory, some leases are left out, and their entries are delivered again. */
-    topic->leases = trp_buf_view(&topic->out);
-    err = trp_window_save(topic, window, name);
-    topic->leases.size = 0;
-    return err;
-}
-
-troupe_err_t trp_window_restore_leases(const trp_durable_topic_t *topic, trp_window_t *window,
-                                       trp_view_t leases)
-{
-    trp_window_slot_t held = {0};
-    uint64_t left_ms = 0;
-    uint64_t is_alone = 0;
-    uint64_t *const numbers[] = {&held.seq,    &held.worker, &held.node,
-                                 &held.serial, &left_ms,     &is_alone};
-    troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && trp_durable_take_numbers(&leases, numbers, TRP_ARRAY_LEN(numbers)) &&
-           held.seq <= topic->entries.last) {
-        if (held.worker == 0) {
-            left_ms = trp_min(left_ms, held.serial - trp_min(held.serial, trp_clock_wall_ms()));
-        }
-        err = trp_window_reach(window, held.seq);
-        trp_window_slot_t *slot = trp_window_find(window, held.seq);
-        if (slot != NULL && (held.node == 0 || trp_journal_is_alive(topic->self, held.node))) {
-            held.failures = slot->failures;
-            held.is_alone = is_alone != 0;
-            held.due_ns = troupe_now(topic->self) + trp_clock_from_ms(trp_min(left_ms, UINT32_MAX));
-            *slot = held;
-        }
-    }
-    return err;
 }

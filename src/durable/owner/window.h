@@ -10,8 +10,11 @@
  * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
  * merged whichever release wrote last.
  *
- * A topic that stops in order adds who holds which entry, as the `type` of the first cell. Older releases ignore that
- * column, and the next write of any release clears it. The `type` of the second cell is `start_seq`, unless that is 0.
+ * A slot that is held, delayed or doomed also has a *record*. The records are the `type` of the first cell, so any
+ * release that writes the position also replaces or clears them. If they outgrow WINDOW_RECENT_SIZE_MAX, they move to a
+ * third cell, the *archive*, and later saves hold only the records that have changed since.
+ *
+ * The `type` of the second cell is `start_seq`, unless that is 0.
  *
  * Thread rule: as log.h. */
 
@@ -20,6 +23,14 @@
 
 #include "durable/owner/log.h"
 
+/* Why a delivery has failed. The values are stored. */
+typedef enum trp_window_cause {
+    TRP_WINDOW_FAILED,
+    TRP_WINDOW_GIVEN_UP,
+    TRP_WINDOW_TIMED_OUT,
+    TRP_WINDOW_NODE_LOST,
+} trp_window_cause_t;
+
 typedef struct trp_window_slot {
     uint64_t seq;
     uint64_t due_ns; /* The timeout of a held entry, or else the end of its back-off. */
@@ -27,11 +38,14 @@ typedef struct trp_window_slot {
     uint64_t
         node; /* The worker's node; 0: the worker is outside the cluster, and has pulled the entry. */
     uint64_t serial; /* The serial of the FETCH that took the entry. */
+    uint64_t spent;  /* The last lease whose worker has reported a failure. */
     uint32_t failures;
-    bool is_alone;  /* It was the only entry of its batch. */
-    bool is_kept;   /* The worker has a lease, so the copy of the entry may have been dropped. */
-    bool is_doomed; /* It is to become a dead letter. */
-    bool is_done;   /* The next trp_window_compact removes the slot. */
+    uint8_t cause;    /* A trp_window_cause_t, for the last failure. */
+    bool is_archived; /* The archive has its record. Whoever changes the record clears this. */
+    bool is_alone;    /* It was the only entry of its batch. */
+    bool is_kept;     /* The worker has a lease, so the copy of the entry may have been dropped. */
+    bool is_doomed;   /* It is to become a dead letter. */
+    bool is_done;     /* The next trp_window_compact removes the slot. */
     trp_durable_entry_t *entry; /* A copy, in one allocation; NULL: it is only in the store. */
 } trp_window_slot_t;
 
@@ -58,6 +72,7 @@ typedef struct trp_window {
     size_t loaded_size;
     bool is_changed;      /* Since the cells were written. */
     bool has_second_cell; /* The next save must write the second cell too. */
+    bool has_archive;     /* That cell may exist. */
 } trp_window_t;
 
 #define TRP_WINDOW_FOREACH(slot, window)                                                           \
@@ -104,18 +119,17 @@ void trp_window_compact(trp_window_t *window);
 /* Counts the entries up to `expired` as missed, except kept ones, and loaded ones that are held or given up. */
 void trp_window_skip(trp_window_t *window, uint64_t expired);
 
-/* Writes the cells if the window has changed, or removes them if it is NULL. `name` is the consumer's. */
-troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name);
+/* Writes the cells if the window has changed. `name` is the consumer's. `is_last`: the topic stops in order. */
+troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name,
+                             bool is_last);
+troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name);
 /* These take the first cell, and then the second. EBODY, ENOMEM. */
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body);
 troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body);
 
-/* Writes the cells for the last time, with the leases, and without the failures that were counted in advance. */
-troupe_err_t trp_window_hand_over(trp_durable_topic_t *topic, trp_window_t *window,
-                                  trp_view_t name);
-
-/* Takes those leases, after both cells. It leaves out any that is malformed, or whose node has ended. ENOMEM. */
-troupe_err_t trp_window_restore_leases(const trp_durable_topic_t *topic, trp_window_t *window,
-                                       trp_view_t leases);
+/* Takes the records, after both cells, and leaves out any that is malformed. Without `keeps_leases`, no entry stays
+ * held. ENOMEM. */
+troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_window_t *window,
+                                        trp_view_t recent, trp_view_t archive, bool keeps_leases);
 
 #endif
