@@ -284,6 +284,8 @@ troupe_add_driven_program(troupe-blocker "${PROJECT_SOURCE_DIR}/tests/cli/blocke
 
 # A node with durable entities and their client, for tests/entities/faults.py.
 troupe_add_driven_program(troupe-ledger "${PROJECT_SOURCE_DIR}/tests/entities/ledger/ledger.c")
+# A node with accounts and a worker, for tests/entities/books.py.
+troupe_add_driven_program(troupe-accounts "${PROJECT_SOURCE_DIR}/tests/entities/accounts/accounts.c")
 
 # A node and a probe of the heap, for tests/footprint/footprint.py. The probe needs glibc.
 set(footprint_programs "${PROJECT_SOURCE_DIR}/tests/footprint/programs")

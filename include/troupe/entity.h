@@ -204,8 +204,8 @@ TROUPE_API troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info
  * file exists; EPERM: the engine makes no backups, or the folder is forbidden; EFULL; EINVAL. Since 0.3. */
 TROUPE_API troupe_err_t troupe_store_backup(troupe_node_t *node, const char *path);
 
-/* Lets nodes that have stopped after lost commits go on with the data that the database has now. It applies to this node
- * and to each member with a link to it, and does not wait. Any thread. EINVAL, ENOMEM, ESTOPPED. Since 0.4. */
+/* Lets nodes that have stopped after lost commits go on with the data that the database has now. It applies to all nodes
+ * on that database, and does not wait. Any thread. EINVAL, ENOMEM, ESTOPPED. Since 0.4. */
 TROUPE_API troupe_err_t troupe_store_resume(troupe_node_t *node);
 
 /* Gives each entity that is quarantined for crashing its process one more try. Otherwise as troupe_store_resume.

@@ -147,7 +147,9 @@ typedef struct trp_entity_peer {
         unlinked_at; /* When it will count as unlinked; 0: it has a session, or is unreachable. */
     uint64_t status_at;      /* When to send this node's status to it again. */
     uint64_t promised_until; /* The end of the lease that this node's last pong gave the peer. */
-    uint64_t acked;          /* The last ping that it has answered. */
+    trp_last_write_t last_write;
+    uint64_t last_write_round; /* The round in which it has told that write. */
+    uint64_t acked;            /* The last ping that it has answered. */
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
 } trp_entity_peer_t;
 

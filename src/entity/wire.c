@@ -42,6 +42,7 @@ static size_t wire_fields_size(uint8_t kind)
     case TRP_CONTROL_STATUS:
     case TRP_CONTROL_CHALLENGE:
         return sizeof(uint64_t);
+    case TRP_CONTROL_LAST_WRITE: /* Two numbers, as in a claim. */
     case TRP_CONTROL_CLAIM:
         return WIRE_CLAIM_SIZE;
     case TRP_CONTROL_GRANT:
@@ -60,6 +61,10 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
                                                                                : control->epoch);
     trp_store_le64(fields + 8,
                    control->kind == TRP_CONTROL_CLAIM ? control->digest : control->floor);
+    if (control->kind == TRP_CONTROL_LAST_WRITE) {
+        trp_store_le64(fields, control->serial);
+        trp_store_le64(fields + 8, control->writer);
+    }
     wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
     wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
     return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + wire_fields_size(control->kind));
@@ -110,6 +115,9 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
         }
     } else if (control.kind == TRP_CONTROL_CHALLENGE) {
         control.serial = trp_load_le64(fields);
+    } else if (control.kind == TRP_CONTROL_LAST_WRITE) {
+        control.serial = trp_load_le64(fields);
+        control.writer = trp_load_le64(fields + 8);
     } else if (control.kind == TRP_CONTROL_CLAIM) {
         control.epoch = trp_load_le64(fields);
         control.digest = trp_load_le64(fields + 8);

@@ -112,6 +112,8 @@ typedef enum trp_control_kind {
     TRP_CONTROL_CHALLENGE = 7,
     TRP_CONTROL_PROOF = 8,
     TRP_CONTROL_RESUME = 9,
+    TRP_CONTROL_ASK_WRITE = 10,
+    TRP_CONTROL_LAST_WRITE = 11,
 } trp_control_kind_t;
 
 /* The flags of a RESUME. */
@@ -124,6 +126,7 @@ enum {
     TRP_STATUS_STOPPED = 1 << 3, /* Its writer has failed, and waits for a RESUME. */
     TRP_STATUS_YIELDS =
         1 << 4, /* While it lacks a link to a member with this flag, its offers are leaving. */
+    TRP_STATUS_TELLS_WRITE = 1 << 5, /* It has a store, and answers an ASK_WRITE. */
 };
 
 enum {
@@ -144,11 +147,13 @@ typedef struct trp_wire_offer {
 
 typedef struct trp_control {
     uint8_t kind;
-    uint8_t flags; /* STATUS. PROOF: 1 if the sender's database has that turn. */
+    /* STATUS. PROOF: 1 if the sender's database has that turn. LAST_WRITE: 1 if the sender is active. */
+    uint8_t flags;
     /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. HEARD: a status's serial.
-     * CHALLENGE, PROOF: a writer's. */
+     * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. */
     uint64_t id;
-    uint64_t serial;        /* STATUS. CHALLENGE: the writer's turn. */
+    uint64_t serial;        /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. */
+    uint64_t writer;        /* LAST_WRITE. */
     trp_view_t offers;      /* STATUS. */
     uint64_t epoch;         /* CLAIM, GRANT. */
     uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */

@@ -252,6 +252,20 @@ static void database_check_kind(void *user, const troupe_kind_info_t *info)
     }
 }
 
+/* The stored stop outlives the restarts. The operator lifts it once no node that has lost commits is left. */
+static void database_resume(troupe_node_t *node)
+{
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        troupe_node_t *other = troupe_sim_node(record.sim, i);
+        troupe_store_info_t info = {.size = sizeof(info)};
+        if (other != NULL && (record.hosts[i].is_paused ||
+                              (troupe_store_info(other, &info) == TROUPE_OK && info.losses > 0))) {
+            return;
+        }
+    }
+    (void)!troupe_store_resume(node);
+}
+
 bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
 {
     life_t *life = record.hosts[index].life;
@@ -270,6 +284,13 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
     has_given_up[life->index] = info.has_failed;
     if (life->doubts_store && !life->was_up && !trp_plan_has(player, TRP_FAULT_STORE_COPY, index)) {
         return true; /* Its log asks for a restart with the right URL. */
+    }
+    if (strstr(info.problem, "nobody has resumed") != NULL) {
+        if (record_check("refused", database_may_lose() == EXCUSE_NONE, EXCUSE_NONE)) {
+            record_fail("refused", "node %u finds a stop, but no commit was lost", index);
+        }
+        database_resume(node);
+        return false;
     }
     /* A node must give up a copy, and a store that has lost the node's commits. */
     const trp_fault_t *copy = database_fault(TRP_FAULT_STORE_COPY);

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Faults of the database as a whole: a full disk, a copy and a restore. An operator restarts the nodes that they stop. */
+/* Faults of the database as a whole: a full disk, a copy and a restore. An operator restarts the nodes that they stop,
+ * and then resumes the store. */
 
 #ifndef TROUPE_SIMULATOR_DATABASE_H
 #define TROUPE_SIMULATOR_DATABASE_H

@@ -249,7 +249,8 @@ static void a_restore_does_not_undo_a_takeover(void)
         REQUIRE_OK(troupe_sim_store_outage(scene.sim, cut, false));
         troupe_sim_sleep(scene.sim, 25000);
         CHECK(store_info(1 - cut).has_failed);
-        CHECK_EQ_U64(scene_info(cut).shards, cut == 0 ? TROUPE_KIND_SHARDS : 0);
+        CHECK_EQ_U64(scene_info(cut).shards, 0);
+        CHECK_OK(troupe_store_resume(troupe_sim_node(scene.sim, cut)));
         for (size_t i = 0; i < TRP_ARRAY_LEN(keys) && cut == 0; i++) {
             CHECK_GT_U64(scene_do(cut, keys[i], "get?").epoch, epochs[i]);
         }

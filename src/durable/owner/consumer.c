@@ -371,12 +371,33 @@ static void consumer_configure(trp_window_t *window, const trp_durable_frame_t *
     }
 }
 
+/* If the database has gone back, it may have lost the work for the entries that workers hold. So a new generation voids
+ * their verdicts, and they are delivered again. */
+static void consumer_void_lost_work(trp_durable_topic_t *topic, trp_cursor_t *cursor)
+{
+    trp_window_t *window = &cursor->window;
+    const uint64_t went_back = trp_journal_went_back(topic->self);
+    if (went_back == 0 || window->generation > went_back) {
+        return;
+    }
+    window->generation = trp_max(went_back, troupe_entity_epoch(topic->self)) + 1;
+    window->is_changed = true;
+    TRP_WINDOW_FOREACH (slot, window) {
+        if (slot->worker != 0) {
+            trp_cursor_give_back(topic, cursor, slot);
+        }
+    }
+}
+
 troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
                                         const trp_durable_frame_t *frame)
 {
     trp_cursor_t *cursor = trp_cursor_find(topic, frame->name);
     const bool is_new = cursor == NULL;
     troupe_err_t err = TROUPE_OK;
+    if (!is_new) {
+        consumer_void_lost_work(topic, cursor);
+    }
     if (frame->op == TRP_DURABLE_PROGRESS) {
         if (!is_new) {
             consumer_note_progress(topic, cursor, frame->id);

@@ -3,8 +3,8 @@
 
 #include "entity/fence/commit.h"
 
-#include "base/random.h"
 #include "base/text.h"
+#include "entity/fence/losses.h"
 #include "entity/fence/outbox.h"
 #include "entity/fence/records.h"
 #include "entity/fence/rejects.h"
@@ -131,6 +131,9 @@ static void commit_landed(trp_writer_t *writer)
     TRP_ASSERT(writer->landed <= writer->position && batch->size <= writer->info.queued_bytes);
     writer->shown_id = writer->id;
     writer->shown_turn = writer->turn;
+    if (batch->appends > 0) {
+        writer->last_write = (trp_last_write_t){.writer = writer->id, .turn = writer->turn};
+    }
     writer->info.commits++;
     writer->info.commit_ns += trp_clock_boot() - batch->first_sent_ns;
     writer->info.rows += batch->len;
@@ -222,9 +225,18 @@ void trp_commit_resume(trp_writer_t *writer)
             "text=%s", "the node goes on with the data that the database has now");
 }
 
+static void commit_went_back(trp_writer_t *writer, trp_loss_t loss)
+{
+    atomic_store(&writer->options.status->has_gone_back, true);
+    writer->losses.unstored = loss;
+    writer->recheck.state = TRP_RECHECK_DUE;
+}
+
 static void commit_lost(trp_writer_t *writer)
 {
     static const char problem[] = "the database has lost commits, as after a restore";
+    commit_went_back(writer,
+                     writer->options.resumes_after_loss ? TRP_LOSS_WENT_BACK : TRP_LOSS_STOP);
     pthread_mutex_lock(&writer->mutex);
     writer->info.losses++;
     pthread_mutex_unlock(&writer->mutex);
@@ -244,8 +256,16 @@ static void commit_lost_heartbeats(trp_writer_t *writer)
 {
     TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "store.went_back",
             "text=%s", "the database has gone back, but has all data that this node has stored");
-    atomic_store(&writer->options.status->has_gone_back, true);
+    commit_went_back(writer, TRP_LOSS_WENT_BACK);
     commit_forget_records(writer);
+    commit_end_generation(writer);
+}
+
+/* A member has missed this writer, and yet the database has it. Other nodes may have owned the shards meanwhile. */
+static void commit_diverged(trp_writer_t *writer)
+{
+    atomic_store(&writer->options.status->has_diverged, true);
+    writer->was_ended = true;
     commit_end_generation(writer);
 }
 
@@ -262,6 +282,18 @@ static void commit_refused(trp_writer_t *writer, uint64_t turn)
         commit_lost_heartbeats(writer);
     } else {
         commit_lost(writer);
+    }
+}
+
+void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn)
+{
+    commit_went_back(writer, TRP_LOSS_WENT_BACK);
+    if (turn != writer->turn && turn != writer->turn + 1) {
+        commit_refused(writer, turn);
+    } else if (atomic_load(&writer->options.status->denied_id) == writer->id) {
+        commit_diverged(writer);
+    } else {
+        commit_lost_heartbeats(writer);
     }
 }
 
@@ -294,10 +326,8 @@ static troupe_err_t commit_try(trp_writer_t *writer)
     uint64_t turn = 0;
     const bool is_denied = atomic_load(&writer->options.status->denied_id) == writer->id;
     err = writer->store->commit(writer->store, &fenced, &turn);
-    if (err == TROUPE_OK && is_denied) { /* Other nodes may have owned the shards meanwhile. */
-        atomic_store(&writer->options.status->has_diverged, true);
-        writer->was_ended = true;
-        commit_end_generation(writer);
+    if (err == TROUPE_OK && is_denied) {
+        commit_diverged(writer);
     } else if (err == TROUPE_OK) {
         commit_landed(writer);
         commit_confirm(writer);
@@ -327,18 +357,10 @@ troupe_err_t trp_commit_next(trp_writer_t *writer)
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-/* An id is never used twice: adding the row of a writer that was ended would lift its fence. */
 static troupe_err_t commit_add_writer(trp_writer_t *writer)
 {
-    uint64_t id = 0;
-    troupe_err_t err = trp_random_system(&id, sizeof(id));
-    id = id >> 1 | 1u;
+    const troupe_err_t err = trp_writer_register(writer, &writer->id);
     if (err == TROUPE_OK) {
-        err =
-            writer->store->open(writer->store, id, writer->options.runtime->uid, &writer->store_id);
-    }
-    if (err == TROUPE_OK) {
-        writer->id = id;
         writer->turn = 1;
         writer->data_turn = 1;
         writer->commit_at = 0;
@@ -347,6 +369,18 @@ static troupe_err_t commit_add_writer(trp_writer_t *writer)
         writer->mark_at = 0;
     }
     return err;
+}
+
+/* A stored stop binds a node that has no shards to go on with: one that starts, or was taken over. */
+static void commit_obey_stop(trp_writer_t *writer)
+{
+    const uint64_t id = writer->id;
+    if (writer->options.resumes_after_loss) {
+        trp_losses_resume(writer);
+        return;
+    }
+    commit_fail(writer, "store.commits_lost", TRP_WRITER_STOP_TEXT);
+    (void)!writer->store->end(writer->store, id, 1);
 }
 
 /* Until the database has a cluster's name, another cluster may take it. So the name is checked whenever the other
@@ -360,6 +394,7 @@ troupe_err_t trp_commit_open(trp_writer_t *writer)
         return err;
     }
     err = trp_records_check(writer, &verdict);
+    err = err == TROUPE_OK && !writer->is_checked ? trp_losses_read(writer) : err;
     if (err != TROUPE_OK) {
         return err;
     }
@@ -367,9 +402,14 @@ troupe_err_t trp_commit_open(trp_writer_t *writer)
         TRP_LOG(writer->was_ended ? writer->options.runtime->log : NULL, TROUPE_LOG_ENTITY,
                 TROUPE_LOG_WARN, "store.taken_over", "text=%s",
                 "another node has taken this node's shards, so their entities have stopped here");
+        const bool is_first =
+            atomic_exchange(&writer->options.status->store_id, writer->store_id) == 0;
+        if ((is_first || writer->was_ended) &&
+            atomic_load(&writer->options.status->is_stop_stored) && trp_losses_is_stopped(writer)) {
+            commit_obey_stop(writer);
+        }
         writer->was_ended = false;
         writer->is_checked = true;
-        atomic_store(&writer->options.status->store_id, writer->store_id);
         return TROUPE_OK;
     }
     const uint64_t unused = writer->is_checked ? 0 : writer->id;

@@ -12,11 +12,13 @@
 
 #include "base/latch.h"
 #include "base/map.h"
+#include "base/random.h"
 #include "entity/fence/read.h"
 #include "entity/fence/status.h"
 
 #define TRP_WRITER_QUEUE_FULL ((size_t)32 * 1024 * 1024)
 #define TRP_WRITER_QUEUE_MAX ((size_t)1024 * 1024 * 1024)
+#define TRP_WRITER_STOP_TEXT "the database has lost commits, and nobody has resumed it"
 
 /* Lies in the queue before an append's rows. */
 typedef struct trp_append_head {
@@ -66,6 +68,34 @@ typedef struct trp_writer_outbox {
     char swept[TROUPE_ENTITY_KEY_SIZE_MAX]; /* The last topic that this sweep has reported. */
 } trp_writer_outbox_t;
 
+/* What the database must still be told. */
+typedef enum trp_loss {
+    TRP_LOSS_NONE,
+    TRP_LOSS_WENT_BACK,
+    TRP_LOSS_STOP,
+} trp_loss_t;
+
+/* See losses.h. */
+typedef struct trp_writer_losses {
+    trp_loss_t unstored;
+    uint64_t stopped; /* The last stop that this node has seen. */
+    uint64_t resumed; /* As it is stored, or higher after a resume on this node. */
+} trp_writer_losses_t;
+
+typedef enum trp_recheck_state {
+    TRP_RECHECK_DONE,
+    TRP_RECHECK_DUE,
+    TRP_RECHECK_ASKING,
+} trp_recheck_state_t;
+
+/* See recheck.h. */
+typedef struct trp_writer_recheck {
+    trp_recheck_state_t state;
+    uint64_t at;
+    uint64_t until;     /* The end of the wait for members to notice their loss; 0: not set yet. */
+    uint64_t went_back; /* The record's number before the outage. */
+} trp_writer_recheck_t;
+
 struct trp_writer {
     trp_writer_options_t options;
     troupe_store_t *store;
@@ -89,6 +119,8 @@ struct trp_writer {
     char failure[TROUPE_STORE_PROBLEM_SIZE]; /* Why the writer has failed. */
     uint64_t shown_id;                       /* `id` and `turn`, for other threads. */
     uint64_t shown_turn;
+    trp_last_write_t last_write;
+    trp_buf_t members_writes; /* Holds trp_last_write_t: the answers of `answered_round`. */
     trp_map_t rejections[TRP_DISPATCHERS_MAX]; /* By owner, until its dispatcher takes them. */
     uint64_t rejected_until; /* Owners whose rejection was taken have no later append. */
 
@@ -141,6 +173,8 @@ struct trp_writer {
     uint8_t step_name[2 * sizeof(uint64_t)];
 
     trp_writer_outbox_t outbox;
+    trp_writer_losses_t losses;
+    trp_writer_recheck_t recheck;
 
     trp_buf_t others; /* The other writers, as takeover.c has last seen them. */
     uint64_t look_at;
@@ -157,6 +191,32 @@ static inline bool trp_writer_post(const trp_writer_t *writer, uint32_t dispatch
 static inline const char *trp_writer_problem(const trp_writer_t *writer, troupe_err_t err)
 {
     return writer->store->problem[0] != '\0' ? writer->store->problem : troupe_err_text(err);
+}
+
+/* Adds a writer's row. An id is never used twice: adding the row of a writer that was ended would lift its fence. */
+static inline troupe_err_t trp_writer_register(trp_writer_t *writer, uint64_t *ret_id)
+{
+    uint64_t id = 0;
+    troupe_err_t err = trp_random_system(&id, sizeof(id));
+    id = id >> 1 | 1u;
+    if (err == TROUPE_OK) {
+        err =
+            writer->store->open(writer->store, id, writer->options.runtime->uid, &writer->store_id);
+    }
+    if (err == TROUPE_OK) {
+        *ret_id = id;
+    }
+    return err;
+}
+
+/* For a look at the writers alone. */
+static inline void trp_writer_skip_shard(void *context, uint64_t id, uint64_t writer,
+                                         uint64_t epoch)
+{
+    (void)context;
+    (void)id;
+    (void)writer;
+    (void)epoch;
 }
 
 static inline void trp_writer_tell_change(const trp_writer_t *writer)

@@ -37,6 +37,14 @@ static inline bool trp_rejection_covers(uint64_t rejection, uint64_t position)
     return rejection <= trp_rejection_make(position, trp_rejection_error(rejection));
 }
 
+/* A writer's last batch with appends. */
+typedef struct trp_last_write {
+    uint64_t writer; /* 0: there is none. */
+    uint64_t turn;   /* The writer's turn after that batch. */
+    /* The node has its lease, and so may answer from memory, or it has yet to store its stop. */
+    bool is_active;
+} trp_last_write_t;
+
 /* Dispatchers read this without a lock. */
 typedef struct trp_writer_status {
     _Atomic uint64_t confirmed;   /* The last position that is stored. */
@@ -51,8 +59,13 @@ typedef struct trp_writer_status {
     _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
     /* The database has lost commits, or belongs to another cluster. A resume clears this. */
     _Atomic bool has_failed;
-    _Atomic bool has_trims;     /* The last batch has left steps of a long trim to do. */
-    _Atomic bool has_gone_back; /* The database has once lost heartbeats of this node. */
+    _Atomic bool has_trims;      /* The last batch has left steps of a long trim to do. */
+    _Atomic bool has_gone_back;  /* This node has once seen the database go back. */
+    _Atomic uint64_t went_back;  /* The highest number of that name in the record (losses.h). */
+    _Atomic bool is_stop_stored; /* The last read of that record has shown a stop that stands. */
+    /* While these differ, the writer waits for the members' last writes (recheck.h). */
+    _Atomic uint64_t asked_round;
+    _Atomic uint64_t answered_round;
     _Atomic uint64_t
         released; /* Set by the node: no entity of an earlier generation than this runs. */
 } trp_writer_status_t;

@@ -28,14 +28,6 @@ static void takeover_on_writer(void *context, uint64_t id, uint64_t node, uint64
     }
 }
 
-static void takeover_on_shard(void *context, uint64_t id, uint64_t writer, uint64_t epoch)
-{
-    (void)context;
-    (void)id;
-    (void)writer;
-    (void)epoch;
-}
-
 static uint64_t takeover_since(const trp_writer_t *writer, const takeover_other_t *other,
                                uint64_t now)
 {
@@ -48,12 +40,12 @@ static uint64_t takeover_since(const trp_writer_t *writer, const takeover_other_
     return now;
 }
 
-/* An earlier writer of this node is never spared. */
+/* An earlier writer of this node is never spared. While a stop stands, all others are. */
 static bool takeover_spares(trp_writer_t *writer, uint64_t node)
 {
     pthread_mutex_lock(&writer->mutex);
     const uint64_t *nodes = (void *)writer->spared.data;
-    bool spares = nodes == NULL;
+    bool spares = nodes == NULL || atomic_load(&writer->options.status->is_stop_stored);
     for (size_t i = 0; i < writer->spared.size / sizeof(*nodes) && !spares; i++) {
         spares = nodes[i] == node;
     }
@@ -89,7 +81,7 @@ static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other
 troupe_err_t trp_takeover_look(trp_writer_t *writer)
 {
     takeover_look_t look = {.writer = writer};
-    const troupe_store_visitor_t visitor = {takeover_on_writer, takeover_on_shard, &look};
+    const troupe_store_visitor_t visitor = {takeover_on_writer, trp_writer_skip_shard, &look};
     trp_buf_init(&look.others, writer->others.limit);
     troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
     err = err == TROUPE_OK ? look.err : err;

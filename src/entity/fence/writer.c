@@ -9,9 +9,12 @@
 #include "base/text.h"
 #include "base/thread.h"
 #include "entity/fence/commit.h"
+#include "entity/fence/losses.h"
 #include "entity/fence/outbox.h"
 #include "entity/fence/reads.h"
+#include "entity/fence/recheck.h"
 #include "entity/fence/rejects.h"
+#include "entity/fence/rows.h"
 #include "entity/fence/takeover.h"
 #include "store/load.h"
 
@@ -19,6 +22,7 @@
 #define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
 /* The time that a stop has to free the shards, even after its deadline. */
 #define WRITER_STOP_MIN_NS (250 * TRP_NS_PER_MS)
+#define WRITER_ROW_SIZE_MAX 128u
 #define WRITER_LOG_NS (10 * TRP_NS_PER_S) /* Between two records of one outage. */
 
 /* ---- the thread ------------------------------------------------------------------------------ */
@@ -55,10 +59,39 @@ static void writer_read_url(trp_writer_t *writer)
                          writer->options.runtime->log);
 }
 
-/* Does one piece of each kind of work that is due, so that none starves. */
-static troupe_err_t writer_work(trp_writer_t *writer)
+/* Reads the record of losses, and then looks at the other writers. A resume is appended until the record has it. */
+static troupe_err_t writer_look(trp_writer_t *writer)
 {
-    writer->store->problem[0] = '\0';
+    uint8_t bytes[WRITER_ROW_SIZE_MAX];
+    trp_buf_t rows = trp_buf_fixed(bytes, sizeof(bytes));
+    troupe_store_row_t row;
+    uint64_t position = 0;
+    troupe_err_t err = trp_losses_read(writer);
+    if (err == TROUPE_OK && trp_losses_must_lift(writer, &row)) {
+        err = trp_rows_add(&rows, &row);
+    }
+    if (err == TROUPE_OK && rows.size > 0) {
+        err = trp_writer_append(writer, trp_runtime_system_index(writer->options.runtime), 0,
+                                trp_writer_generation(writer->options.status), trp_buf_view(&rows),
+                                &position);
+    }
+    return err == TROUPE_OK ? trp_takeover_look(writer) : err;
+}
+
+/* A writer that has failed only watches for a resume on another node. */
+static troupe_err_t writer_await_resume(trp_writer_t *writer)
+{
+    const bool was_stopped = trp_losses_is_stopped(writer);
+    const troupe_err_t err = was_stopped ? trp_losses_read(writer) : TROUPE_OK;
+    if (err == TROUPE_OK && was_stopped && !trp_losses_is_stopped(writer)) {
+        trp_commit_resume(writer);
+    }
+    return err;
+}
+
+/* Does one piece of each kind of work that is due, so that none starves. */
+static troupe_err_t writer_use_store(trp_writer_t *writer)
+{
     troupe_err_t err = trp_commit_open(writer);
     if (err == TROUPE_OK && writer->id != 0 &&
         (trp_commit_has_work(writer) || trp_clock_now() >= writer->commit_at)) {
@@ -68,12 +101,35 @@ static troupe_err_t writer_work(trp_writer_t *writer)
         err = trp_reads_run(writer);
     }
     if (err == TROUPE_OK && writer->id != 0 && trp_clock_now() >= writer->look_at) {
-        err = trp_takeover_look(writer);
+        err = writer_look(writer);
     }
     if (err == TROUPE_OK && writer->id != 0) {
         err = trp_outbox_sweep(writer);
     }
+    return err;
+}
+
+/* EAGAIN: the writer waits for the members (recheck.h). */
+static troupe_err_t writer_work(trp_writer_t *writer)
+{
+    const trp_writer_status_t *status = writer->options.status;
+    writer->store->problem[0] = '\0';
+    troupe_err_t err =
+        writer->losses.unstored != TRP_LOSS_NONE ? trp_losses_store(writer) : TROUPE_OK;
+    if (err == TROUPE_OK && atomic_load(&status->has_failed)) {
+        err = writer_await_resume(writer);
+    } else if (err == TROUPE_OK) {
+        err = trp_recheck_step(writer);
+        if (err == TROUPE_EAGAIN) {
+            return err;
+        }
+        err = err == TROUPE_OK ? writer_use_store(writer) : err;
+    }
     if (err != TROUPE_OK) {
+        if (atomic_load(&status->store_id) != 0) {
+            writer->recheck.state = TRP_RECHECK_DUE;
+            writer->recheck.until = 0;
+        }
         trp_takeover_forget(writer);
         writer_read_url(writer);
     }
@@ -90,13 +146,29 @@ static bool writer_goes_on(trp_writer_t *writer)
     writer->is_spared_new = false;
     bool is_stopping = writer->is_stopping;
     bool must_resume = writer->must_resume;
+    writer->must_resume = false;
     bool is_late = trp_clock_now() >= writer->stop_by_ns;
     pthread_mutex_unlock(&writer->mutex);
     const bool has_failed = atomic_load(&writer->options.status->has_failed);
+    if (must_resume) {
+        trp_losses_resume(writer);
+    }
     if (has_failed && must_resume) {
         trp_commit_resume(writer);
     }
     return !is_stopping || (!has_failed && !is_late && trp_commit_has_work(writer));
+}
+
+/* When the next work is due, after a round without an error. */
+static uint64_t writer_work_at(trp_writer_t *writer)
+{
+    if (atomic_load(&writer->options.status->has_failed)) {
+        return writer->losses.unstored == TRP_LOSS_NONE ? trp_clock_now() + TRP_LEASE_RENEW_NS : 0;
+    }
+    if (writer->id == 0 || trp_commit_has_work(writer) || trp_reads_are_ready(writer)) {
+        return 0;
+    }
+    return trp_min(writer->commit_at, writer->look_at);
 }
 
 static void *writer_run(void *context)
@@ -108,18 +180,19 @@ static void *writer_run(void *context)
     trp_backoff_init(&backoff, WRITER_RETRY_MIN_NS, WRITER_RETRY_MAX_NS, 0.5);
     trp_random_seed(&random, writer->options.runtime->uid);
     while (writer_goes_on(writer)) {
-        if (atomic_load(&writer->options.status->has_failed)) {
-            (void)trp_latch_wait(&writer->wake, TRP_CLOCK_NEVER);
-        } else if (trp_clock_now() < retry_at) {
+        if (trp_clock_now() < retry_at) {
             (void)trp_latch_wait(&writer->wake, retry_at);
-        } else if (writer_work(writer) != TROUPE_OK) {
+            continue;
+        }
+        const troupe_err_t err = writer_work(writer);
+        if (err == TROUPE_EAGAIN) {
+            (void)trp_latch_wait(&writer->wake, writer->recheck.at);
+        } else if (err != TROUPE_OK) {
             retry_at = trp_clock_now() + trp_backoff_next(&backoff, &random);
         } else {
             trp_backoff_reset(&backoff);
-            if (writer->id != 0 && writer_goes_on(writer) && !trp_commit_has_work(writer) &&
-                !trp_reads_are_ready(writer)) {
-                uint64_t at =
-                    writer->commit_at < writer->look_at ? writer->commit_at : writer->look_at;
+            const uint64_t at = writer_goes_on(writer) ? writer_work_at(writer) : 0;
+            if (at != 0) {
                 (void)trp_latch_wait(&writer->wake, at);
             }
         }
@@ -241,6 +314,7 @@ void trp_writer_destroy(trp_writer_t **writer_p)
     trp_buf_fini(&writer->batch.rows);
     trp_buf_fini(&writer->batch.slots);
     trp_buf_fini(&writer->others);
+    trp_buf_fini(&writer->members_writes);
     trp_buf_fini(&writer->trims);
     trp_buf_fini(&writer->trim_names);
     trp_buf_fini(&writer->trial);
@@ -312,6 +386,26 @@ uint64_t trp_writer_turn(trp_writer_t *writer, uint64_t *ret_id)
     *ret_id = writer->shown_id;
     pthread_mutex_unlock(&writer->mutex);
     return turn;
+}
+
+trp_last_write_t trp_writer_last_write(trp_writer_t *writer)
+{
+    pthread_mutex_lock(&writer->mutex);
+    trp_last_write_t write = writer->last_write;
+    pthread_mutex_unlock(&writer->mutex);
+    write.is_active = trp_clock_boot() < atomic_load(&writer->options.status->lease_until) ||
+                      atomic_load(&writer->options.status->has_failed);
+    return write;
+}
+
+void trp_writer_take_last_writes(trp_writer_t *writer, uint64_t round, trp_buf_t writes)
+{
+    pthread_mutex_lock(&writer->mutex);
+    trp_buf_fini(&writer->members_writes);
+    writer->members_writes = writes;
+    atomic_store(&writer->options.status->answered_round, round);
+    pthread_mutex_unlock(&writer->mutex);
+    writer_wake(writer);
 }
 
 void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read)
@@ -401,6 +495,8 @@ void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info)
     } else if (ret_info->is_full && ret_info->problem[0] == '\0') {
         trp_text_copy(ret_info->problem, sizeof(ret_info->problem),
                       "the database or its disk is full");
+    } else if (atomic_load(&status->is_stop_stored) && ret_info->problem[0] == '\0') {
+        trp_text_copy(ret_info->problem, sizeof(ret_info->problem), TRP_WRITER_STOP_TEXT);
     }
     pthread_mutex_unlock(&writer->mutex);
     ret_info->is_available = atomic_load(&status->lease_until) > trp_clock_boot();

@@ -39,12 +39,16 @@ troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64
 trp_map_t trp_writer_take_rejections(trp_writer_t *writer, uint32_t dispatcher);
 /* The turn that the writer's row has reached. `ret_id` gets 0 if no batch of this generation has landed. */
 uint64_t trp_writer_turn(trp_writer_t *writer, uint64_t *ret_id);
+/* The last write that this node may have confirmed. */
+trp_last_write_t trp_writer_last_write(trp_writer_t *writer);
+/* Takes the buffer over, which holds the members' trp_last_write_t for that value of `asked_round`. */
+void trp_writer_take_last_writes(trp_writer_t *writer, uint64_t round, trp_buf_t writes);
 /* Takes the read over. */
 void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read);
 /* For a thread that waits for a read no longer. The read is destroyed, now or later. */
 void trp_writer_abandon(trp_writer_t *writer, trp_read_t *read);
 
-/* Does nothing unless the writer has failed. */
+/* Lifts the stored stop, and lets a writer that has failed begin again. */
 void trp_writer_resume(trp_writer_t *writer);
 
 /* Names the nodes whose writers must not be ended. No writer is ended before the first call. ENOMEM. */

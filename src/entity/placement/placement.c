@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "entity/kind.h"
 #include "entity/placement/claim.h"
+#include "entity/placement/last_writes.h"
 #include "entity/placement/notice.h"
 #include "entity/placement/peer_lease.h"
 #include "entity/placement/peers.h"
@@ -193,6 +194,7 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     next = trp_min(next, trp_down_notice_step(entities, now));
     next = trp_min(next, trp_peers_check_links(entities, now));
     is_done = trp_status_step(entities, now) && is_done;
+    is_done = trp_last_writes_step(entities) && is_done;
     trp_status_spare_writers(entities);
     next = trp_min(next, trp_peer_lease_step(entities, now));
     TRP_KINDS_FOREACH (kind, entities) {
@@ -320,6 +322,12 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
             break;
         case TRP_CONTROL_RESUME:
             placement_resume(entities, peer->state != 0 ? control.flags : 0);
+            break;
+        case TRP_CONTROL_ASK_WRITE:
+            trp_last_writes_on_ask(entities, peer, control.id);
+            break;
+        case TRP_CONTROL_LAST_WRITE:
+            trp_last_writes_on_answer(entities, peer, &control);
             break;
         case TRP_CONTROL_GRANT:
             trp_claim_on_grant(entities, peer, &control);

@@ -82,6 +82,7 @@ static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
                                 status_writes(entities) ? TRP_STATUS_WRITES | TRP_STATUS_PROVES : 0,
                             .id = is_refused ? 0 : atomic_load(&entities->store.store_id)};
     status.flags |= TRP_STATUS_YIELDS;
+    status.flags |= status.id != 0 ? TRP_STATUS_TELLS_WRITE : 0;
     status.flags |= atomic_load(&entities->store.has_failed) ? TRP_STATUS_STOPPED : 0;
     troupe_err_t err = status_write_head(out, &status);
     TRP_KINDS_FOREACH (kind, entities) {
@@ -149,7 +150,7 @@ void trp_status_spare_writers(trp_entities_t *entities)
     if (nodes == NULL) {
         return;
     }
-    /* If this database has lost a member's commits, that member's keys must wait for the operator. */
+    /* A member of release 0.4 stores no stop (fence/losses.h), but its keys must wait for the operator too. */
     const uint8_t spared =
         TRP_STATUS_WRITES | (atomic_load(&entities->store.has_gone_back) ? TRP_STATUS_STOPPED : 0);
     size_t len = 0;

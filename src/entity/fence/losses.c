@@ -1,0 +1,114 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/fence/losses.h"
+
+#include "base/number.h"
+#include "store/rows.h"
+
+enum { LOSSES_WENT_BACK, LOSSES_STOPPED, LOSSES_RESUMED, LOSSES_LEN };
+
+static const char *const losses_names[LOSSES_LEN] = {"went_back", "stopped", "resumed"};
+
+static troupe_store_row_t losses_row(const char *name, uint64_t number)
+{
+    return (troupe_store_row_t){.op = TROUPE_STORE_PUT,
+                                .shard = TRP_STORE_OWN_SHARD,
+                                .key = troupe_text_from("loss"),
+                                .name = troupe_text_from(name),
+                                .seq = number};
+}
+
+static void losses_on_row(void *context, size_t index, const troupe_store_row_t *row)
+{
+    uint64_t *numbers = context;
+    (void)index;
+    for (size_t i = 0; i < LOSSES_LEN; i++) {
+        if (troupe_text_equal(row->name, troupe_text_from(losses_names[i]))) {
+            numbers[i] = row->seq;
+        }
+    }
+}
+
+troupe_err_t trp_losses_read(trp_writer_t *writer)
+{
+    trp_writer_losses_t *losses = &writer->losses;
+    trp_writer_status_t *status = writer->options.status;
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS, losses_row("", 0), LOSSES_LEN, 1};
+    uint64_t numbers[LOSSES_LEN] = {0};
+    const troupe_err_t err = writer->store->read(writer->store, &query, 1, losses_on_row, numbers);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (numbers[LOSSES_WENT_BACK] > atomic_load(&status->went_back)) {
+        atomic_store(&status->went_back, numbers[LOSSES_WENT_BACK]);
+    }
+    /* A stop that the database lacks is not lifted: a further restore may have removed it. */
+    const bool stands = numbers[LOSSES_STOPPED] > numbers[LOSSES_RESUMED];
+    atomic_store(&status->is_stop_stored, stands);
+    losses->resumed = trp_max(losses->resumed, numbers[LOSSES_RESUMED]);
+    if (stands) {
+        losses->stopped = numbers[LOSSES_STOPPED];
+    }
+    return TROUPE_OK;
+}
+
+/* Commits the rows with a writer that lives for this one batch, and so gets no lease and no shard. */
+static troupe_err_t losses_commit(trp_writer_t *writer, const troupe_store_row_t *rows, size_t len)
+{
+    troupe_store_t *store = writer->store;
+    uint64_t id = 0;
+    uint64_t turn = 0;
+    troupe_err_t err = trp_writer_register(writer, &id);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = store->commit(store, &(troupe_store_batch_t){id, 1, rows, len}, &turn);
+    (void)!store->end(store, id, err == TROUPE_OK ? 2 : 1); /* Or else a takeover ends it. */
+    return err;
+}
+
+troupe_err_t trp_losses_store(trp_writer_t *writer)
+{
+    trp_writer_losses_t *losses = &writer->losses;
+    trp_writer_status_t *status = writer->options.status;
+    TRP_ASSERT(writer->id == 0 && losses->unstored != TRP_LOSS_NONE);
+    troupe_err_t err = trp_losses_read(writer);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const uint64_t highest = trp_max(atomic_load(&status->went_back), losses->resumed);
+    const uint64_t number = trp_max(trp_clock_wall_ms(), highest + 1);
+    const troupe_store_row_t rows[] = {losses_row(losses_names[LOSSES_WENT_BACK], number),
+                                       losses_row(losses_names[LOSSES_STOPPED], number)};
+    const bool stops = losses->unstored == TRP_LOSS_STOP;
+    err = losses_commit(writer, rows, stops ? 2 : 1);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    atomic_store(&status->went_back, number);
+    if (stops) {
+        losses->stopped = number;
+    }
+    losses->unstored = TRP_LOSS_NONE;
+    pthread_mutex_lock(&writer->mutex);
+    writer->last_write = (trp_last_write_t){0}; /* Other members now learn of it from the record. */
+    pthread_mutex_unlock(&writer->mutex);
+    return TROUPE_OK;
+}
+
+void trp_losses_resume(trp_writer_t *writer)
+{
+    trp_writer_losses_t *losses = &writer->losses;
+    losses->resumed = trp_max(losses->resumed, losses->stopped);
+    if (losses->unstored == TRP_LOSS_STOP) {
+        losses->unstored = TRP_LOSS_WENT_BACK;
+    }
+    writer->look_at = 0;
+}
+
+bool trp_losses_must_lift(const trp_writer_t *writer, troupe_store_row_t *ret_row)
+{
+    *ret_row = losses_row(losses_names[LOSSES_RESUMED], writer->losses.resumed);
+    return atomic_load(&writer->options.status->is_stop_stored) && !trp_losses_is_stopped(writer);
+}

@@ -1,0 +1,116 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/fence/recheck.h"
+
+#include "base/number.h"
+#include "entity/fence/commit.h"
+#include "entity/fence/losses.h"
+
+/* Between two rounds, while a member has not noticed its loss. */
+#define RECHECK_AGAIN_NS (100 * TRP_NS_PER_MS)
+
+typedef struct recheck_look {
+    uint64_t own_id;
+    uint64_t own_turn; /* 0: the row is missing. */
+    trp_buf_t writes;
+    bool lacks_write;
+    bool is_unnoticed; /* A member that has lost a write is still active. */
+} recheck_look_t;
+
+/* A missing row tells nothing, because that writer may have been ended. */
+static void recheck_on_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
+{
+    recheck_look_t *look = context;
+    const trp_last_write_t *writes = (void *)look->writes.data;
+    (void)node;
+    if (id == look->own_id) {
+        look->own_turn = turn;
+    }
+    for (size_t i = 0; i < look->writes.size / sizeof(*writes); i++) {
+        if (writes[i].writer == id && writes[i].turn > turn) {
+            look->lacks_write = true;
+            look->is_unnoticed |= writes[i].is_active;
+        }
+    }
+}
+
+/* The members must answer after the database has, because the old primary may confirm their writes until then. */
+static troupe_err_t recheck_ask(trp_writer_t *writer)
+{
+    const troupe_err_t err = trp_losses_read(writer);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    writer->recheck.state = TRP_RECHECK_ASKING;
+    atomic_fetch_add(&writer->options.status->asked_round, 1);
+    trp_writer_tell_change(writer);
+    return TROUPE_OK;
+}
+
+/* False: the members have not answered yet. A node that stops may have no links any more, and does not wait. */
+static bool recheck_take_answers(trp_writer_t *writer, trp_buf_t *ret_writes)
+{
+    const trp_writer_status_t *status = writer->options.status;
+    pthread_mutex_lock(&writer->mutex);
+    const bool is_answered = writer->is_stopping || atomic_load(&status->answered_round) ==
+                                                        atomic_load(&status->asked_round);
+    if (is_answered) {
+        *ret_writes = writer->members_writes;
+        writer->members_writes = (trp_buf_t){0};
+    }
+    pthread_mutex_unlock(&writer->mutex);
+    return is_answered;
+}
+
+/* The record is read last, because a member forgets its lost write once it has stored the loss. */
+static troupe_err_t recheck_look(trp_writer_t *writer, recheck_look_t *look)
+{
+    const troupe_store_visitor_t visitor = {recheck_on_writer, trp_writer_skip_shard, look};
+    const troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
+    trp_buf_fini(&look->writes);
+    return err == TROUPE_OK ? trp_losses_read(writer) : err;
+}
+
+troupe_err_t trp_recheck_step(trp_writer_t *writer)
+{
+    trp_writer_recheck_t *recheck = &writer->recheck;
+    const _Atomic uint64_t *went_back = &writer->options.status->went_back;
+    recheck_look_t look = {.own_id = writer->id};
+    if (recheck->state == TRP_RECHECK_DONE) {
+        recheck->went_back = atomic_load(went_back);
+        return TROUPE_OK;
+    }
+    if (recheck->state == TRP_RECHECK_DUE && trp_clock_now() < recheck->at) {
+        return TROUPE_EAGAIN;
+    }
+    troupe_err_t err = recheck->state == TRP_RECHECK_DUE ? recheck_ask(writer) : TROUPE_OK;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (!recheck_take_answers(writer, &look.writes)) {
+        recheck->at = trp_clock_now() + RECHECK_AGAIN_NS;
+        return TROUPE_EAGAIN;
+    }
+    err = recheck_look(writer, &look);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const uint64_t now = trp_clock_now();
+    recheck->at = now;
+    if (writer->id != 0 && (look.lacks_write || atomic_load(went_back) != recheck->went_back)) {
+        trp_commit_on_members_loss(writer, look.own_turn);
+        return TROUPE_EAGAIN;
+    }
+    /* A member whose lease lasts longer than this renews it in another database. */
+    if (recheck->until == 0) {
+        recheck->until = now + TRP_LEASE_NS;
+    }
+    if (look.is_unnoticed && now < recheck->until) {
+        recheck->state = TRP_RECHECK_DUE;
+        recheck->at = now + RECHECK_AGAIN_NS;
+        return TROUPE_EAGAIN;
+    }
+    *recheck = (trp_writer_recheck_t){.went_back = atomic_load(went_back)};
+    return TROUPE_OK;
+}

@@ -1,0 +1,245 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A database that goes back: the stored stop, and the acknowledgements of work that was lost. */
+
+#include "simulator/counter.h"
+
+#include <troupe/durable.h>
+
+#define NODES 3u
+
+static const troupe_consumer_options_t consumer = {
+    .size = sizeof(consumer), .topic = "transfers", .name = "credit", .ack_timeout_ms = 600000};
+static troupe_lease_t lease;
+static uint32_t deliveries;
+
+static troupe_node_t *node_at(uint32_t index)
+{
+    return troupe_sim_node(scene.sim, index);
+}
+
+static troupe_store_info_t store_info(uint32_t index)
+{
+    troupe_store_info_t info = {.size = sizeof(info)};
+    CHECK_OK(troupe_store_info(node_at(index), &info));
+    return info;
+}
+
+static bool is_stopped(uint32_t index)
+{
+    return store_info(index).has_failed;
+}
+
+static void set_outage(uint32_t nodes, bool is_out)
+{
+    for (uint32_t node = 0; node < nodes; node++) {
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, node, is_out));
+    }
+}
+
+/* The key has two additions, and loses the second. No other node loses a commit. */
+static void lose_an_addition(const char *key)
+{
+    (void)scene_do(0, key, "add?");
+    (void)scene_do(0, key, "add?");
+    REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
+    troupe_sim_sleep(scene.sim, 2000);
+}
+
+static void check_waits_for_a_resume(const char *key, uint32_t resumer)
+{
+    CHECK_ERR(scene_ask(0, key, "get?", 20000, NULL), TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_store_resume(node_at(resumer)));
+    CHECK_EQ_U64(scene_do(0, key, "add?").count, 2);
+}
+
+/* ---- the stop -------------------------------------------------------------------------------- */
+
+static void a_member_that_has_lost_nothing_goes_on_and_takes_nothing_over(void)
+{
+    char own[16];
+    scene_prepare(NODES, true);
+    scene_begin();
+    (void)snprintf(own, sizeof(own), "%s", scene_key_on(0));
+    const char *key = scene_key_on(2);
+    lose_an_addition(key);
+    CHECK(is_stopped(2) && !is_stopped(0));
+    CHECK_EQ_U64(scene_do(0, own, "add?").count, 1);
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 2));
+    troupe_sim_sleep(scene.sim, 1000);
+    CHECK_NOT_NULL(strstr(store_info(0).problem, "nobody has resumed"));
+    check_waits_for_a_resume(key, 1);
+    scene_end();
+}
+
+static void a_newcomer_is_stopped_until_a_resume(void)
+{
+    scene_prepare(2, true);
+    REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+    REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+    lose_an_addition("ann");
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK(is_stopped(1));
+    check_waits_for_a_resume("ann", 1);
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK(!is_stopped(0) && !is_stopped(1) && scene_info(1).shards > 0);
+    scene_end();
+}
+
+static void a_restart_lifts_no_stop_and_repeats_none(void)
+{
+    scene_prepare(1, true);
+    scene_begin();
+    lose_an_addition("ann");
+    for (uint32_t is_resumed = 0; is_resumed < 2; is_resumed++) {
+        scene_stop(0);
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        CHECK(is_stopped(0) != is_resumed);
+        if (!is_resumed) {
+            check_waits_for_a_resume("ann", 0);
+        }
+    }
+    scene_end();
+}
+
+static void a_node_that_starts_with_the_option_resumes(void)
+{
+    scene_prepare(1, true);
+    scene_begin();
+    lose_an_addition("ann");
+    scene_stop(0);
+    scene.resumes_after_loss = true;
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 2);
+    scene_end();
+}
+
+static void a_resume_reaches_a_node_without_a_link(void)
+{
+    scene_prepare(NODES, true);
+    scene_begin();
+    lose_an_addition(scene_key_on(2));
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (uint32_t[]){2}, 1));
+    CHECK_OK(troupe_store_resume(node_at(0)));
+    troupe_sim_sleep(scene.sim, 2000);
+    CHECK_FALSE(is_stopped(2));
+    scene_end();
+}
+
+/* ---- acknowledgements ------------------------------------------------------------------------ */
+
+static troupe_err_t keep(const troupe_entry_t *entry, void *context)
+{
+    (void)context;
+    CHECK_EQ_U64(entry->failures, 0);
+    CHECK_OK(troupe_entry_keep(entry, &lease));
+    deliveries++;
+    return TROUPE_EEND;
+}
+
+static void count_topics(void *user, const troupe_kind_info_t *info)
+{
+    *(uint64_t *)user += strcmp(info->name, KIND) != 0 ? info->entities : 0;
+}
+
+/* Delivers one entry, and returns the topic's node. */
+static uint32_t begin_with_an_entry(void)
+{
+    troupe_producer_t *producer = NULL;
+    scene_prepare(NODES, true);
+    scene.resumes_after_loss = true;
+    scene_begin();
+    REQUIRE_OK(troupe_producer_open(node_at(0), consumer.topic, 0, &producer));
+    CHECK_OK(troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "1", 1, PATIENCE_MS, NULL));
+    troupe_producer_close(&producer);
+    deliveries = 0;
+    CHECK_OK(troupe_consumer_run(node_at(0), &consumer, PATIENCE_MS, keep, NULL));
+    uint32_t owner = 0;
+    for (uint64_t topics = 0; troupe_kinds(node_at(owner), count_topics, &topics), topics == 0;) {
+        REQUIRE(++owner < NODES);
+    }
+    return owner;
+}
+
+static void acknowledge(uint32_t timeout_ms)
+{
+    (void)!troupe_consumer_settle(node_at(0), &consumer, lease, TROUPE_LEASE_DONE, timeout_ms);
+}
+
+static uint32_t count_deliveries(void)
+{
+    troupe_sim_sleep(scene.sim, 5000);
+    (void)!troupe_consumer_run(node_at(0), &consumer, 5000, keep, NULL);
+    return deliveries;
+}
+
+/* The acknowledgement waits in the topic's batch during the failover, and the topic's node is back first. */
+static void fail_over_with_an_open_acknowledgement(bool loses_work)
+{
+    const uint32_t owner = begin_with_an_entry();
+    (void)scene_do(0, scene_key_on((owner + 1) % NODES), "add?");
+    if (loses_work) {
+        REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
+    }
+    set_outage(NODES, true);
+    acknowledge(100);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, owner, false));
+    troupe_sim_sleep(scene.sim, 4000);
+    set_outage(NODES, false);
+    CHECK_EQ_U64(count_deliveries(), 1 + loses_work);
+    scene_end();
+}
+
+static void an_entry_comes_again_if_another_node_has_lost_its_work(void)
+{
+    fail_over_with_an_open_acknowledgement(true);
+}
+
+static void a_failover_without_a_loss_repeats_no_entry(void)
+{
+    fail_over_with_an_open_acknowledgement(false);
+}
+
+static void a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart(void)
+{
+    for (uint32_t restarts = 0; restarts < 2; restarts++) {
+        const uint32_t owner = begin_with_an_entry();
+        lose_an_addition(scene_key_on((owner + 1) % NODES));
+        if (restarts) {
+            scene_stop(owner);
+            troupe_sim_sleep(scene.sim, 3000);
+            REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        }
+        acknowledge(PATIENCE_MS);
+        CHECK_EQ_U64(count_deliveries(), 2);
+        acknowledge(PATIENCE_MS);
+        CHECK_EQ_U64(count_deliveries(), 2);
+        scene_end();
+    }
+}
+
+static void a_dead_member_delays_no_commit_for_good(void)
+{
+    scene_prepare(NODES, true);
+    scene_begin();
+    const char *key = scene_key_on(0);
+    REQUIRE_OK(troupe_sim_pause(scene.sim, 2, true));
+    REQUIRE_OK(troupe_sim_store_lose_answers(scene.sim, 0, 1));
+    CHECK_OK(scene_ask(0, key, "add?", 5000, NULL));
+    scene_end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_member_that_has_lost_nothing_goes_on_and_takes_nothing_over),
+    CHECK_CASE(a_newcomer_is_stopped_until_a_resume),
+    CHECK_CASE(a_restart_lifts_no_stop_and_repeats_none),
+    CHECK_CASE(a_node_that_starts_with_the_option_resumes),
+    CHECK_CASE(a_resume_reaches_a_node_without_a_link),
+    CHECK_CASE(an_entry_comes_again_if_another_node_has_lost_its_work),
+    CHECK_CASE(a_failover_without_a_loss_repeats_no_entry),
+    CHECK_CASE(a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart),
+    CHECK_CASE(a_dead_member_delays_no_commit_for_good),
+};
+
+CHECK_MAIN("simulator.lost_commits", cases)
