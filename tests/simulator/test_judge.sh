@@ -15,4 +15,5 @@ judge '^(worker-pool|batch-reader|stash-until-ready|one-way-calls)/threads/3/sma
     '^(keep-fill-then-read|lossy-within-its-bound)/threads/1/large/64M/none' \
     '^two-subscribers/threads/3/small/1G/pause' '^file-splitter/threads/1/small/1G/stop'
 judge '^wait-or-fail/.*/3/large/64M/cut'
+judge '^absent-pool/threads/1/large/64M/none'
 judge --every 59

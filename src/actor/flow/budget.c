@@ -6,6 +6,7 @@
 #include "actor/flow/state.h"
 
 #include "actor/events.h"
+#include "actor/memory/trim.h"
 #include "actor/runtime.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/cond.h"
@@ -99,8 +100,13 @@ TRP_NOINLINE bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_class_
         atomic_store(&budget->progress_at, now);
         atomic_store(&budget->lowest, clock.lowest);
     }
+    /* Cached blocks count as used. If they came back one by one, each would look like progress. */
+    if (verdict.may_relent && !atomic_exchange(&budget->has_flushed, true)) {
+        trp_trim_flush_pools(runtime);
+    }
     if (since == 0) {
         atomic_store(&budget->waiting_since[kind], now);
+        atomic_store(&budget->has_flushed, false);
         if (kind == TRP_BUDGET_INTAKE && !atomic_exchange(&budget->has_paused, true)) {
             TRP_LOG_LIMITED(runtime->log, &budget->pause_log, now, TROUPE_LOG_ACTOR,
                             TROUPE_LOG_WARN, "memory.intake_paused", "bytes=%zu limit=%zu", used,

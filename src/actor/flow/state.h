@@ -48,7 +48,8 @@ typedef struct trp_budget {
     _Atomic uint32_t deferrals;
     _Atomic bool is_stalled;
     _Atomic bool has_refused;
-    _Atomic bool has_paused; /* The intake, since use was last below half. */
+    _Atomic bool has_flushed; /* The dispatchers' caches, since a wait has last begun. */
+    _Atomic bool has_paused;  /* The intake, since use was last below half. */
     trp_log_limit_t pause_log;
     _Atomic size_t backlogs; /* The bytes of the backlogs that share the memory (congestion.c). */
 } trp_budget_t;
