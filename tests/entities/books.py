@@ -6,8 +6,8 @@
 
     TROUPE_BUILD_DIR=build/strict python3 tests/entities/books.py [CASE...]
 
-Workers book each transfer of a topic on two accounts (accounts/accounts.c). In each round the standby falls behind while they
-work, and is promoted. After the resume, the client sends again only the transfers that the topic has lost. Then each
+Workers book each transfer of a topic on two accounts (accounts/accounts.c). In each round the standby falls behind, and is
+promoted while they work. After the resume, the client sends again only the transfers that the topic has lost. Then each
 transfer must be booked exactly once on both of its accounts."""
 
 import collections
@@ -18,17 +18,19 @@ import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 from faults import BUILD, LEASE, SEED, SOURCE, Fleet, Node, are_whole, need, run, wait
 
 FAILOVERS = 10
 ACCOUNTS = 24
-TRANSFERS_PER_ROUND = 1000
+TRANSFERS_PER_ROUND = 400
 
 
 class BankNode(Node):
     def launch(self, flags, log):
-        self.process = subprocess.Popen([BUILD / "tests" / "troupe-accounts", *flags], stderr=log)
+        self.process = subprocess.Popen([BUILD / "tests" / "troupe-accounts", *flags, "--", f"{self.folder}/pause"],
+                                        stderr=log)
 
     def troupe(self, *arguments, lines=None):
         subprocess.run([BUILD / "troupe", *arguments, "--socket", self.admin], input=lines, text=True, check=True,
@@ -70,12 +72,15 @@ class Bank:
 
     def fail_over(self, loses_transfers):
         """Returns how many bookings are lost, at least."""
-        self.sql("ALTER SYSTEM RESET synchronous_standby_names", "SELECT pg_reload_conf()")
+        pause = Path(self.nodes[0].folder, "pause")
+        pause.touch()
         self.send_new(TRANSFERS_PER_ROUND)
+        self.sql("ALTER SYSTEM RESET synchronous_standby_names", "SELECT pg_reload_conf()")
         self.sql("ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()", server="standby")
         wait(30, "the standby falls behind", lambda: not self.sql("SELECT 1 FROM pg_stat_replication"))
         before, losses = self.bookings(), self.losses()
         self.send_new(20 if loses_transfers else 0)
+        pause.unlink()
         wait(30, "the workers go on", lambda: self.bookings() != before)
         lost = self.bookings() - before
         self.postgres("promote")
@@ -111,6 +116,7 @@ def balance_through_failovers(**options):
         with Fleet(3, kind=BankNode, **options, **{"dispatchers.threads": 2, "store.url": bank.url}) as fleet:
             bank.nodes = fleet.nodes
             fleet.start()
+            wait(90, "all nodes are up", lambda: are_whole(bank.nodes))
             for number in range(FAILOVERS):
                 lost_bookings += bank.fail_over(loses_transfers=number % 2 == 1)
                 if number % 3 == 2:  # A deploy goes on before the resume.

@@ -7,7 +7,8 @@
  *     ID FROM TO AMOUNT
  *
  * The worker debits one account, credits the other, and then acknowledges the entry. An account stores each booking as
- * the event "ID AMOUNT", and answers a repeat from memory. */
+ * the event "ID AMOUNT", and answers a repeat from memory. The worker fails each entry while the file exists that the
+ * last argument names. */
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +19,7 @@
 #define BANK_IDS 65536u
 #define BANK_TEXT_SIZE 64
 #define BANK_TIMEOUT_MS 3000
-#define BANK_BOOKING_US 2000 /* The work must outlast the preparation of a failover. */
+#define BANK_BOOKING_US 2000 /* The work must last until the failover. */
 
 typedef struct account {
     bool is_booked[BANK_IDS];
@@ -39,6 +40,7 @@ static const troupe_consumer_options_t consumer = {.size = sizeof(consumer),
                                                    .ack_timeout_ms = 10000,
                                                    .tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED,
                                                    .backoff_ms = 10};
+static const char *pause_file;
 static troupe_kind_t *accounts; /* Set before the worker of each incarnation starts. */
 
 static void parse(const troupe_message_t *message, long *const *numbers, size_t len)
@@ -114,7 +116,7 @@ static void worker_book(troupe_actor_t *self, transfer_t *transfer)
 
 static troupe_err_t worker_on_entry(const troupe_entry_t *entry, void *context)
 {
-    transfer_t *transfer = calloc(1, sizeof(*transfer));
+    transfer_t *transfer = access(pause_file, F_OK) != 0 ? calloc(1, sizeof(*transfer)) : NULL;
     if (transfer == NULL || troupe_entry_keep(entry, &transfer->lease) != TROUPE_OK) {
         free(transfer);
         return TROUPE_EFAILED;
@@ -163,5 +165,6 @@ static troupe_err_t bank_setup(troupe_node_t *node, troupe_config_t *config, voi
 
 int main(int argc, char **argv)
 {
+    pause_file = argv[argc - 1];
     return troupe_main(argc, argv, bank_setup, NULL);
 }
