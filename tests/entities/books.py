@@ -6,9 +6,9 @@
 
     TROUPE_BUILD_DIR=build/strict python3 tests/entities/books.py [CASE...]
 
-Workers book each transfer of a topic on two accounts (accounts/accounts.c). In each round the standby falls behind, and is
-promoted while they work. After the resume, the client sends again only the transfers that the topic has lost. Then each
-transfer must be booked exactly once on both of its accounts."""
+Workers book each transfer of a topic on two accounts (accounts/accounts.c). In each round the standby falls behind,
+and is promoted while they work. After the resume, the client sends again only the transfers that the topic has
+lost. Then each transfer must be booked exactly once on both of its accounts."""
 
 import collections
 import random

@@ -4,7 +4,7 @@
 #include "entity/fence/commit.h"
 
 #include "base/text.h"
-#include "entity/fence/losses.h"
+#include "entity/fence/loss/losses.h"
 #include "entity/fence/outbox.h"
 #include "entity/fence/records.h"
 #include "entity/fence/rejects.h"

@@ -75,7 +75,7 @@ typedef enum trp_loss {
     TRP_LOSS_STOP,
 } trp_loss_t;
 
-/* See losses.h. */
+/* See loss/losses.h. */
 typedef struct trp_writer_losses {
     trp_loss_t unstored;
     uint64_t stopped; /* The last stop that this node has seen. */
@@ -88,7 +88,7 @@ typedef enum trp_recheck_state {
     TRP_RECHECK_ASKING,
 } trp_recheck_state_t;
 
-/* See recheck.h. */
+/* See loss/recheck.h. */
 typedef struct trp_writer_recheck {
     trp_recheck_state_t state;
     uint64_t at;

@@ -59,11 +59,11 @@ typedef struct trp_writer_status {
     _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
     /* The database has lost commits, or belongs to another cluster. A resume clears this. */
     _Atomic bool has_failed;
-    _Atomic bool has_trims;      /* The last batch has left steps of a long trim to do. */
-    _Atomic bool has_gone_back;  /* This node has once seen the database go back. */
-    _Atomic uint64_t went_back;  /* The highest number of that name in the record (losses.h). */
+    _Atomic bool has_trims;     /* The last batch has left steps of a long trim to do. */
+    _Atomic bool has_gone_back; /* This node has once seen the database go back. */
+    _Atomic uint64_t went_back; /* The highest number of that name in the record (loss/losses.h). */
     _Atomic bool is_stop_stored; /* The last read of that record has shown a stop that stands. */
-    /* While these differ, the writer waits for the members' last writes (recheck.h). */
+    /* While these differ, the writer waits for the members' last writes (loss/recheck.h). */
     _Atomic uint64_t asked_round;
     _Atomic uint64_t answered_round;
     _Atomic uint64_t

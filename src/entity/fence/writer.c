@@ -9,10 +9,10 @@
 #include "base/text.h"
 #include "base/thread.h"
 #include "entity/fence/commit.h"
-#include "entity/fence/losses.h"
+#include "entity/fence/loss/losses.h"
+#include "entity/fence/loss/recheck.h"
 #include "entity/fence/outbox.h"
 #include "entity/fence/reads.h"
-#include "entity/fence/recheck.h"
 #include "entity/fence/rejects.h"
 #include "entity/fence/rows.h"
 #include "entity/fence/takeover.h"
@@ -109,7 +109,7 @@ static troupe_err_t writer_use_store(trp_writer_t *writer)
     return err;
 }
 
-/* EAGAIN: the writer waits for the members (recheck.h). */
+/* EAGAIN: the writer waits for the members (loss/recheck.h). */
 static troupe_err_t writer_work(trp_writer_t *writer)
 {
     const trp_writer_status_t *status = writer->options.status;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Collects the members' last writes for this node's writer, which waits for them after an outage (fence/recheck.h).
+/* Collects the members' last writes for this node's writer, which waits for them after an outage (fence/loss/recheck.h).
  *
  * Thread rule: the system dispatcher. */
 

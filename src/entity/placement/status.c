@@ -150,7 +150,7 @@ void trp_status_spare_writers(trp_entities_t *entities)
     if (nodes == NULL) {
         return;
     }
-    /* A member of release 0.4 stores no stop (fence/losses.h), but its keys must wait for the operator too. */
+    /* A member of release 0.4 stores no stop (fence/loss/losses.h), but its keys must wait for the operator too. */
     const uint8_t spared =
         TRP_STATUS_WRITES | (atomic_load(&entities->store.has_gone_back) ? TRP_STATUS_STOPPED : 0);
     size_t len = 0;

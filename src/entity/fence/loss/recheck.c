@@ -1,11 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/fence/recheck.h"
+#include "entity/fence/loss/recheck.h"
 
 #include "base/number.h"
 #include "entity/fence/commit.h"
-#include "entity/fence/losses.h"
+#include "entity/fence/loss/losses.h"
 
 /* Between two rounds, while a member has not noticed its loss. */
 #define RECHECK_AGAIN_NS (100 * TRP_NS_PER_MS)

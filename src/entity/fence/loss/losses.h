@@ -12,8 +12,8 @@
  *
  * Thread rule: the writer's thread. */
 
-#ifndef TROUPE_ENTITY_FENCE_LOSSES_H
-#define TROUPE_ENTITY_FENCE_LOSSES_H
+#ifndef TROUPE_ENTITY_FENCE_LOSS_LOSSES_H
+#define TROUPE_ENTITY_FENCE_LOSS_LOSSES_H
 
 #include "entity/fence/state.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/fence/losses.h"
+#include "entity/fence/loss/losses.h"
 
 #include "base/number.h"
 #include "store/rows.h"

@@ -11,8 +11,8 @@
  *
  * Thread rule: the writer's thread. */
 
-#ifndef TROUPE_ENTITY_FENCE_RECHECK_H
-#define TROUPE_ENTITY_FENCE_RECHECK_H
+#ifndef TROUPE_ENTITY_FENCE_LOSS_RECHECK_H
+#define TROUPE_ENTITY_FENCE_LOSS_RECHECK_H
 
 #include "entity/fence/state.h"
 
