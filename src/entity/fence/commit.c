@@ -235,8 +235,9 @@ static void commit_went_back(trp_writer_t *writer, trp_loss_t loss)
 static void commit_lost(trp_writer_t *writer)
 {
     static const char problem[] = "the database has lost commits, as after a restore";
-    commit_went_back(writer,
-                     writer->options.resumes_after_loss ? TRP_LOSS_WENT_BACK : TRP_LOSS_STOP);
+    /* A node that has stored no data, such as one that was refused on a copy, must not stop the others. */
+    const bool must_stop = !writer->options.resumes_after_loss && writer->last_write.writer != 0;
+    commit_went_back(writer, must_stop ? TRP_LOSS_STOP : TRP_LOSS_WENT_BACK);
     pthread_mutex_lock(&writer->mutex);
     writer->info.losses++;
     pthread_mutex_unlock(&writer->mutex);
