@@ -70,18 +70,23 @@ class Bank:
     def losses(self):
         return sum(node.log().count("store.commits_lost") for node in self.nodes)
 
-    def fail_over(self, loses_transfers):
+    @property
+    def pause(self):
+        return Path(self.nodes[0].folder, "pause")
+
+    def fail_over(self, loses_transfers, delays_acks):
         """Returns how many bookings are lost, at least."""
-        pause = Path(self.nodes[0].folder, "pause")
-        pause.touch()
+        self.pause.touch()
         self.send_new(TRANSFERS_PER_ROUND)
         self.sql("ALTER SYSTEM RESET synchronous_standby_names", "SELECT pg_reload_conf()")
         self.sql("ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()", server="standby")
         wait(30, "the standby falls behind", lambda: not self.sql("SELECT 1 FROM pg_stat_replication"))
         before, losses = self.bookings(), self.losses()
         self.send_new(20 if loses_transfers else 0)
-        pause.unlink()
+        self.pause.unlink()
         wait(30, "the workers go on", lambda: self.bookings() != before)
+        if delays_acks:
+            self.pause.touch()
         lost = self.bookings() - before
         self.postgres("promote")
         wait(30, "a node reports the loss", lambda: self.losses() > losses)
@@ -90,6 +95,8 @@ class Bank:
     def resume(self):
         time.sleep(2)  # An operator is slower than the last node that notices the loss.
         self.choices.choice(self.nodes).troupe("resume", "store")
+        time.sleep(1 if self.pause.exists() else 0)  # The delayed acknowledgements are to meet the topic's next owner.
+        self.pause.unlink(missing_ok=True)
         stored = set(self.sql("SELECT encode(body, 'escape') FROM troupe_log WHERE key = 'transfers'"))
         missing = [transfer for transfer in self.transfers if transfer not in stored]
         self.send(missing)
@@ -118,7 +125,7 @@ def balance_through_failovers(**options):
             fleet.start()
             wait(90, "all nodes are up", lambda: are_whole(bank.nodes))
             for number in range(FAILOVERS):
-                lost_bookings += bank.fail_over(loses_transfers=number % 2 == 1)
+                lost_bookings += bank.fail_over(loses_transfers=number % 4 >= 2, delays_acks=number % 2 == 0)
                 if number % 3 == 2:  # A deploy goes on before the resume.
                     bank.nodes[2].signal(signal.SIGTERM)
                     bank.nodes[2].process.wait(60)

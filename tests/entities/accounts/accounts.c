@@ -7,8 +7,8 @@
  *     ID FROM TO AMOUNT
  *
  * The worker debits one account, credits the other, and then acknowledges the entry. An account stores each booking as
- * the event "ID AMOUNT", and answers a repeat from memory. The worker fails each entry while the file exists that the
- * last argument names. */
+ * the event "ID AMOUNT", and answers a repeat from memory. While the file exists that the last argument
+ * names, the worker fails new entries and delays its acknowledgements. */
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +19,7 @@
 #define BANK_IDS 65536u
 #define BANK_TEXT_SIZE 64
 #define BANK_TIMEOUT_MS 3000
+#define BANK_DELAY_MS 10
 #define BANK_BOOKING_US 2000 /* The work must last until the failover. */
 
 typedef struct account {
@@ -79,10 +80,20 @@ static troupe_err_t account_receive(troupe_actor_t *self, void *state,
 
 static void worker_book(troupe_actor_t *self, transfer_t *transfer);
 
-static void worker_settle(troupe_actor_t *self, transfer_t *transfer,
-                          troupe_lease_verdict_t verdict)
+/* After an error, the entry times out. */
+static void worker_acknowledge(troupe_actor_t *self, const troupe_lease_t *lease)
 {
-    (void)troupe_consumer_tell(self, &consumer, transfer->lease, verdict); /* Or it times out. */
+    if (access(pause_file, F_OK) == 0) {
+        (void)troupe_timer_once(self, (uint32_t)lease->seq, BANK_DELAY_MS, TROUPE_TYPE_BYTES, lease,
+                                sizeof(*lease));
+    } else {
+        (void)troupe_consumer_tell(self, &consumer, *lease, TROUPE_LEASE_DONE);
+    }
+}
+
+static void worker_retry(troupe_actor_t *self, transfer_t *transfer)
+{
+    (void)troupe_consumer_tell(self, &consumer, transfer->lease, TROUPE_LEASE_RETRY);
     free(transfer);
 }
 
@@ -92,9 +103,10 @@ static troupe_err_t worker_on_booked(troupe_actor_t *self, void *state, const tr
     transfer_t *transfer = context;
     (void)state;
     if (reply->error != TROUPE_OK) {
-        worker_settle(self, transfer, TROUPE_LEASE_RETRY);
+        worker_retry(self, transfer);
     } else if (++transfer->booked == 2) {
-        worker_settle(self, transfer, TROUPE_LEASE_DONE);
+        worker_acknowledge(self, &transfer->lease);
+        free(transfer);
     } else {
         worker_book(self, transfer);
     }
@@ -110,7 +122,7 @@ static void worker_book(troupe_actor_t *self, transfer_t *transfer)
                               transfer->booked == 0 ? -transfer->amount : transfer->amount);
     if (troupe_entity_ask(self, troupe_entity(accounts, key), TROUPE_TYPE_TEXT, booking,
                           (size_t)size, BANK_TIMEOUT_MS, worker_on_booked, transfer) != TROUPE_OK) {
-        worker_settle(self, transfer, TROUPE_LEASE_RETRY);
+        worker_retry(self, transfer);
     }
 }
 
@@ -140,7 +152,9 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     (void)state;
-    (void)troupe_consumer_receive(self, message, worker_on_entry, self);
+    if (!troupe_consumer_receive(self, message, worker_on_entry, self)) {
+        worker_acknowledge(self, message->body);
+    }
     return TROUPE_OK;
 }
 
