@@ -456,7 +456,10 @@ static void on_member_down(life_t *life, life_t *member)
     opinion->may_be_lost = opinion->is_down ? opinion->may_be_lost : has_fault_beginning_now();
     opinion->is_down = true;
     member->is_given_up = member->is_given_up || cluster_of(member) == cluster_of(life);
-    const bool do_both_go_on = other->is_down && !member->has_ended && !life->has_ended;
+    /* A node that is still joining reads the winners' verdicts in the lease, but is no side of the split. */
+    const bool are_sides = !has_lease() || (life->was_up && member->was_up);
+    const bool do_both_go_on =
+        are_sides && other->is_down && !member->has_ended && !life->has_ended;
     const bool was_cut = other->may_be_lost || repeats_lost_verdict(life, member) ||
                          repeats_lost_verdict(member, life);
     if (member != life &&
