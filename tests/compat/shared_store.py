@@ -99,6 +99,23 @@ def the_lease_leads_to_the_cluster_and_its_verdict_stops_the_loser():
             wait(60, "the winner goes on", lambda: are_whole([first]))
 
 
+def a_freed_lease_stops_the_loser_and_serves_the_next_cluster():
+    for builds in (OLD, NEW), (NEW, OLD):
+        with pair(builds, **{"cluster.split_brain": "lease"}) as (first, second, cut):
+            second.start()
+            wait(60, "one cluster", lambda: are_whole([first, second]))
+            wait(60, "the second node has read the lease", lambda: second.call("pub", "--durable", "tea", "cup"))
+            second.signal(signal.SIGSTOP)
+            cut()
+            wait(60, "the winner goes on", lambda: are_whole([first]))
+            first.signal(signal.SIGTERM)
+            assert first.process.wait(60) == 0
+            second.signal(signal.SIGCONT)
+            assert second.process.wait(25) == 6
+            second.start()  # It is no seed, so it founds only by the lease. One that is not free takes 15 s.
+            wait(12, "a new cluster", lambda: are_whole([second]))
+
+
 def a_downed_node_finds_its_notice():
     for builds in (OLD, NEW), (NEW, OLD):
         with pair(builds) as (first, second, cut):
@@ -114,7 +131,8 @@ def a_downed_node_finds_its_notice():
 
 CASES = [an_upgrade_and_its_rollback_keep_every_entry_and_position]
 if OLD.parent.name not in ("0.2.0", "0.3.0"):
-    CASES += [the_lease_leads_to_the_cluster_and_its_verdict_stops_the_loser, a_downed_node_finds_its_notice]
+    CASES += [the_lease_leads_to_the_cluster_and_its_verdict_stops_the_loser, a_downed_node_finds_its_notice,
+              a_freed_lease_stops_the_loser_and_serves_the_next_cluster]
 
 if __name__ == "__main__":
     sys.exit(run(CASES))
