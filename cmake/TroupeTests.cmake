@@ -76,7 +76,7 @@ set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|st
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|guide|jetstream)"
-                    "monitor.(dashboard|trouble)" "interop.tls" "cluster.netns")
+                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns")
 
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)

@@ -121,6 +121,11 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "Commits of {{ $labels.instance }} take more than 250 ms on average."}
+      - alert: TroupeLeaseNotRenewed
+        expr: troupe_cluster_lease_age_seconds > 15
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} sees no renewal of the lease, so it cannot replace a dead member."}
       - alert: TroupeShardsUnclaimed
         expr: troupe_shards_owned < troupe_shards_wanted
         for: 2m

@@ -154,6 +154,11 @@ struct troupe_store {
      * `*len` to the number of queries that it has answered whole, at least one. Rows of later ones mean nothing. */
     troupe_err_t (*read_some)(troupe_store_t *store, const troupe_store_query_t *queries,
                               size_t *len, size_t size, troupe_store_row_fn fn, void *context);
+
+    /* Since 0.5, and optional. Makes the next call use only the server that `leader` has last connected to, on a
+     * connection that is younger than the leader's. `leader` comes from the same function and URL, is open, and may be
+     * in a call on another thread. The node calls this before each `read` and `swap` of the lease. */
+    void (*follow)(troupe_store_t *store, troupe_store_t *leader);
 };
 
 /* Creates an engine without touching the database. EINVAL: the URL is malformed; ENOMEM. */

@@ -77,3 +77,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, reason: link lost}
             exp_annotations: {summary: "bad drops messages: link lost."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_cluster_lease_age_seconds{instance="bad"}', values: 0+60x5}
+      - {series: 'troupe_cluster_lease_age_seconds{instance="good"}', values: 1x4 40}
+    promql_expr_test:
+      - expr: count by (instance, alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{instance="bad",alertname="TroupeLeaseNotRenewed"}', value: 1}]

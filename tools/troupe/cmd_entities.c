@@ -28,6 +28,10 @@ static void entities_print(const cJSON *reply)
     if (store != NULL) {
         print_fields(store);
     }
+    if (cJSON_HasObjectItem(reply, "lease")) {
+        printf("\nLease\n");
+        print_fields(cJSON_GetObjectItemCaseSensitive(reply, "lease"));
+    }
 }
 
 static void entities_print_rows(const tool_args_t *args, const cJSON *reply)

@@ -373,6 +373,10 @@ static bool store_import(store_t *to, const troupe_config_t *config, const char 
         is_good =
             store_check(&from, from.engine->read(from.engine, &query, 1, store_on_cluster, name));
     }
+    /* A read goes on after a silent host, and `open` does not. The read's other errors say nothing about a new store. */
+    if (is_good && to->engine->read(to->engine, &query, 0, NULL, NULL) == TROUPE_EUNREACHABLE) {
+        is_good = store_check(to, TROUPE_EUNREACHABLE);
+    }
     is_good =
         is_good && store_open(to) && store_copy(&from, to, &keys) && store_name_cluster(to, name);
     trp_buf_fini(&keys);

@@ -129,6 +129,7 @@ typedef struct trp_lease_exchange {
     trp_buf_t *next;   /* Unless it stays empty, the caller swaps it for that version. */
     uint64_t pause;    /* Until the next read. */
     bool is_confirmed; /* At `asked_at`, this node had lost no split. */
+    char holder[TROUPE_MEMBER_ADDRESS_SIZE]; /* Its address, or empty if the lease is free. */
 } trp_lease_exchange_t;
 
 /* Checks and copies the options. EINVAL: no uid, no address or a text out of bounds; ENOMEM. */

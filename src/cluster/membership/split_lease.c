@@ -474,6 +474,9 @@ void trp_split_lease_exchange(trp_cluster_core_t *core, trp_lease_exchange_t *ex
     const uint64_t call_ns = core->time.raw - trp_min(core->time.raw, exchange->asked_at);
     core->lease.call_ns = is_calm ? call_ns : trp_max(core->lease.call_ns, call_ns);
     lease_observe(core, &record, exchange->version);
+    if (record.cluster != 0) {
+        memcpy(exchange->holder, record.address, sizeof(exchange->holder));
+    }
     if (core->phase == TRP_PHASE_SEEKING) {
         lease_seek(core, &record, exchange);
     } else if (core->phase == TRP_PHASE_MEMBER) {

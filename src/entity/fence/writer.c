@@ -482,6 +482,14 @@ troupe_err_t trp_writer_backup(const trp_writer_t *writer, const char *path,
     return err;
 }
 
+void trp_writer_lead(const trp_writer_t *writer, troupe_store_t *follower)
+{
+    if (TRP_STORE_OPTIONAL(follower, follow) != NULL &&
+        TRP_STORE_OPTIONAL(writer->store, follow) == follower->follow) {
+        follower->follow(follower, writer->store);
+    }
+}
+
 void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info)
 {
     const trp_writer_status_t *status = writer->options.status;

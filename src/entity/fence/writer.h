@@ -60,6 +60,10 @@ troupe_err_t trp_writer_backup(const trp_writer_t *writer, const char *path,
                                troupe_store_cancel_fn is_cancelled, void *context,
                                char problem[TROUPE_STORE_PROBLEM_SIZE]);
 
+/* Makes another engine follow the writer's choice of server, if both can. On that engine's thread, and before the
+ * writer's stop. */
+void trp_writer_lead(const trp_writer_t *writer, troupe_store_t *follower);
+
 void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info);
 
 #endif

@@ -36,7 +36,7 @@ typedef struct trp_module_states {
     struct trp_gateway *gateway;
     struct trp_drain_gate *http_gate; /* Never closed: the probes answer while the node drains. */
     struct trp_entities *entities;
-    struct trp_lease_thread *lease_thread; /* NULL: another strategy, or not running. */
+    struct trp_lease_thread *_Atomic lease_thread; /* NULL: another strategy, or not started. */
     struct trp_durable *durable;
     struct trp_rpc *rpc;
     struct trp_nats *nats; /* NULL: no listener for NATS clients. */

@@ -7,7 +7,6 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
@@ -24,7 +23,6 @@
 #define PG_SILENCE_NS (3 * TRP_NS_PER_S)
 #define PG_SILENCE_MAX_NS (24 * TRP_NS_PER_S)
 #define PG_LOGIN_MAX_S 3600u
-#define PG_OPTIONS_LEN_MAX 96 /* libpq has about 50. */
 
 #define PG_SLICES_MAX 10u
 
@@ -66,9 +64,6 @@ static const struct {
     {"XX001", TROUPE_EBODY},        /* data_corrupted */
     {"XX002", TROUPE_EBODY},        /* index_corrupted */
 };
-
-/* These options hold one element for each host. */
-static const char *const pg_host_keywords[] = {"host", "hostaddr", "port"};
 
 static const trp_pg_params_t pg_no_params;
 static const int pg_binary[TRP_PG_PARAMS_LEN_MAX] = {1, 1, 1, 1, 1, 1, 1, 1, 1};
@@ -123,13 +118,27 @@ static bool pg_poll(trp_pg_t *pg, int fd, short events, uint64_t deadline_ns)
 
 void trp_pg_note_commit(trp_pg_t *pg, uint64_t duration_ns)
 {
-    pg->silence_ns = trp_min(trp_max(2 * duration_ns, PG_SILENCE_NS), PG_SILENCE_MAX_NS);
+    atomic_store(&pg->silence_ns,
+                 trp_min(trp_max(2 * duration_ns, PG_SILENCE_NS), PG_SILENCE_MAX_NS));
 }
 
-/* Returns false if the server stays silent. The next host is then the first to try. */
+/* Goes on to the host's next address, or else to the next host. A follower stays. */
+static void pg_pass_over(trp_pg_t *pg)
+{
+    trp_pg_server_t *server = &pg->server;
+    if (pg->followed != 0) {
+        return;
+    }
+    server->is_exact = ++server->address < server->addresses_len;
+    if (!server->is_exact) {
+        *server = (trp_pg_server_t){.host = (server->host + 1) % pg->hosts_len};
+    }
+}
+
+/* Returns false if the server stays silent. The next server is then the first to try. */
 static bool pg_wait(trp_pg_t *pg, short events)
 {
-    const uint64_t wait_ns = pg->login_ns != 0 ? pg->login_ns : pg->silence_ns;
+    const uint64_t wait_ns = pg->login_ns != 0 ? pg->login_ns : atomic_load(&pg->silence_ns);
     const bool is_ready = pg_poll(pg, PQsocket(pg->conn), events, trp_clock_now() + wait_ns);
     if (!is_ready) {
         char text[TROUPE_STORE_PROBLEM_SIZE];
@@ -137,9 +146,10 @@ static bool pg_wait(trp_pg_t *pg, short events)
                         PQhost(pg->conn), PQport(pg->conn), (unsigned)(wait_ns / TRP_NS_PER_S),
                         pg->lacks_standby ? "; it waits for its synchronous standby" : "");
         pg_fail(pg, NULL, text);
-        pg->host = (pg->host + 1) % pg->hosts_len;
-        if (pg->login_ns == 0) { /* A server that is only slow must get the time to finish. */
-            trp_pg_note_commit(pg, wait_ns);
+        if (pg->login_ns == 0) {
+            pg_pass_over(pg);
+            trp_pg_note_commit(
+                pg, wait_ns); /* A server that is only slow must get the time to finish. */
         }
     }
     return is_ready;
@@ -206,39 +216,46 @@ static bool pg_option_is_clear(const PQconninfoOption *option)
                                           strstr(option->val, "postgres://") == NULL);
 }
 
-troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
+static void pg_drop_starts(trp_pg_t *pg)
+{
+    for (size_t i = 0; i < TRP_PG_STARTS_LEN; i++) {
+        trp_pg_start_destroy(&pg->starts[i]);
+    }
+}
+
+troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url)
 {
     if (!pg_url_is_clear(url)) {
         return TROUPE_EINVAL;
     }
     char *message = NULL; /* The message is not shown, because it quotes the URL. */
-    *pg = (trp_pg_t){.store = store,
-                     .options = PQconninfoParse(url, &message),
-                     .hosts_len = 1,
-                     .silence_ns = PG_SILENCE_NS,
-                     .stop_fd = -1};
-    troupe_err_t err = pg->options != NULL ? TROUPE_OK
-                       : message != NULL   ? TROUPE_EINVAL
-                                           : TROUPE_ENOMEM;
+    PQconninfoOption *options = PQconninfoParse(url, &message);
+    bool is_valid = message == NULL;
+    for (const PQconninfoOption *at = options; at != NULL && at->keyword != NULL; at++) {
+        is_valid = is_valid && (at->val == NULL || pg_option_is_clear(at));
+    }
+    char *copy = options != NULL && is_valid ? trp_strdup(url) : NULL;
     PQfreemem(message);
-    for (const PQconninfoOption *at = pg->options; err == TROUPE_OK && at->keyword != NULL; at++) {
-        if (at->val == NULL) {
-            continue;
-        }
-        size_t len = 1;
-        for (const char *comma = at->val; (comma = strchr(comma, ',')) != NULL; comma++) {
-            len++;
-        }
-        if (strncmp(at->keyword, "host", strlen("host")) == 0 && len > pg->hosts_len) {
-            pg->hosts_len = len;
-        }
-        err = pg_option_is_clear(at) ? TROUPE_OK : TROUPE_EINVAL;
+    PQconninfoFree(options);
+    if (copy == NULL) {
+        return is_valid ? TROUPE_ENOMEM : TROUPE_EINVAL;
     }
-    if (err == TROUPE_OK) {
-        pg->starts = (trp_pg_start_t **)trp_calloc(pg->hosts_len, sizeof(trp_pg_start_t *));
-        pg->stop_fd = eventfd(0, EFD_CLOEXEC);
-        err = pg->starts != NULL && pg->stop_fd >= 0 ? TROUPE_OK : TROUPE_ENOMEM;
-    }
+    trp_free(pg->url);
+    pg->url = copy;
+    pg->server = (trp_pg_server_t){0};
+    pg->hosts_len = 1;
+    pg_drop_starts(pg);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
+{
+    *pg = (trp_pg_t){.store = store,
+                     .silence_ns = PG_SILENCE_NS,
+                     .stop_fd = eventfd(0, EFD_CLOEXEC),
+                     .name = "troupe"};
+    (void)pthread_mutex_init(&pg->choice.mutex, NULL);
+    const troupe_err_t err = pg->stop_fd >= 0 ? trp_pg_set_url(pg, url) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_pg_fini(pg);
     }
@@ -248,33 +265,12 @@ troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
 void trp_pg_fini(trp_pg_t *pg)
 {
     trp_pg_disconnect(pg);
-    for (size_t i = 0; pg->starts != NULL && i < pg->hosts_len; i++) {
-        trp_pg_start_destroy(&pg->starts[i]);
-    }
-    trp_free((void *)pg->starts);
+    pg_drop_starts(pg);
     if (pg->stop_fd >= 0) {
         (void)close(pg->stop_fd);
     }
-    PQconninfoFree(pg->options);
-}
-
-troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url)
-{
-    trp_pg_t next;
-    const troupe_err_t err = trp_pg_init(&next, pg->store, url);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    trp_pg_t old = {.options = pg->options,
-                    .hosts_len = pg->hosts_len,
-                    .starts = pg->starts,
-                    .stop_fd = next.stop_fd};
-    pg->options = next.options;
-    pg->hosts_len = next.hosts_len;
-    pg->starts = next.starts;
-    pg->host = 0;
-    trp_pg_fini(&old);
-    return TROUPE_OK;
+    (void)pthread_mutex_destroy(&pg->choice.mutex);
+    trp_free(pg->url);
 }
 
 void trp_pg_interrupt(const trp_pg_t *pg)
@@ -284,38 +280,21 @@ void trp_pg_interrupt(const trp_pg_t *pg)
 
 /* ---- connecting ------------------------------------------------------------------------------ */
 
-/* Copies an element of a list with commas, or the last one if the list is shorter. */
-static const char *pg_pick(char out[PATH_MAX], const char *list, size_t index)
+/* The same address may lead to another server by now, so each login of the leader ends the follower's connection. */
+void trp_pg_follow(trp_pg_t *pg, trp_pg_t *leader)
 {
-    for (; index > 0 && strchr(list, ',') != NULL; index--) {
-        list = strchr(list, ',') + 1;
+    const uint64_t before = pg->followed;
+    pthread_mutex_lock(&leader->choice.mutex);
+    pg->followed = leader->choice.logins;
+    pg->server = leader->choice.server;
+    pthread_mutex_unlock(&leader->choice.mutex);
+    atomic_store(&pg->silence_ns, atomic_load(&leader->silence_ns));
+    if (pg->followed != before) {
+        trp_text_format(pg->name, sizeof(pg->name), "troupe-lease-%016llx",
+                        (unsigned long long)atomic_load(&leader->node));
+        trp_pg_disconnect(pg);
+        pg_drop_starts(pg);
     }
-    trp_text_format(out, PATH_MAX, "%.*s", (int)strcspn(list, ","), list);
-    return out;
-}
-
-/* libpq gets one host at a time, because PQconnectPoll cannot be told to leave a silent one. */
-static trp_pg_start_t *pg_start(const trp_pg_t *pg, const char *target)
-{
-    char elements[TRP_ARRAY_LEN(pg_host_keywords)][PATH_MAX];
-    const char *keywords[PG_OPTIONS_LEN_MAX + 3] = {0};
-    const char *values[PG_OPTIONS_LEN_MAX + 3] = {0};
-    size_t len = 0;
-    for (; len < PG_OPTIONS_LEN_MAX && pg->options[len].keyword != NULL; len++) {
-        keywords[len] = pg->options[len].keyword;
-        values[len] = pg->options[len].val;
-        for (size_t i = 0; i < TRP_ARRAY_LEN(pg_host_keywords) && values[len] != NULL; i++) {
-            if (strcmp(keywords[len], pg_host_keywords[i]) == 0) {
-                values[len] = pg_pick(elements[i], values[len], pg->host);
-            }
-        }
-    }
-    /* The last value of a keyword counts. */
-    keywords[len] = "application_name";
-    values[len] = "troupe";
-    keywords[len + 1] = "target_session_attrs";
-    values[len + 1] = target;
-    return trp_pg_start_create(keywords, values);
 }
 
 /* A failed connection has no result. Its message has a line for each address that was tried, and the first answer of a
@@ -338,31 +317,33 @@ static void pg_fail_to_connect(trp_pg_t *pg)
 }
 
 /* A lookup that takes longer than one call goes on, and serves a later call. */
-static bool pg_look_up(trp_pg_t *pg, const char *target)
+static bool pg_look_up(trp_pg_t *pg)
 {
-    trp_pg_start_t **start = &pg->starts[pg->host];
-    *start = *start != NULL ? *start : pg_start(pg, target);
+    trp_pg_start_t **start = &pg->starts[pg->server.host % TRP_PG_STARTS_LEN];
+    *start = *start != NULL ? *start : trp_pg_start_create(pg->url, &pg->server);
     if (*start == NULL) {
         trp_pg_abort(pg, TROUPE_ENOMEM, "no thread can be started to connect");
-    } else if (pg_poll(pg, trp_pg_start_fd(*start), POLLIN, trp_clock_now() + PG_SILENCE_NS)) {
-        pg->conn = trp_pg_start_take(*start);
-        trp_pg_start_destroy(start);
-        return true;
+        return false;
     }
-    pg_fail(pg, NULL, "the lookup of the server's name had no answer for 3 s");
-    return false;
+    const bool is_ready =
+        pg_poll(pg, trp_pg_start_fd(*start), POLLIN, trp_clock_now() + PG_SILENCE_NS);
+    if (trp_pg_start_hosts_len(*start) != 0) {
+        pg->hosts_len = trp_pg_start_hosts_len(*start);
+    }
+    if (!is_ready) {
+        pg_fail(pg, NULL, "the lookup of the server's name had no answer for 3 s");
+        return false;
+    }
+    pg->conn = trp_pg_start_take(*start, &pg->server);
+    trp_pg_start_destroy(start);
+    return true;
 }
 
 /* libpq leaves connect_timeout to a caller that polls. The value may also come from the environment or a service. */
 static uint64_t pg_login_ns(PGconn *conn)
 {
     PQconninfoOption *options = PQconninfo(conn);
-    long seconds = 0;
-    for (const PQconninfoOption *at = options; at != NULL && at->keyword != NULL; at++) {
-        if (at->val != NULL && strcmp(at->keyword, "connect_timeout") == 0) {
-            seconds = strtol(at->val, NULL, 10);
-        }
-    }
+    const long seconds = strtol(trp_pg_option(options, "connect_timeout"), NULL, 10);
     PQconninfoFree(options);
     return seconds > 0 ? trp_min((uint64_t)seconds, PG_LOGIN_MAX_S) * TRP_NS_PER_S : PG_SILENCE_NS;
 }
@@ -380,10 +361,14 @@ static void pg_take_session(void *context, const PGresult *result)
     }
 }
 
-/* `target` is libpq's target_session_attrs. Returns false if the host was silent. */
-static bool pg_log_in(trp_pg_t *pg, const char *target)
+/* Tries the current server. Returns false if it was silent.
+ *
+ * libpq judges a server by the parameters of the handshake, which a pooler repeats from before a promotion. So the
+ * login takes any server, and pg_take_session judges it. */
+static bool pg_log_in(trp_pg_t *pg)
 {
-    if (!pg_look_up(pg, target)) {
+    pg->server.is_exact |= pg->followed != 0;
+    if (!pg_look_up(pg)) {
         return false;
     }
     pg->login_ns = pg_login_ns(pg->conn);
@@ -411,20 +396,13 @@ static bool pg_log_in(trp_pg_t *pg, const char *target)
     return trp_clock_now() < silent_at;
 }
 
-/* Tries the current host. Returns false if it was silent.
- *
- * libpq judges a server by the parameters of the handshake, which a pooler repeats from before a promotion. So the first
- * login takes any server, and pg_take_session judges it. If that server is a standby, libpq may know others: from the
- * environment, from a service file, or as further addresses of a name. */
-static bool pg_try_host(trp_pg_t *pg)
+static void pg_note_choice(trp_pg_t *pg)
 {
-    const bool has_answered = pg_log_in(pg, "any");
-    if (!has_answered || pg->err == TROUPE_OK || strstr(pg->store->problem, "read-only") == NULL) {
-        return has_answered;
-    }
-    (void)pg_take_error(pg);
-    trp_pg_disconnect(pg);
-    return pg_log_in(pg, "read-write");
+    pg->server.is_exact = false; /* By the next login, the name may have moved. */
+    pthread_mutex_lock(&pg->choice.mutex);
+    pg->choice.server = pg->server;
+    pg->choice.logins++;
+    pthread_mutex_unlock(&pg->choice.mutex);
 }
 
 troupe_err_t trp_pg_connect(trp_pg_t *pg)
@@ -432,24 +410,27 @@ troupe_err_t trp_pg_connect(trp_pg_t *pg)
     TRP_ASSERT(pg->conn == NULL);
     char *problem = pg->store->problem;
     char earlier[TROUPE_STORE_PROBLEM_SIZE] = "";
-    troupe_err_t err = TROUPE_EUNREACHABLE;
-    bool has_answered = true;
-    for (size_t i = 0; i < pg->hosts_len && err == TROUPE_EUNREACHABLE && has_answered; i++) {
-        const size_t next = (pg->host + 1) % pg->hosts_len;
-        has_answered = pg_try_host(pg);
+    for (size_t hosts_tried = 0;;) {
+        hosts_tried += !pg->server.is_exact;
+        const bool has_answered = pg_log_in(pg);
         pg->login_ns = 0;
-        err = pg_take_error(pg);
-        if (err != TROUPE_OK) {
-            pg->host = next;
-            trp_pg_disconnect(pg);
+        const troupe_err_t err = pg_take_error(pg);
+        if (err == TROUPE_OK) {
+            pg_note_choice(pg);
+            return trp_pg_configure(pg);
         }
+        trp_pg_disconnect(pg);
+        pg_pass_over(pg);
         /* A standby's "read-only" error must not hide why the primary has failed. */
-        if (err == TROUPE_EUNREACHABLE && i > 0 && strstr(problem, "read-only") != NULL) {
+        if (earlier[0] != '\0' && strstr(problem, "read-only") != NULL) {
             trp_text_copy(problem, sizeof(earlier), earlier);
         }
         trp_text_copy(earlier, sizeof(earlier), problem);
+        if (err != TROUPE_EUNREACHABLE || pg->followed != 0 || (pg->is_writer && !has_answered) ||
+            (hosts_tried >= pg->hosts_len && !pg->server.is_exact)) {
+            return err;
+        }
     }
-    return err == TROUPE_OK ? trp_pg_configure(pg) : err;
 }
 
 void trp_pg_disconnect(trp_pg_t *pg)

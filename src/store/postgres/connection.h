@@ -6,12 +6,14 @@
  *
  * Behind a pooler, each transaction may get another session. It then brings its own settings and statements.
  *
- * Thread rule: the engine's thread. */
+ * Thread rule: the engine's thread. A follower reads `choice` and the atomics on its own thread. */
 
 #ifndef TROUPE_STORE_POSTGRES_CONNECTION_H
 #define TROUPE_STORE_POSTGRES_CONNECTION_H
 
 #include <libpq-fe.h>
+#include <pthread.h>
+#include <stdatomic.h>
 
 #include <troupe/store.h>
 
@@ -20,17 +22,30 @@
 #define TRP_PG_PARAMS_LEN_MAX 9
 #define TRP_PG_NAME_SIZE 32
 #define TRP_PG_STATE_SIZE 6
+#define TRP_PG_STARTS_LEN 16
+
+/* Where an engine has last logged in. */
+typedef struct trp_pg_choice {
+    pthread_mutex_t mutex;
+    trp_pg_server_t server;
+    uint64_t logins;
+} trp_pg_choice_t;
 
 typedef struct trp_pg {
     troupe_store_t *store; /* Gets the problems. */
-    PQconninfoOption *options;
-    PGconn *conn; /* NULL: not connected. */
-    size_t host;  /* The index of the URL's current host, or of the next to try. */
+    char *url;
+    PGconn *conn;           /* NULL: not connected. */
+    trp_pg_server_t server; /* The current one, or the next to try. */
     size_t hosts_len;
-    trp_pg_start_t **starts; /* By host: a start that has outlasted its call, or NULL. */
-    int stop_fd;             /* Readable after an interrupt. */
-    uint64_t login_ns;       /* The silence that ends a login; 0: no login is under way. */
-    uint64_t silence_ns;     /* The same for statements. It grows while the server is slow. */
+    trp_pg_choice_t choice;
+    uint64_t
+        followed; /* The leader's `logins` when `server` was taken from it; 0: this engine chooses. */
+    trp_pg_start_t *starts[TRP_PG_STARTS_LEN]; /* By host: a start that has outlasted its call. */
+    int stop_fd;                               /* Readable after an interrupt. */
+    uint64_t login_ns;           /* The silence that ends a login; 0: no login is under way. */
+    _Atomic uint64_t silence_ns; /* The same for statements. It grows while the server is slow. */
+    _Atomic uint64_t node;       /* The uid that `open` was given. */
+    bool is_writer;              /* `open` was called. */
     bool is_pooled;
     bool has_begun;     /* A pooled transaction is queued. */
     bool lacks_standby; /* An earlier session was found waiting for the synchronous standby. */
@@ -60,7 +75,11 @@ troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url);
 /* A commit has taken that long. Later statements may take twice as long. */
 void trp_pg_note_commit(trp_pg_t *pg, uint64_t duration_ns);
 
-/* Connects to a host that accepts writes. Gives up at a silent host; the next call begins with the host after it. */
+/* Takes the leader's server and timeout, and disconnects if the leader has logged in anew. */
+void trp_pg_follow(trp_pg_t *pg, trp_pg_t *leader);
+
+/* Connects to a server that accepts writes. A writer gives up at a silent one, and its next call begins with the server
+ * after it. A follower tries only its leader's. */
 troupe_err_t trp_pg_connect(trp_pg_t *pg);
 /* Gives the session the engine's settings and `name`, unless it is a pooler's. */
 troupe_err_t trp_pg_configure(trp_pg_t *pg);

@@ -225,7 +225,7 @@ static troupe_err_t postgres_connect(postgres_store_t *self)
         return TROUPE_OK;
     }
     troupe_err_t err = trp_pg_connect(pg);
-    if (err == TROUPE_OK && pg->name[0] != '\0') {
+    if (err == TROUPE_OK && pg->is_writer) {
         trp_pg_params_t params = {0};
         trp_pg_add_bytes(&params, troupe_text_from(pg->name));
         trp_pg_query(pg,
@@ -235,7 +235,7 @@ static troupe_err_t postgres_connect(postgres_store_t *self)
         err = trp_pg_sync(pg, postgres_take_leftovers, pg);
     }
     if (err == TROUPE_OK) {
-        err = trp_pg_schema_open(pg, pg->name[0] != '\0', &self->id); /* `open` sets the name. */
+        err = trp_pg_schema_open(pg, pg->is_writer, &self->id);
     }
     if (err != TROUPE_OK) {
         return err;
@@ -419,10 +419,12 @@ static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64
     postgres_store_t *self = (postgres_store_t *)store;
     trp_pg_t *pg = &self->pg;
     trp_pg_disconnect(pg);
-    if (pg->name[0] ==
-        '\0') { /* Sessions keep their name until a writer exists, so that the next try finds them. */
+    /* Sessions keep their name until a writer exists, so that the next try finds them. */
+    if (!pg->is_writer) {
         (void)postgres_name(pg->name, writer);
     }
+    pg->is_writer = true;
+    atomic_store(&pg->node, node);
     troupe_err_t err = postgres_connect(self);
     if (err == TROUPE_OK) {
         trp_pg_params_t params = {0};
@@ -728,6 +730,11 @@ static troupe_err_t postgres_set_url(troupe_store_t *store, const char *url)
     return url != NULL ? trp_pg_set_url(&((postgres_store_t *)store)->pg, url) : TROUPE_EINVAL;
 }
 
+static void postgres_follow(troupe_store_t *store, troupe_store_t *leader)
+{
+    trp_pg_follow(&((postgres_store_t *)store)->pg, &((postgres_store_t *)leader)->pg);
+}
+
 static void postgres_destroy(troupe_store_t *store)
 {
     trp_pg_fini(&((postgres_store_t *)store)->pg);
@@ -757,7 +764,8 @@ troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
                                   .schema = trp_pg_schema_script,
                                   .interrupt = postgres_interrupt,
                                   .set_url = postgres_set_url,
-                                  .swap = postgres_swap};
+                                  .swap = postgres_swap,
+                                  .follow = postgres_follow};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

@@ -3,65 +3,195 @@
 
 #include "store/postgres/start.h"
 
+#include <netdb.h>
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "base/memory.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "base/thread.h"
 #include "base/tsan.h"
 
+#define START_OPTIONS_LEN_MAX 96 /* libpq has about 50. */
+#define START_DEFAULT_PORT "5432"
+
 struct trp_pg_start {
     _Atomic uint32_t refs; /* The engine and the thread each hold one. */
-    PGconn *_Atomic conn;
+    _Atomic size_t hosts_len;
+    PGconn *_Atomic conn; /* Storing it passes `server` to the engine. */
     int fd;
-    size_t len;          /* The length of each list, with its NULL. */
-    const char *lists[]; /* The keywords, the values, and then their bytes. */
+    trp_pg_server_t server;
+    char url[];
 };
 
-void trp_pg_start_destroy(trp_pg_start_t **start_p)
+/* These options hold one element for each host. */
+static const char *const start_keywords[TRP_PG_HOST_OPTIONS_LEN] = {"host", "hostaddr", "port"};
+
+const char *trp_pg_option(const PQconninfoOption *options, const char *keyword)
 {
-    trp_pg_start_t *start = *start_p;
-    *start_p = NULL;
-    if (start != NULL && trp_refs_drop(&start->refs)) {
-        PQfinish(trp_pg_start_take(start));
-        if (start->fd >= 0) {
-            (void)close(start->fd);
+    for (; options != NULL && options->keyword != NULL; options++) {
+        if (options->val != NULL && strcmp(options->keyword, keyword) == 0) {
+            return options->val;
         }
-        trp_free(start);
     }
+    return "";
+}
+
+/* Calls libpq with the URL's options. `host` replaces those of start_keywords, unless it is NULL.
+ *
+ * libpq has no function that only merges a URL with the service file and the environment. So a probe has an invalid
+ * target_session_attrs, which libpq refuses after the merge and before it connects. */
+static PGconn *start_call(const PQconninfoOption *url, const char *const *host, bool is_probe)
+{
+    /* In an array, libpq fills empty values from the environment. In a connection string, they stay empty. */
+    const char *keywords[START_OPTIONS_LEN_MAX + 3] = {"dbname"};
+    const char *values[START_OPTIONS_LEN_MAX + 3] = {is_probe ? "" : "host='' hostaddr='' port=''"};
+    size_t len = 1;
+    for (; len < START_OPTIONS_LEN_MAX && url->keyword != NULL; len++, url++) {
+        keywords[len] = url->keyword;
+        values[len] = url->val;
+        for (size_t i = 0; i < TRP_PG_HOST_OPTIONS_LEN && host != NULL; i++) {
+            if (strcmp(url->keyword, start_keywords[i]) == 0) {
+                values[len] = host[i];
+            }
+        }
+    }
+    /* The last value of a keyword counts. */
+    keywords[len] = "application_name";
+    values[len] = "troupe";
+    keywords[len + 1] = "target_session_attrs";
+    values[len + 1] = is_probe ? "probe" : "any";
+    return PQconnectStartParams(keywords, values, !is_probe);
+}
+
+static size_t start_count(const char *list)
+{
+    size_t len = 1;
+    for (; (list = strchr(list, ',')) != NULL; list++) {
+        len++;
+    }
+    return len;
+}
+
+/* Copies an element of a list with commas, or the last one if the list is shorter. */
+static void start_pick(char out[TRP_PG_HOST_SIZE], const char *list, size_t index)
+{
+    for (; index > 0 && strchr(list, ',') != NULL; index--) {
+        list = strchr(list, ',') + 1;
+    }
+    trp_text_format(out, TRP_PG_HOST_SIZE, "%.*s", (int)strcspn(list, ","), list);
+}
+
+/* Sets the server's options, and returns the number of hosts.
+ *
+ * A URL's list can have gaps, such as the ports of postgresql://a,b/shop. psql fills a gap with libpq's default, and
+ * releases up to 0.4 with `fallback`, which is the service file and the environment. So the hosts are listed in the
+ * second way, and then those that differ in the first. */
+static size_t start_list(const PQconninfoOption *effective, const PQconninfoOption *fallback,
+                         trp_pg_server_t *server)
+{
+    const size_t len = trp_max(start_count(trp_pg_option(effective, "host")),
+                               start_count(trp_pg_option(effective, "hostaddr")));
+    size_t hosts_len = 0;
+    for (size_t n = 0; n < 2 * len; n++) {
+        char options[TRP_PG_HOST_OPTIONS_LEN][TRP_PG_HOST_SIZE];
+        bool is_listed = n < len;
+        for (size_t i = 0; i < TRP_PG_HOST_OPTIONS_LEN; i++) {
+            char filler[TRP_PG_HOST_SIZE];
+            start_pick(options[i], trp_pg_option(effective, start_keywords[i]), n % len);
+            start_pick(filler, trp_pg_option(fallback, start_keywords[i]), n % len);
+            if (options[i][0] == '\0' && filler[0] != '\0') {
+                is_listed = is_listed || strcmp(filler, START_DEFAULT_PORT) != 0;
+                trp_text_copy(options[i], sizeof(options[i]), n < len ? filler : "");
+            }
+        }
+        if (is_listed && (hosts_len++ == server->host || n == 0)) {
+            memcpy(server->options, options, sizeof(options));
+        }
+    }
+    server->host = server->host < hosts_len ? server->host : 0;
+    return hosts_len;
+}
+
+/* Keeps the resolver's order, as libpq does. If the lookup fails, libpq gets the name, and reports the reason. */
+static void start_look_up(trp_pg_server_t *server)
+{
+    const char *host = server->options[TRP_PG_HOST];
+    char last[TRP_ADDRESS_NUMERIC_SIZE];
+    struct addrinfo *found = NULL;
+    trp_text_copy(last, sizeof(last), server->addresses[server->address]);
+    trp_text_copy(server->addresses[0], sizeof(last), server->options[TRP_PG_HOSTADDR]);
+    server->addresses_len = 0;
+    server->address = 0;
+    if (server->addresses[0][0] != '\0' || host[0] == '\0' || host[0] == '/' || host[0] == '@' ||
+        getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found) != 0) {
+        return;
+    }
+    for (const struct addrinfo *at = found;
+         at != NULL && server->addresses_len < TRP_ADDRESS_LIST_LEN_MAX; at = at->ai_next) {
+        char *address = server->addresses[server->addresses_len];
+        if (getnameinfo(at->ai_addr, at->ai_addrlen, address, sizeof(last), NULL, 0,
+                        NI_NUMERICHOST) != 0) {
+            continue;
+        }
+        server->addresses_len++;
+        if (strcmp(address, last) == 0) {
+            memmove(server->addresses[1], server->addresses[0],
+                    (server->addresses_len - 1) * sizeof(last));
+            memcpy(server->addresses[0], last, sizeof(last));
+        }
+    }
+    freeaddrinfo(found);
+}
+
+static PGconn *start_connect(trp_pg_start_t *start, const PQconninfoOption *url)
+{
+    trp_pg_server_t *server = &start->server;
+    if (!server->is_exact) {
+        const char *const no_host[TRP_PG_HOST_OPTIONS_LEN] = {0};
+        PQconninfoOption *merged[2] = {0};
+        for (size_t i = 0; i < TRP_ARRAY_LEN(merged); i++) {
+            PGconn *probe = start_call(url, i == 0 ? NULL : no_host, true);
+            merged[i] = PQconninfo(probe);
+            if (trp_pg_option(merged[i], "target_session_attrs")[0] == '\0') {
+                PQconninfoFree(merged[0]);
+                PQconninfoFree(merged[1]);
+                return probe; /* Its message says why the merge has failed. */
+            }
+            PQfinish(probe);
+        }
+        atomic_store(&start->hosts_len, start_list(merged[0], merged[1], server));
+        PQconninfoFree(merged[0]);
+        PQconninfoFree(merged[1]);
+        start_look_up(server);
+    }
+    const char *const host[] = {server->options[TRP_PG_HOST], server->addresses[server->address],
+                                server->options[TRP_PG_PORT]};
+    return start_call(url, host, false);
 }
 
 static void *start_run(void *context)
 {
     trp_pg_start_t *start = context;
-    atomic_store(&start->conn, PQconnectStartParams(start->lists, start->lists + start->len, 0));
+    PQconninfoOption *url = PQconninfoParse(start->url, NULL);
+    atomic_store(&start->conn, url != NULL ? start_connect(start, url) : NULL);
+    PQconninfoFree(url);
     (void)eventfd_write(start->fd, 1);
     trp_pg_start_destroy(&start);
     return NULL;
 }
 
-trp_pg_start_t *trp_pg_start_create(const char *const *keywords, const char *const *values)
+trp_pg_start_t *trp_pg_start_create(const char *url, const trp_pg_server_t *server)
 {
-    size_t len = 0;
-    size_t size = 0;
-    for (; keywords[len] != NULL; len++) {
-        size += strlen(keywords[len]) + 1 + (values[len] != NULL ? strlen(values[len]) + 1 : 0);
-    }
-    trp_pg_start_t *start = trp_calloc(1, sizeof(*start) + 2 * (len + 1) * sizeof(char *) + size);
+    trp_pg_start_t *start = trp_calloc(1, sizeof(*start) + strlen(url) + 1);
     if (start == NULL) {
         return NULL;
     }
-    start->len = len + 1;
-    char *at = (char *)(start->lists + 2 * start->len);
-    for (size_t i = 0; i < 2 * start->len; i++) {
-        const char *text = i < start->len ? keywords[i] : values[i - start->len];
-        if (text != NULL) {
-            start->lists[i] = memcpy(at, text, strlen(text) + 1);
-            at += strlen(text) + 1;
-        }
-    }
+    memcpy(start->url, url, strlen(url) + 1);
+    start->server = *server;
     pthread_t thread;
     atomic_init(&start->refs, 2);
     start->fd = eventfd(0, EFD_CLOEXEC);
@@ -75,12 +205,32 @@ trp_pg_start_t *trp_pg_start_create(const char *const *keywords, const char *con
     return NULL;
 }
 
+void trp_pg_start_destroy(trp_pg_start_t **start_p)
+{
+    trp_pg_start_t *start = *start_p;
+    *start_p = NULL;
+    if (start != NULL && trp_refs_drop(&start->refs)) {
+        PQfinish(atomic_load(&start->conn));
+        if (start->fd >= 0) {
+            (void)close(start->fd);
+        }
+        trp_free(start);
+    }
+}
+
 int trp_pg_start_fd(const trp_pg_start_t *start)
 {
     return start->fd;
 }
 
-PGconn *trp_pg_start_take(trp_pg_start_t *start)
+size_t trp_pg_start_hosts_len(const trp_pg_start_t *start)
 {
-    return atomic_exchange(&start->conn, NULL);
+    return atomic_load(&start->hosts_len);
+}
+
+PGconn *trp_pg_start_take(trp_pg_start_t *start, trp_pg_server_t *ret_server)
+{
+    PGconn *conn = atomic_exchange(&start->conn, NULL);
+    *ret_server = start->server;
+    return conn;
 }

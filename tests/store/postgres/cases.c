@@ -4,8 +4,11 @@
 /* The PostgreSQL engine on a real server: the conformance suite, bad URLs, stalled writers and a failover.
  * test_postgres.sh starts the server, and passes its folder and URL in the environment. */
 
+#include <arpa/inet.h>
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <libpq-fe.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -489,6 +492,161 @@ static void a_stalled_first_claim_fails_no_other_batch(void)
     proxy_stop(&proxy);
 }
 
+/* ---- the choice of a server ------------------------------------------------------------------ */
+
+static const char *_Atomic name_leads_to; /* The last digits of the addresses of db..invalid. */
+
+/* Replaces the resolver for one name, also in libpq. Each answer begins with another address, as in round-robin DNS. */
+int getaddrinfo(
+    const char *name, const char *service,
+    const struct addrinfo *hints, /* NOLINT(readability-inconsistent-declaration-parameter-name) */
+    struct addrinfo **ret_found)
+{
+    static _Atomic size_t lookups;
+    __typeof__(getaddrinfo) *real = NULL;
+    void *symbol = dlsym(RTLD_NEXT, "getaddrinfo");
+    memcpy(&real, &symbol, sizeof(symbol));
+    if (name == NULL || strcmp(name, "db..invalid") != 0) {
+        return real(name, service, hints, ret_found);
+    }
+    const char *digits = name_leads_to;
+    const size_t first = lookups++;
+    for (size_t i = 0; i < strlen(digits); i++, ret_found = &(*ret_found)->ai_next) {
+        char address[] = "127.0.0.x";
+        address[strlen(address) - 1] = digits[(first + i) % strlen(digits)];
+        REQUIRE(real(address, service, hints, ret_found) == 0);
+    }
+    return 0;
+}
+
+/* The server listens only on 127.0.0.1. */
+static void each_address_of_a_name_is_tried(void)
+{
+    const struct sockaddr_in second = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK + 1)}, {0}};
+    const int silent = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    REQUIRE(bind(silent, (const struct sockaddr *)&second, sizeof(second)) == 0 &&
+            listen(silent, 8) == 0);
+    drop_tables();
+    name_leads_to = "231";
+    troupe_store_t *store = create_with("host=db..invalid&connect_timeout=2");
+    CHECK_ERR(try_open(store), TROUPE_EUNREACHABLE);
+    name_leads_to = "2"; /* The engine goes on in the answer that it has. */
+    CHECK_OK(try_open(store));
+    name_leads_to = "34"; /* A new login asks again. */
+    check_refusal(store, TROUPE_EUNREACHABLE, "refused");
+    drop_tables();
+    store = create_with("host=db..invalid,127.0.0.1");
+    CHECK_OK(try_open(store));
+    store->destroy(store);
+    (void)close(silent);
+}
+
+/* Copies a text, in which + stands for the server's port, and - for `other`. */
+static const char *with_ports(char out[URL_SIZE], const char *text, uint16_t other)
+{
+    size_t size = 0;
+    for (out[0] = '\0'; *text != '\0'; text++) {
+        size +=
+            *text == '+' || *text == '-'
+                ? trp_text_format(out + size, URL_SIZE - size, "%u", *text == '+' ? port : other)
+                : trp_text_format(out + size, URL_SIZE - size, "%c", *text);
+    }
+    return out;
+}
+
+/* NOLINTBEGIN(concurrency-mt-unsafe): no other engine exists meanwhile. */
+static void hosts_and_ports_may_come_from_any_source(void)
+{
+    static const char *const variables[] = {"PGHOST", "PGHOSTADDR", "PGPORT"};
+    static const struct {
+        const char *url;
+        const char *values[TRP_ARRAY_LEN(variables)];
+        bool is_silent;    /* The other port accepts connections. */
+        bool is_not_libpq; /* Only earlier releases have reached that server. */
+    } sources[] = {
+        {.url = "host=127.0.0.1,127.0.0.1", .values = {[2] = "-,+"}},
+        {.url = "port=-,+", .values = {"127.0.0.1,127.0.0.1"}},
+        {.url = "host=a..invalid,b..invalid port=+", .values = {[1] = "127.0.0.3,127.0.0.1"}},
+        {.url = "host=/nonexistent,127.0.0.1,b..invalid", .values = {NULL, ",,127.0.0.1", "+,-,+"}},
+        {.url = "service=shop host=127.0.0.1,127.0.0.1"},
+        {.url = "service=shop target_session_attrs=any"},
+        {.url = "service=shop connect_timeout=2", .is_silent = true},
+        {.url = "postgresql://127.0.0.3,127.0.0.1", .values = {[2] = "+"}, .is_not_libpq = true},
+    };
+    char path[URL_SIZE];
+    char text[URL_SIZE];
+    load_version_1();
+    trp_text_format(path, sizeof(path), "%s/sources", getenv("POSTGRES_DIR"));
+    REQUIRE(setenv("PGSERVICEFILE", path, 1) == 0 && setenv("PGPASSWORD", password, 1) == 0 &&
+            setenv("PGUSER", "troupe", 1) == 0 && setenv("PGDATABASE", "postgres", 1) == 0);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sources); i++) {
+        uint16_t other = 0;
+        const int fd = proxy_bind(sources[i].is_silent, &other);
+        FILE *file = fopen(path, "w");
+        REQUIRE_NOT_NULL(file);
+        (void)fputs(with_ports(text, "[shop]\nhost=127.0.0.1,127.0.0.1\nport=-,+\n", other), file);
+        (void)fclose(file);
+        for (size_t v = 0; v < TRP_ARRAY_LEN(variables); v++) {
+            const char *value = sources[i].values[v];
+            REQUIRE(value == NULL || setenv(variables[v], with_ports(text, value, other), 1) == 0);
+        }
+        troupe_store_t *store = create(with_ports(text, sources[i].url, other));
+        if (store->read(store, &QUERY(LOG, 0), 0, NULL, NULL) != TROUPE_OK) {
+            CHECK_FAIL("%s: %s", text, store->problem);
+        }
+        store->destroy(store);
+        CHECK(sources[i].is_not_libpq || PQping(text) == PQPING_OK);
+        for (size_t v = 0; v < TRP_ARRAY_LEN(variables); v++) {
+            (void)unsetenv(variables[v]);
+        }
+        (void)close(fd);
+    }
+    check_refusal(create_with("service=missing"), TROUPE_EUNREACHABLE, "\"missing\" not found");
+    CHECK(unsetenv("PGSERVICEFILE") == 0 && unsetenv("PGPASSWORD") == 0 &&
+          unsetenv("PGUSER") == 0 && unsetenv("PGDATABASE") == 0);
+}
+/* NOLINTEND(concurrency-mt-unsafe) */
+
+static troupe_err_t read_behind(troupe_store_t *follower, troupe_store_t *leader)
+{
+    follower->follow(follower, leader);
+    return follower->read(follower, &QUERY(LOG, 0), 0, NULL, NULL);
+}
+
+static void a_follower_uses_only_the_server_of_its_leader(void)
+{
+    static const char newest[] = "SELECT pid FROM pg_stat_activity"
+                                 " WHERE application_name = 'troupe-lease-0000000000000007'"
+                                 " ORDER BY backend_start DESC";
+    char parameters[URL_SIZE];
+    char session[URL_SIZE];
+    uint64_t id = 0;
+    proxy_t proxy;
+    drop_tables();
+    proxy_start(&proxy, port);
+    /* The proxy serves one client, and is silent to the others. Each of two nodes makes its own choice. */
+    with_ports(parameters, "host=127.0.0.1,127.0.0.1&port=-,+&connect_timeout=2", proxy.port);
+    troupe_store_t *first = writer_open(create_with(parameters), 1).store;
+    troupe_store_t *second = create_with(parameters);
+    CHECK_ERR(second->open(second, 2, 7, &id), TROUPE_EUNREACHABLE);
+    CHECK_OK(second->open(second, 3, 7, &id));
+    troupe_store_t *followers[] = {create_with(parameters), create_with(parameters)};
+    CHECK_ERR(read_behind(followers[0], first), TROUPE_EUNREACHABLE);
+    CHECK_OK(read_behind(followers[1], second));
+
+    trp_text_copy(session, sizeof(session), sql(newest));
+    CHECK_OK(read_behind(followers[1], second));
+    CHECK_STR(sql(newest), session);
+    CHECK_OK(second->open(second, 4, 7, &id)); /* A new login. */
+    CHECK_OK(read_behind(followers[1], second));
+    CHECK(strcmp(sql(newest), session) != 0);
+    followers[0]->destroy(followers[0]);
+    followers[1]->destroy(followers[1]);
+    first->destroy(first);
+    second->destroy(second);
+    proxy_stop(&proxy);
+}
+
 /* ---- crash and failover ---------------------------------------------------------------------- */
 
 static void *cancel_wait_for_standby(void *unused)
@@ -592,6 +750,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_stalled_writer_keeps_its_shards_until_it_is_ended),
     CHECK_CASE(logins_that_assume_a_role_end_stalled_sessions),
     CHECK_CASE(a_stalled_first_claim_fails_no_other_batch),
+    CHECK_CASE(each_address_of_a_name_is_tried),
+    CHECK_CASE(hosts_and_ports_may_come_from_any_source),
+    CHECK_CASE(a_follower_uses_only_the_server_of_its_leader),
     CHECK_CASE(a_commit_that_no_standby_has_is_not_confirmed),
     CHECK_CASE(opens_that_wait_for_the_standby_hold_one_session),
     CHECK_CASE(writes_go_on_after_a_crash_and_a_failover),

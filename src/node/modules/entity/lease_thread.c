@@ -7,8 +7,10 @@
 #include "base/latch.h"
 #include "base/memory.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "base/thread.h"
 #include "cluster/driver.h"
+#include "entity/fence/writer.h"
 #include "entity/state.h"
 #include "node/node_cluster.h"
 #include "node/node_private.h"
@@ -25,7 +27,12 @@ typedef struct trp_lease_thread {
     pthread_t thread;
     trp_latch_t stop;
     trp_latch_t ended;
+    pthread_mutex_t mutex; /* For the next two. */
+    trp_lease_info_t info;
+    uint64_t changed_at;
     /* The rest belongs to the thread. */
+    uint64_t version; /* The last one that the database has shown or confirmed. */
+    bool is_unwritable;
     troupe_store_row_t cell; /* Its `seq` is the version of `record`. */
     trp_buf_t record;
     trp_buf_t next;
@@ -69,6 +76,33 @@ static troupe_err_t lease_thread_write(lease_thread_t *self)
     return err;
 }
 
+/* A read between two failed writes is no recovery, so only a new version ends the state "unwritable". */
+static void lease_thread_report(lease_thread_t *self, const trp_lease_exchange_t *exchange,
+                                const char *problem)
+{
+    trp_lease_info_t *info = &self->info;
+    pthread_mutex_lock(&self->mutex);
+    if (exchange->is_answered && exchange->version != self->version) {
+        self->version = exchange->version;
+        self->changed_at = exchange->asked_at;
+        self->is_unwritable = false;
+    }
+    if (!exchange->is_answered) {
+        self->is_unwritable |= exchange->is_own_write;
+        info->state = exchange->is_own_write ? "unwritable" : "unreadable";
+        trp_text_copy(info->problem, sizeof(info->problem), problem);
+    } else if (self->is_unwritable) {
+        info->state = "unwritable";
+    } else {
+        info->state = exchange->is_confirmed ? "held" : "not held";
+        info->problem[0] = '\0';
+    }
+    if (exchange->is_answered) {
+        memcpy(info->holder, exchange->holder, sizeof(info->holder));
+    }
+    pthread_mutex_unlock(&self->mutex);
+}
+
 /* Makes one call, and gives its result to the core. A copy of the database must decide nothing. */
 static void lease_thread_call(lease_thread_t *self, bool is_write)
 {
@@ -78,6 +112,9 @@ static void lease_thread_call(lease_thread_t *self, bool is_write)
     const uint64_t asked_at = trp_clock_now();
     const bool has_store =
         atomic_load(&entities->store.store_id) != 0 && !atomic_load(&entities->is_store_refused);
+    if (has_store) {
+        trp_writer_lead(atomic_load(&entities->writer), self->store);
+    }
     const troupe_err_t err = !has_store ? TROUPE_ENOTREADY
                              : is_write ? lease_thread_write(self)
                                         : lease_thread_read(self);
@@ -109,6 +146,8 @@ static void lease_thread_call(lease_thread_t *self, bool is_write)
                                      .pause = LEASE_THREAD_RETRY_NS};
     trp_cluster_lease(trp_node_cluster_driver(node->cluster), &exchange);
     self->pause_ns = exchange.pause;
+    lease_thread_report(self, &exchange,
+                        has_store ? self->store->problem : "the store is not open, or was refused");
     if (exchange.is_confirmed) {
         atomic_store(&entities->confirmed_at, boot_ns);
     }
@@ -142,6 +181,7 @@ static void lease_thread_destroy(lease_thread_t *self)
     if (self->store != NULL) {
         self->store->destroy(self->store);
     }
+    (void)pthread_mutex_destroy(&self->mutex);
     trp_buf_fini(&self->record);
     trp_buf_fini(&self->next);
     trp_free(self);
@@ -158,6 +198,9 @@ troupe_err_t trp_lease_thread_start(trp_node_t *node)
         return TROUPE_ENOMEM;
     }
     self->node = node;
+    self->info.state = "not held";
+    self->changed_at = trp_clock_now();
+    (void)pthread_mutex_init(&self->mutex, NULL);
     self->url_hash = trp_store_hash_url(options->store_url);
     self->cell = (troupe_store_row_t){.op = TROUPE_STORE_PUT,
                                       .shard = TRP_STORE_OWN_SHARD,
@@ -190,8 +233,7 @@ troupe_err_t trp_lease_thread_start(trp_node_t *node)
 void trp_lease_thread_stop(trp_node_t *node, uint64_t deadline_ns)
 {
     lease_thread_t *self = node->modules.lease_thread;
-    node->modules.lease_thread = NULL;
-    if (self == NULL) {
+    if (self == NULL || trp_latch_is_set(&self->stop)) {
         return;
     }
     trp_latch_open(&self->stop);
@@ -201,5 +243,26 @@ void trp_lease_thread_stop(trp_node_t *node, uint64_t deadline_ns)
         self->store->interrupt(self->store);
     }
     (void)pthread_join(self->thread, NULL);
-    lease_thread_destroy(self);
+    self->store->destroy(self->store);
+    self->store = NULL;
+}
+
+void trp_lease_thread_destroy(trp_node_t *node)
+{
+    if (node->modules.lease_thread != NULL) {
+        lease_thread_destroy(node->modules.lease_thread);
+    }
+}
+
+trp_lease_info_t trp_lease_thread_info(trp_node_t *node)
+{
+    lease_thread_t *self = node->modules.lease_thread;
+    trp_lease_info_t info = {0};
+    if (self != NULL) {
+        pthread_mutex_lock(&self->mutex);
+        info = self->info;
+        info.age_ns = trp_clock_now() - self->changed_at;
+        pthread_mutex_unlock(&self->mutex);
+    }
+    return info;
 }

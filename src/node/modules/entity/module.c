@@ -71,6 +71,14 @@ static const trp_field_t store_counters[] = {
 };
 #undef RECORD
 
+#define RECORD trp_lease_info_t
+static const trp_field_t lease_counters[] = {
+    TRP_MAXIMUM(age_ns, NULL, "cluster_lease_age_seconds",
+                "Time since this node saw the lease renewed; 0 with another strategy."),
+    {0},
+};
+#undef RECORD
+
 typedef struct entity_report {
     trp_json_t *json;
     size_t rows_left;
@@ -111,6 +119,19 @@ static void entity_report_store(trp_json_t *json, const troupe_store_info_t *sto
                  store->commits > 0 ? store->commit_ns / store->commits / TRP_NS_PER_US : 0);
     trp_json_text(json, "problem", store->problem);
     trp_json_object_end(json);
+}
+
+static void entity_report_lease(trp_json_t *json, trp_node_t *node)
+{
+    const trp_lease_info_t lease = trp_lease_thread_info(node);
+    if (lease.state != NULL) {
+        trp_json_object_begin(json, "lease");
+        trp_json_text(json, "state", lease.state);
+        trp_json_text(json, "holder", lease.holder);
+        trp_json_u64(json, "age_ms", lease.age_ns / TRP_NS_PER_MS);
+        trp_json_text(json, "problem", lease.problem);
+        trp_json_object_end(json);
+    }
 }
 
 static void entity_report_highest(trp_json_t *json, const char *key, const char *value_key,
@@ -164,7 +185,9 @@ static void entity_write_metrics(trp_node_t *node, trp_prometheus_t *writer)
         trp_prometheus_add(writer, save_counters, "kind", kind->name, &saves);
     }
     if (troupe_store_info(&node->base, &store) == TROUPE_OK) {
+        const trp_lease_info_t lease = trp_lease_thread_info(node);
         trp_prometheus_add(writer, store_counters, "", "", &store);
+        trp_prometheus_add(writer, lease_counters, "", "", &lease);
     }
 }
 
@@ -362,6 +385,7 @@ static troupe_err_t admin_entities(trp_admin_session_t *session, const trp_admin
     }
     trp_admin_reply_begin(session);
     entity_report_write(&session->json, &session->node->base, SIZE_MAX);
+    entity_report_lease(&session->json, session->node);
     return trp_admin_reply_send(session, false);
 }
 
@@ -526,13 +550,14 @@ static troupe_err_t entity_hand_over(trp_node_t *node, uint64_t deadline_ns)
 
 static troupe_err_t entity_close_store(trp_node_t *node, uint64_t deadline_ns)
 {
+    trp_lease_thread_stop(node, deadline_ns); /* First, because it follows the writer's engine. */
     trp_entities_close_store(node->modules.entities, deadline_ns);
-    trp_lease_thread_stop(node, deadline_ns);
     return TROUPE_OK;
 }
 
 static void entity_destroy(trp_node_t *node)
 {
+    trp_lease_thread_destroy(node);
     trp_entities_destroy(&node->modules.entities);
 }
 
