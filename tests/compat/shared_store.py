@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Nodes of a release and today's share one PostgreSQL database, in a rolling upgrade and in its rollback.
-Since 0.4.0 they also read each other's lease of the cluster, and notices to downed nodes.
+Since 0.4.0 they also read each other's lease of the cluster, notices to downed nodes, and consumers' delays.
 
 `.ci/nightly compat` runs this, with the variables of mixed_cluster.py."""
 
@@ -19,6 +19,8 @@ OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUI
 SOURCE = Path(__file__).resolve().parents[2]
 os.environ.update(TROUPE_TOOL=str(NEW / "troupe"), TROUPE_PUPPET="")
 sys.path.insert(0, str(SOURCE / "tests" / "support"))
+sys.path.insert(0, str(SOURCE / "tests" / "nats"))
+import harness  # noqa: E402
 from fleet import Fleet, Node, are_whole, free_port, run, wait  # noqa: E402
 from forwarder import Forwarder  # noqa: E402
 
@@ -129,10 +131,43 @@ def a_downed_node_finds_its_notice():
             wait(30, "the notice", lambda: "store.downed" in second.log())
 
 
+def delays_move_both_ways_and_no_stale_one_returns():
+    """Hundreds of delays need an archive, which an older release leaves as it is."""
+    def begin(build):
+        node = harness.Node(f"--store.url={url}", program=(build / "troupe", "node"))
+        return node, harness.Client(node)
+
+    def delay_all(client):
+        count = 0
+        while (entry := client.request("$JS.API.CONSUMER.MSG.NEXT.jobs.work", '{"batch":1,"no_wait":true}')).reply:
+            count += 1
+            client.request(entry.reply, f'-NAK {{"delay":{(3600 + count) * 10**9}}}')
+        return count
+
+    with database() as url, harness.CLEANUP[0]:
+        node, client = begin(NEW)
+        for _ in range(200):
+            client.request("troupe.append.jobs", "job")
+        client.add_consumer("jobs", "work")
+        assert delay_all(client) == 200
+        for end, build in (harness.Node.stop, OLD), (harness.Node.stop, NEW), (harness.Node.crash, NEW):
+            client.close()
+            end(node)
+            node, client = begin(build)
+            assert delay_all(client) == 0
+        node.crash()
+        node, client = begin(OLD)
+        assert client.request("$JS.API.CONSUMER.MSG.NEXT.jobs.work", "1").reply
+        node.crash()
+        assert delay_all(begin(NEW)[1]) == 200
+
+
 CASES = [an_upgrade_and_its_rollback_keep_every_entry_and_position]
 if OLD.parent.name not in ("0.2.0", "0.3.0"):
     CASES += [the_lease_leads_to_the_cluster_and_its_verdict_stops_the_loser, a_downed_node_finds_its_notice,
               a_freed_lease_stops_the_loser_and_serves_the_next_cluster]
+if OLD.parent.name == "0.4.0":
+    CASES += [delays_move_both_ways_and_no_stale_one_returns]
 
 if __name__ == "__main__":
     sys.exit(run(CASES))
