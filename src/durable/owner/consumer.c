@@ -105,23 +105,6 @@ static uint64_t consumer_last_vouched(const trp_durable_topic_t *topic, const tr
     return consumer_last_known(topic, cursor, trp_max(cursor->window.generation, epoch));
 }
 
-/* If that owner is not believed, its leases end here, so that this owner does not vouch for them in turn. */
-troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
-{
-    troupe_err_t err = TROUPE_OK;
-    TRP_LIST_FOREACH (link, &topic->cursors) {
-        trp_cursor_t *cursor = TRP_CURSOR_OF(link);
-        if (err == TROUPE_OK) {
-            err = trp_window_restore_records(topic, &cursor->window, trp_buf_view(&cursor->recent),
-                                             trp_buf_view(&cursor->archive),
-                                             consumer_last_vouched(topic, cursor) > 0);
-        }
-        trp_buf_fini(&cursor->recent);
-        trp_buf_fini(&cursor->archive);
-    }
-    return err;
-}
-
 /* A late failure was counted when its lease ended, unless a crash has lost the lease. It adds only its delay, and leaves
  * the entry with its next worker. */
 static void consumer_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
@@ -155,7 +138,7 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
     const uint64_t verdict = settlement->verdict;
     trp_window_slot_t *slot = trp_window_find(&cursor->window, lease.seq);
     const bool is_held =
-        slot != NULL && slot->worker != 0 &&
+        slot != NULL && slot->worker != 0 && lease.generation >= cursor->window.generation &&
         (slot->worker == lease.id || trp_durable_lease_id(slot->worker, slot->serial) == lease.id);
     if (lease.seq > consumer_last_known(topic, cursor, lease.generation) &&
         (!is_held || lease.seq > consumer_last_vouched(topic, cursor))) {

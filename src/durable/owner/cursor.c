@@ -107,6 +107,21 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
     return err == TROUPE_OK ? trp_window_restore(&cursor->window, body) : err;
 }
 
+troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
+{
+    troupe_err_t err = TROUPE_OK;
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        trp_cursor_t *cursor = TRP_CURSOR_OF(link);
+        if (err == TROUPE_OK) {
+            err = trp_window_restore_records(topic, &cursor->window, trp_buf_view(&cursor->recent),
+                                             trp_buf_view(&cursor->archive));
+        }
+        trp_buf_fini(&cursor->recent);
+        trp_buf_fini(&cursor->archive);
+    }
+    return err;
+}
+
 void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter)
 {
     TRP_ASSERT(cursor->waiters_len > 0);

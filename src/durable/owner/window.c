@@ -314,7 +314,7 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
 /* If the last owner has crashed, its own workers may be the cause, so their entries count as failed. The batch of
  * another worker may never have arrived, and goes back. A lease gets its whole timeout, since progress is not stored. */
 troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_window_t *window,
-                                        trp_view_t recent, trp_view_t archive, bool keeps_leases)
+                                        trp_view_t recent, trp_view_t archive)
 {
     uint64_t mark = 0;
     uint64_t owner = 0;
@@ -340,11 +340,10 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
             slot->failures += slot->failures < UINT32_MAX - 1;
             slot->cause = TRP_WINDOW_NODE_LOST;
         }
-        if (is_lost || !slot->is_kept || !keeps_leases ||
+        if (is_lost || !slot->is_kept ||
             (slot->node != 0 && !trp_journal_is_alive(topic->self, slot->node))) {
             slot->worker = 0;
             slot->due_ns = 0;
-            window->is_changed |= !keeps_leases;
         }
     }
     return err;

@@ -127,9 +127,8 @@ troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name);
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body);
 troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body);
 
-/* Takes the records, after both cells, and leaves out any that is malformed. Without `keeps_leases`, no entry stays
- * held. ENOMEM. */
+/* Takes the records, after both cells, and leaves out any that is malformed. ENOMEM. */
 troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_window_t *window,
-                                        trp_view_t recent, trp_view_t archive, bool keeps_leases);
+                                        trp_view_t recent, trp_view_t archive);
 
 #endif
