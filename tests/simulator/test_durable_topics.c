@@ -5,6 +5,7 @@
 
 #include "simulator/topic.h"
 #include "store/rows.h"
+#include "testkit/world.h"
 
 #define SEEDS 24u
 
@@ -512,6 +513,21 @@ static void a_purge_of_large_entries_is_paced(void)
     troupe_sim_destroy(&sim);
 }
 
+static void a_purge_ends_the_effect_of_a_clock_that_was_ahead(void)
+{
+    troupe_node_t *node = begin(22);
+    trp_world.wall_ahead_s = UINT64_C(365) * 86400;
+    publish(node, 1, 1);
+    trp_world.wall_ahead_s = 0;
+    CHECK_OK(troupe_durable_purge(node, TOPIC, TROUPE_DURABLE_END, PATIENCE_MS));
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 2000, 0, PATIENCE_MS));
+    publish(node, 2, 10);
+    troupe_sim_sleep(sim, 10000);
+    read_log(node, 0);
+    CHECK_EQ_U64(stored.len, 0);
+    troupe_sim_destroy(&sim);
+}
+
 static void a_full_store_is_read_and_trimmed_while_a_producer_waits(void)
 {
     troupe_node_t *node = begin(18);
@@ -772,6 +788,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_running_worker_does_not_undo_a_seek),
     CHECK_CASE(a_verdict_from_before_a_restore_skips_no_new_entry),
     CHECK_CASE(a_purge_of_large_entries_is_paced),
+    CHECK_CASE(a_purge_ends_the_effect_of_a_clock_that_was_ahead),
     CHECK_CASE(a_full_store_is_read_and_trimmed_while_a_producer_waits),
     CHECK_CASE(a_publish_that_finds_no_room_ends_no_worker),
     CHECK_CASE(retries_on_a_full_store_take_no_entry_from_its_worker),

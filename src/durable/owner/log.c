@@ -335,7 +335,9 @@ static troupe_err_t log_append_row(trp_durable_topic_t *topic, trp_durable_log_t
 troupe_err_t trp_durable_log_append(trp_durable_topic_t *topic, uint64_t now_ms,
                                     trp_durable_entry_t *entry)
 {
-    topic->last_ms = trp_max(now_ms, topic->last_ms);
+    /* Times do not fall within the log. An empty log forgets its time, which may be from a clock that was ahead. */
+    const bool is_empty = topic->entries.expired == topic->entries.last;
+    topic->last_ms = is_empty ? now_ms : trp_max(now_ms, topic->last_ms);
     *entry = (trp_durable_entry_t){.seq = topic->entries.last + 1,
                                    .time_ms = topic->last_ms,
                                    .version = entry->version,
