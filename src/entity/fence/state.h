@@ -44,7 +44,7 @@ typedef struct trp_commit_batch {
     uint32_t failures; /* Attempts that have failed since it is in doubt. */
     uint32_t appends;  /* The number of appends in the batch. */
     uint64_t last_at;  /* The last append's position; 0 if placement made it. */
-    size_t len;        /* The number of rows to send. The rest are postponed trims. */
+    size_t len;        /* The number of rows. */
     trp_writer_mark_t mark;
     uint64_t first_sent_ns; /* By trp_clock_boot; 0: not yet. */
     uint64_t position;      /* The last append's position, even if it was rejected. */

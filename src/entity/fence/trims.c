@@ -145,19 +145,24 @@ bool trp_trims_postpone(trp_writer_t *writer)
 {
     trp_commit_batch_t *batch = &writer->batch;
     troupe_store_row_t *rows = (void *)batch->rows.data;
-    const size_t len = batch->len;
-    batch->rows.size -= batch->has_step * sizeof(*rows);
-    batch->len = 0;
-    for (size_t i = 0; i < len - batch->has_step; i++) {
-        const troupe_store_row_t row = rows[i];
-        if (row.op != TROUPE_STORE_TRIM) {
-            rows[i] = rows[batch->len];
-            rows[batch->len++] = row;
+    size_t len = batch->len - batch->has_step;
+    bool has_changed = batch->has_step;
+    /* With this memory reserved, the merge cannot fail. trp_trims_replace_long has reserved that of the names. */
+    if (trp_buf_reserve(&batch->slots, 4 * (len + 1) * sizeof(uint32_t)) != TROUPE_OK) {
+        return false;
+    }
+    for (size_t i = 0; i < len; i++) {
+        if (rows[i].op == TROUPE_STORE_TRIM) {
+            trims_replace(writer, &rows[i]);
+            has_changed = true;
         }
     }
+    (void)!trp_rows_merge(rows, len, &batch->slots, &len); /* Equal trims share a cell. */
+    batch->len = len;
+    batch->rows.size = len * sizeof(*rows);
     batch->has_step = false;
-    writer->are_trims_slow |= batch->len < len;
-    return batch->len < len;
+    writer->are_trims_slow |= has_changed;
+    return has_changed;
 }
 
 /* The first trim that is not done. `ret_end` gets the offset of the next. */
@@ -257,9 +262,6 @@ void trp_trims_landed(trp_writer_t *writer)
         if (rows[i].shard == TRP_STORE_TRIMS_SHARD && rows[i].op == TROUPE_STORE_PUT) {
             trims_queue_cell(writer, &rows[i]);
         }
-    }
-    for (size_t i = batch->len; i < batch->rows.size / sizeof(*rows); i++) {
-        (void)!trp_rows_add(&writer->trims, &rows[i]);
     }
     atomic_store(&writer->options.status->has_trims, writer->trims_at < writer->trims.size);
 }

@@ -11,7 +11,7 @@
  * A trim's `version` may give the most bytes that it removes. Otherwise the writer samples a long log.
  *
  * A trim of few rows can take too long as well, and then the server seems to be away. So a batch without an answer is
- * sent again without its trims. These follow in steps too, but have no cell.
+ * sent again with cells in place of all its trims.
  *
  * Thread rule: the writer's thread. */
 
@@ -23,7 +23,7 @@
 /* Replaces the long trims of the batch that is being formed with cells. EUNREACHABLE, ENOMEM. */
 troupe_err_t trp_trims_replace_long(trp_writer_t *writer);
 
-/* Leaves the trims out of the open batch. They are postponed once it has landed. False: it has none. */
+/* Replaces the trims of the open batch with cells, and drops its step. False: it has neither. */
 bool trp_trims_postpone(trp_writer_t *writer);
 
 /* Adds the next step, if there is one, to the batch that is being formed. EUNREACHABLE. */
