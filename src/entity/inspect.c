@@ -4,6 +4,8 @@
 /* Listing, showing and deleting stored entities, for a program or an operator. A node that stops
  * reads the outbox in the same way. */
 
+#include "entity/inspect.h"
+
 #include "actor/api/threads.h"
 #include "base/cancel.h"
 #include "base/hash.h"
@@ -17,6 +19,9 @@
 
 #define INSPECT_PAGE_LEN 256u
 #define INSPECT_PAGE_SIZE (256u * 1024u)
+/* An export reads so many keys at a time, and first only a few events of each. A row may have 1 MiB. */
+#define INSPECT_EXPORT_KEYS 32u
+#define INSPECT_EXPORT_EVENTS 8u
 /* How often a waiting thread checks whether the node stops. */
 #define INSPECT_LOOK_NS (100 * TRP_NS_PER_MS)
 
@@ -27,12 +32,11 @@ typedef struct inspect_walk {
     void *user;
 } inspect_walk_t;
 
-static troupe_err_t inspect_read(const inspect_walk_t *walk, const troupe_store_query_t *query,
-                                 trp_read_t **ret_read)
+static troupe_err_t inspect_begin(const inspect_walk_t *walk, const troupe_store_query_t *query,
+                                  trp_read_t **ret_read)
 {
     trp_entities_t *entities = walk->entities;
     trp_writer_t *writer = atomic_load(&entities->writer);
-    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(walk->timeout_ms);
     if (trp_external_is_inside(entities->runtime)) {
         return TROUPE_ETHREAD;
     }
@@ -45,16 +49,42 @@ static troupe_err_t inspect_read(const inspect_walk_t *walk, const troupe_store_
         return TROUPE_ENOMEM;
     }
     trp_writer_read(writer, 0, read);
+    *ret_read = read;
+    return TROUPE_OK;
+}
+
+/* After an error, the read is still open. */
+static troupe_err_t inspect_await(const inspect_walk_t *walk, trp_read_t *read)
+{
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(walk->timeout_ms);
     while (
         !trp_latch_wait(&read->answered, trp_min(deadline_ns, trp_clock_now() + INSPECT_LOOK_NS))) {
-        const bool is_stopping = atomic_load(&entities->phase) == TRP_ENTITIES_WITHDRAWN;
+        const bool is_stopping = atomic_load(&walk->entities->phase) == TRP_ENTITIES_WITHDRAWN;
         if (is_stopping || trp_clock_now() >= deadline_ns) {
-            trp_writer_abandon(writer, read);
             return is_stopping ? TROUPE_ESTOPPED : TROUPE_ETIMEOUT;
         }
     }
-    *ret_read = read;
     return TROUPE_OK;
+}
+
+/* Frees a read, also one that has no answer yet. */
+static void inspect_end(const inspect_walk_t *walk, trp_read_t **read_p)
+{
+    if (*read_p != NULL) {
+        trp_writer_abandon(atomic_load(&walk->entities->writer), *read_p);
+        *read_p = NULL;
+    }
+}
+
+static troupe_err_t inspect_read(const inspect_walk_t *walk, const troupe_store_query_t *query,
+                                 trp_read_t **ret_read)
+{
+    troupe_err_t err = inspect_begin(walk, query, ret_read);
+    err = err == TROUPE_OK ? inspect_await(walk, *ret_read) : err;
+    if (err != TROUPE_OK) {
+        inspect_end(walk, ret_read);
+    }
+    return err;
 }
 
 /* Moves a query past that row. `after` has room for a key and one more byte. */
@@ -142,6 +172,111 @@ troupe_err_t troupe_entity_show(troupe_entity_t entity, uint32_t timeout_ms, tro
     return err == TROUPE_OK ? inspect_walk(&walk, TROUPE_STORE_LOG, &from, TROUPE_STORE_APPEND)
                             : err;
 }
+
+/* ---- the states of many keys ----------------------------------------------------------------- */
+
+/* The events are read first. If the entity compacts them meanwhile, its state therefore stands for the missing ones. */
+typedef struct inspect_pair {
+    trp_read_t *events;
+    trp_read_t *state;
+} inspect_pair_t;
+
+typedef struct inspect_export {
+    inspect_walk_t walk;
+    inspect_pair_t pairs[INSPECT_EXPORT_KEYS];
+    uint32_t len;
+} inspect_export_t;
+
+/* Reads the events from `from->seq` on, and the state. Replaces the reads of `pair`. */
+static troupe_err_t inspect_begin_pair(const inspect_walk_t *walk, const troupe_store_row_t *from,
+                                       inspect_pair_t *pair)
+{
+    const uint32_t len = from->seq == 0 ? INSPECT_EXPORT_EVENTS : INSPECT_PAGE_LEN;
+    const troupe_store_query_t events = {TROUPE_STORE_LOG, *from, len, INSPECT_PAGE_SIZE};
+    const troupe_store_query_t state = {TROUPE_STORE_CELLS, *from, 1, 1};
+    inspect_pair_t old = *pair; /* It may hold the key. */
+    *pair = (inspect_pair_t){NULL, NULL};
+    troupe_err_t err = inspect_begin(walk, &events, &pair->events);
+    err = err == TROUPE_OK ? inspect_begin(walk, &state, &pair->state) : err;
+    inspect_end(walk, &old.events);
+    inspect_end(walk, &old.state);
+    return err;
+}
+
+/* Gives the state, unless the events continue those that were given, and then the later events. Moves `next` on. */
+static troupe_err_t inspect_give_pair(const inspect_walk_t *walk, const inspect_pair_t *pair,
+                                      troupe_store_row_t *next)
+{
+    trp_view_t cells = trp_buf_view(&pair->state->rows);
+    trp_view_t events = trp_buf_view(&pair->events->rows);
+    troupe_store_row_t row;
+    troupe_store_row_t event;
+    troupe_err_t err = pair->events->error != TROUPE_OK ? pair->events->error : pair->state->error;
+    bool has_event = err == TROUPE_OK && trp_rows_take(&events, &event);
+    if (err == TROUPE_OK && (next->seq == 0 || (has_event && event.seq > next->seq))) {
+        if (!trp_rows_take(&cells, &row) || row.name.size > 0) {
+            row = (troupe_store_row_t){.shard = next->shard};
+        }
+        row.op = TROUPE_STORE_PUT;
+        row.key = next->key;
+        next->seq = trp_max(next->seq, row.seq + 1);
+        err = walk->fn(walk->user, &row);
+    }
+    for (; has_event && err == TROUPE_OK; has_event = trp_rows_take(&events, &event)) {
+        if (event.seq >= next->seq) {
+            event.op = TROUPE_STORE_APPEND;
+            event.key = next->key;
+            next->seq = event.seq + 1;
+            err = walk->fn(walk->user, &event);
+        }
+    }
+    return err;
+}
+
+static troupe_err_t inspect_give_key(const inspect_walk_t *walk, inspect_pair_t *pair)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (bool has_more = true; has_more && err == TROUPE_OK;) {
+        err = inspect_await(walk, pair->events);
+        err = err == TROUPE_OK ? inspect_await(walk, pair->state) : err;
+        troupe_store_row_t next = pair->events->query.from;
+        err = err == TROUPE_OK ? inspect_give_pair(walk, pair, &next) : err;
+        has_more = err == TROUPE_OK && pair->events->is_full;
+        err = has_more ? inspect_begin_pair(walk, &next, pair) : err;
+    }
+    return err;
+}
+
+/* After an error, it only frees the reads. */
+static troupe_err_t inspect_give_keys(inspect_export_t *export, troupe_err_t err)
+{
+    for (inspect_pair_t *pair = export->pairs; pair < export->pairs + export->len; pair++) {
+        err = err == TROUPE_OK ? inspect_give_key(&export->walk, pair) : err;
+        inspect_end(&export->walk, &pair->events);
+        inspect_end(&export->walk, &pair->state);
+    }
+    export->len = 0;
+    return err;
+}
+
+static troupe_err_t inspect_on_key(void *user, const troupe_store_row_t *row)
+{
+    inspect_export_t *export = user;
+    const troupe_store_row_t from = {.shard = row->shard, .key = row->key};
+    const troupe_err_t err =
+        inspect_begin_pair(&export->walk, &from, &export->pairs[export->len++]);
+    return export->len == INSPECT_EXPORT_KEYS ? inspect_give_keys(export, err) : err;
+}
+
+troupe_err_t trp_entities_export(troupe_entity_t prefix, uint32_t timeout_ms, troupe_stored_fn fn,
+                                 void *user)
+{
+    inspect_export_t export = {.walk = {prefix.kind->entities, timeout_ms, fn, user}};
+    return inspect_give_keys(&export,
+                             troupe_entity_list(prefix, timeout_ms, inspect_on_key, &export));
+}
+
+/* ---- deleting, and the outbox ---------------------------------------------------------------- */
 
 troupe_err_t troupe_inbox_entity_delete(troupe_inbox_t *inbox, troupe_entity_t entity,
                                         uint32_t timeout_ms)

@@ -3,6 +3,7 @@
 
 /* Durable entities in routine operations: a wrong clock, a node that joins, a cold start. */
 
+#include "entity/inspect.h"
 #include "simulator/counter.h"
 #include "testkit/store/store_client.h"
 #include "testkit/world.h"
@@ -136,11 +137,128 @@ static void large_states_after_many_small_ones_are_loaded_in_steps(void)
     scene_end();
 }
 
+/* The counts that an export gives, for the keys "0" to "99". */
+typedef struct export
+{
+    uint64_t counts[100];
+    uint64_t seqs[100];
+    uint32_t states;
+    bool compacts; /* At the first event, the entity moves on and removes its events. */
+}
+export_t;
+
+static troupe_err_t replay_row(void *user, const troupe_store_row_t *row)
+{
+    export_t *export = user;
+    char key[4];
+    (void)snprintf(key, sizeof(key), "%.*s", (int)row->key.size, row->key.data);
+    const unsigned long at = strtoul(key, NULL, 10);
+    if (row->op == TROUPE_STORE_APPEND) {
+        CHECK_EQ_U64(row->seq, export->seqs[at] + 1);
+        export->counts[at]++;
+    } else if (row->type.size > 0) {
+        memcpy(&export->counts[at], row->body.data, sizeof(uint64_t));
+        export->states++;
+    }
+    export->seqs[at] = row->seq;
+    if (row->op == TROUPE_STORE_APPEND && export->compacts) {
+        export->compacts = false;
+        (void)scene_do(0, key, "compact?");
+        (void)scene_do(0, key, "add?");
+    }
+    return TROUPE_OK;
+}
+
+static void an_export_gives_each_state_and_the_events_after_it(void)
+{
+    export_t all = {0};
+    export_t one = {.compacts = true};
+    char key[4];
+    scene_prepare(2, true);
+    scene_begin();
+    for (uint32_t i = 0; i < 100; i++) {
+        (void)snprintf(key, sizeof(key), "%u", i);
+        for (uint32_t added = 0; added < 3 * i + 1; added++) {
+            scene_tell(0, key, "add");
+            if (i % 2 == 0 && added == i) {
+                scene_tell(0, key, "compact");
+            }
+        }
+        (void)scene_do(0, key, "get?");
+    }
+    CHECK_OK(trp_entities_export(troupe_entity(scene.kinds[1], ""), PATIENCE_MS, replay_row, &all));
+    for (uint32_t i = 0; i < 100; i++) {
+        CHECK_EQ_U64(all.counts[i], 3 * i + 1);
+    }
+    CHECK_EQ_U64(all.states, 50);
+    CHECK_OK(
+        trp_entities_export(troupe_entity(scene.kinds[1], "99"), PATIENCE_MS, replay_row, &one));
+    CHECK(one.counts[99] == all.counts[99] + 1 && one.states == 1);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, true));
+    CHECK_ERR(trp_entities_export(troupe_entity(scene.kinds[1], ""), 100, replay_row, &all),
+              TROUPE_ETIMEOUT);
+    scene_end();
+}
+
+static bool are_trims_slow;
+
+static troupe_err_t commit_slow_trims(troupe_store_t *store, const troupe_store_batch_t *batch,
+                                      uint64_t *ret_turn)
+{
+    for (size_t i = 0; i < batch->len && are_trims_slow; i++) {
+        if (batch->rows[i].op == TROUPE_STORE_TRIM) {
+            return TROUPE_EUNREACHABLE;
+        }
+    }
+    return engine.commit(store, batch, ret_turn);
+}
+
+static troupe_err_t create_with_slow_trims(const char *url, troupe_store_t **ret_store)
+{
+    REQUIRE_OK(trp_store_client_create(url, ret_store));
+    engine = **ret_store;
+    (*ret_store)->commit = commit_slow_trims;
+    return TROUPE_OK;
+}
+
+static void configure_slow_trims(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->store_create = create_with_slow_trims;
+}
+
+static troupe_err_t count_event(void *len, const troupe_store_row_t *row)
+{
+    *(uint64_t *)len += row->op == TROUPE_STORE_APPEND;
+    return TROUPE_OK;
+}
+
+static void a_short_trim_that_times_out_outlives_its_node(void)
+{
+    uint64_t len = 0;
+    scene_prepare(0, true);
+    scene.options.configure = configure_slow_trims;
+    scene_begin();
+    (void)scene_do(0, "ann", "add?");
+    are_trims_slow = true;
+    (void)scene_do(0, "ann", "compact?");
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 0));
+    are_trims_slow = false;
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 30000);
+    CHECK_OK(
+        troupe_entity_show(troupe_entity(scene.kinds[0], "ann"), PATIENCE_MS, count_event, &len));
+    CHECK_EQ_U64(len, 0);
+    scene_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_timer_of_a_stopped_entity_goes_on_after_the_clock_is_set_back),
     CHECK_CASE(a_store_is_unverified_until_an_older_member_has_seen_it),
     CHECK_CASE(a_node_rejoins_while_its_password_is_rotated),
     CHECK_CASE(large_states_after_many_small_ones_are_loaded_in_steps),
+    CHECK_CASE(an_export_gives_each_state_and_the_events_after_it),
+    CHECK_CASE(a_short_trim_that_times_out_outlives_its_node),
 };
 
 CHECK_MAIN("simulator.store_routine", cases)
