@@ -71,7 +71,7 @@ endfunction()
 # These tests get the label `gate`, and scripts/test runs them only by name or with --all.
 set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|stop)" "sim.(cluster_scale|registry)"
                "cluster.(busy|exit|joining|links|pubsub|seeds)" "edges.rules" "gateway.(hostile|soak)" "nats.cluster"
-               "cli.(backup|bench|bench_long|figures|scripts|sweep)" "fuzz.(config|link_session|rpc_client|troupec)"
+               "cli.(backup|bench|bench_long|figures|scripts|states|sweep)" "fuzz.(config|link_session|rpc_client|troupec)"
                "compat.leases" "unit[.].*[.].*[.]direct")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
@@ -281,6 +281,10 @@ set_target_properties(troupe-hubgate PROPERTIES RUNTIME_OUTPUT_DIRECTORY
 
 # A program on troupe_main whose dispatchers a script can block.
 troupe_add_driven_program(troupe-blocker "${PROJECT_SOURCE_DIR}/tests/cli/blocker.c")
+
+# A program on troupe_main with two hubs and a check, for tests/cli/test_ready.py.
+troupe_add_driven_program(troupe-edge "${PROJECT_SOURCE_DIR}/tests/cli/edge.c")
+troupe_contract(troupe-edge "${PROJECT_SOURCE_DIR}/examples/orders/shop.troupe")
 
 # A node with durable entities and their client, for tests/entities/faults.py.
 troupe_add_driven_program(troupe-ledger "${PROJECT_SOURCE_DIR}/tests/entities/ledger/ledger.c")

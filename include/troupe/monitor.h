@@ -20,7 +20,8 @@ TROUPE_BEGIN_DECLS
 /* Returns NULL if the program is ready, or else the reason, which is copied at once. */
 typedef const char *(*troupe_ready_fn)(void *user);
 
-/* Makes /ready fail with "name: reason" whenever `check` gives a reason. EINVAL; EEXIST; EFULL; ENOMEM. */
+/* Makes /ready and `troupe ready` fail with "name: reason" whenever `check` gives a reason. EINVAL; EEXIST; EFULL;
+ * ENOMEM. */
 TROUPE_API troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name,
                                                  troupe_ready_fn check, void *user);
 

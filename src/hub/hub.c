@@ -275,8 +275,7 @@ troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info
 
 #define LISTEN_PING_MS 30000u
 
-/* A copy of the program's routes, guarded if there is an authenticator. The node owns it, since a listener may
- * restart. */
+/* A copy of the program's routes, which are all guarded. The node owns it, since a listener may restart. */
 typedef struct paths {
     trp_node_cleanup_t cleanup;
     troupe_websocket_route_t routes[];
@@ -297,7 +296,7 @@ static troupe_err_t listen_guard(troupe_hub_t *hub, troupe_websocket_options_t *
     trp_runtime_add_cleanup(hub->runtime, &paths->cleanup);
     for (size_t i = 0; i < websocket->route_len; i++) {
         paths->routes[i] = websocket->routes[i];
-        paths->routes[i].is_guarded = hub->options.authenticate != NULL;
+        paths->routes[i].is_guarded = true;
     }
     websocket->routes = paths->routes;
     return TROUPE_OK;

@@ -94,6 +94,9 @@ typedef struct trp_module {
     /* Reads credentials again, and logs the result. After an error, the old ones stay. */
     troupe_err_t (*reload)(trp_node_t *node);
 
+    /* Returns why the node should get no traffic, as a static text, or NULL. Any thread; must not wait. */
+    const char *(*obstacle)(trp_node_t *node);
+
     trp_admin_op_fn admin_ops[TRP_ADMIN_OPS];
     /* Adds members to the open reply of `stats`. An error is sent to the client instead. */
     trp_admin_op_fn write_stats;

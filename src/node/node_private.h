@@ -71,6 +71,7 @@ typedef struct trp_node {
     /* troupe_main runs the node. It stops a leaving node, and cannot know when the program's threads are done with
      * it. */
     bool is_of_main;
+    _Atomic bool awaits_setup; /* The `setup` of troupe_main has yet to return. */
     _Atomic uint64_t declared; /* Unfinished work of troupe_node_work_begin. */
 } trp_node_t;
 

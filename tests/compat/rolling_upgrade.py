@@ -33,6 +33,7 @@ import copy
 import dataclasses
 import itertools
 import os
+import subprocess
 import sys
 import threading
 from pathlib import Path
@@ -154,6 +155,8 @@ class Upgrade:
         """Waits until the three are one cluster, in which no process has changed its uid, and starts new streams."""
         for node in newcomers:
             assert node.wait_event(event="up")["error"] == "TROUPE_OK"
+            subprocess.run([NEW / "troupe", "ready", "--wait", "30s", "--socket", node.admin], check=True,
+                           stdout=subprocess.DEVNULL)
         wait(30, "one cluster", lambda: are_whole(self.nodes))
         members = self.nodes[0].members()
         for node in self.nodes:

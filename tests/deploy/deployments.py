@@ -152,6 +152,7 @@ def unit_node(edit):
             pass
         assert node.info()["state"] == "up"
         netns.command(need("nsenter"), f"--target={node.pid}", "--mount", "--root", "/usr/bin/troupe", "ping")
+        netns.command(need("nsenter"), f"--target={node.pid}", "--mount", "--root", "/usr/bin/troupe", "ready")
 
         def reload():
             netns.command(*shlex.split(unit["ExecReload"].replace("${MAINPID}", str(node.pid))))

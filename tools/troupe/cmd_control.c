@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The commands that change something: leave, down, found, log. */
+/* The commands that change something: leave, down, found, resume, log. */
 
 #include <stdio.h>
 #include <string.h>
@@ -44,13 +44,43 @@ tool_exit_t tool_run_found(const tool_args_t *args)
     return control_finish(args, tool_request("found"));
 }
 
+static const char *control_describe_resume(const cJSON *reply, bool is_store)
+{
+    const cJSON *was_stopped = cJSON_GetObjectItemCaseSensitive(reply, "was_stopped");
+    if (!is_store) {
+        return "quarantined entities get one more try, on this node and its members";
+    }
+    if (was_stopped == NULL) { /* A node of release 0.4 does not say. */
+        return "this node and its members were told to go on";
+    }
+    if (cJSON_IsFalse(was_stopped)) {
+        return "this node had not stopped; any member that had was told to go on";
+    }
+    return cJSON_HasObjectItem(reply, "problem")
+               ? "the members were told to go on, but this node's store still does not work:"
+               : "this node goes on with the database as it is, and has told its members to do so";
+}
+
 tool_exit_t tool_run_resume(const tool_args_t *args)
 {
     cJSON *request = tool_request("resume");
+    cJSON *reply = NULL;
     if (request != NULL) {
         tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
+        cJSON_AddNumberToObject(request, "wait_ms", args->timeout_ms);
     }
-    return control_finish(args, request);
+    const tool_exit_t code = tool_call(args, request, &reply);
+    if (code == TOOL_OK && args->is_json) {
+        print_json(reply);
+    } else if (code == TOOL_OK) {
+        (void)puts(control_describe_resume(reply, strcmp(args->items[0], "store") == 0));
+        if (cJSON_HasObjectItem(reply, "problem")) {
+            print_raw(reply, "problem");
+            (void)puts("");
+        }
+    }
+    cJSON_Delete(reply);
+    return code;
 }
 
 tool_exit_t tool_run_log(const tool_args_t *args)

@@ -56,14 +56,61 @@ static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
     }
 }
 
+/* A contract's message is the node's own text, because cJSON would round its large numbers. */
+static void entities_print_state(cJSON *row)
+{
+    cJSON *json = cJSON_GetObjectItemCaseSensitive(row, "json");
+    if (cJSON_IsString(json)) {
+        json->type = cJSON_Raw;
+    }
+    if (cJSON_HasObjectItem(row, "version_hash")) {
+        cJSON_DeleteItemFromObjectCaseSensitive(row, "version");
+    }
+    cJSON_DeleteItemFromObjectCaseSensitive(row, "name");
+    cJSON_DeleteItemFromObjectCaseSensitive(row, "size");
+    print_json(row);
+}
+
+/* Prints each page before it takes the next, so the node reads only as fast as the output is taken. */
+static tool_exit_t entities_print_states(const tool_args_t *args, cJSON *request)
+{
+    const uint32_t limit = tool_flag_number(args, "limit", 0);
+    uint64_t left = limit != 0 ? limit : UINT64_MAX;
+    tool_client_t client;
+    tool_exit_t code = tool_client_begin(&client, args, request);
+    if (code != TOOL_OK) {
+        return code;
+    }
+    for (bool has_more = true; has_more && left > 0 && ferror(stdout) == 0;) {
+        cJSON *page = NULL;
+        cJSON *row = NULL;
+        code = tool_client_receive(&client, args->timeout_ms, &page);
+        const cJSON *rows = cJSON_GetObjectItemCaseSensitive(page, "rows");
+        cJSON_ArrayForEach(row, rows)
+        {
+            const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(row, "row"));
+            if (left > 0 && name != NULL && strcmp(name, "deleted") != 0) {
+                entities_print_state(row);
+                left--;
+            }
+        }
+        has_more = cJSON_HasObjectItem(page, "more");
+        cJSON_Delete(page);
+    }
+    tool_client_close(&client);
+    return code;
+}
+
 /* NULL: the flags are wrong, which it has said. */
 static const char *entities_choose(const tool_args_t *args)
 {
     const bool has_keys = tool_flag(args, "keys") != NULL;
     const bool has_rows = tool_flag(args, "show") != NULL;
     const bool is_delete = tool_flag(args, "delete") != NULL;
-    if (has_keys + has_rows + is_delete > (args->len > 0)) {
-        tool_complain("entities: give a KIND, and only one of --keys, --show and --delete");
+    const bool has_states = tool_flag(args, "states") != NULL;
+    if (has_keys + has_rows + has_states + is_delete > (args->len > 0)) {
+        tool_complain(
+            "entities: give a KIND, and only one of --keys, --show, --states and --delete");
         return NULL;
     }
     if (is_delete && args->len < 2) {
@@ -74,6 +121,9 @@ static const char *entities_choose(const tool_args_t *args)
         tool_complain(
             "entities: --delete removes the state, events and timers for good; confirm with --yes");
         return NULL;
+    }
+    if (has_states) {
+        return "entity_states";
     }
     return has_keys    ? "entity_keys"
            : has_rows  ? "entity_rows"
@@ -93,10 +143,15 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
     cJSON *reply = NULL;
     if (is_stored) {
         cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", ENTITIES_LIMIT));
     }
     for (size_t i = 0; request != NULL && i < args->len && i < TRP_ARRAY_LEN(fields); i++) {
         tool_request_add(request, fields[i], args->items[i], strlen(args->items[i]));
+    }
+    if (tool_flag(args, "states") != NULL) {
+        return entities_print_states(args, request);
+    }
+    if (is_stored) {
+        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", ENTITIES_LIMIT));
     }
     tool_exit_t code = tool_call_rows(args, request, "rows", &reply);
     if (code != TOOL_OK) {

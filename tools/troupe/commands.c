@@ -30,9 +30,12 @@ static const tool_flag_t tool_node_flags[] = {
 static const tool_flag_t tool_entities_flags[] = {
     {TOOL_FLAG_BOOL, "keys", "", "list the stored keys of KIND that begin with KEY"},
     {TOOL_FLAG_BOOL, "show", "", "show the stored state, timers and events of KEY"},
+    {TOOL_FLAG_BOOL, "states", "",
+     "print the states of all keys that begin with KEY, as JSON lines"},
     {TOOL_FLAG_BOOL, "delete", "", "delete the entity of KEY, also if it cannot load"},
     {TOOL_FLAG_BOOL, "yes", "", "confirm --delete"},
-    {TOOL_FLAG_NUMBER, "limit", "N", "at most so many keys or rows; 10000, and 0 for all"},
+    {TOOL_FLAG_NUMBER, "limit", "N",
+     "at most so many keys or rows; 10000, or all with --states; 0: all"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -52,6 +55,11 @@ static const tool_flag_t tool_config_flags[] = {
 static const tool_flag_t tool_ping_flags[] = {
     {TOOL_FLAG_BOOL, "up", "", "wait until the node runs and is up"},
     {TOOL_FLAG_NUMBER, "count", "N", "ping so often (1)"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_ready_flags[] = {
+    {TOOL_FLAG_MS, "wait", "MS", "wait so long for the node to run and be ready"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -232,6 +240,10 @@ const tool_command_t tool_commands[] = {
     {"tree", "", "the actors of the node", 0, 0, 0, tool_tree_flags, false, false, tool_run_tree},
     {"ping", "[MEMBER]", "is the node there; how far away is a member", 0, 0, 1, tool_ping_flags,
      false, false, tool_run_ping},
+    {"ready", "", "should the node get traffic, and if not, why",
+     "Gives the answer of the monitor's /ready, and needs no monitor.address. If the node is not\n"
+     "ready, the exit code is 1, or 4 with --wait.\n",
+     0, 0, tool_ready_flags, false, false, tool_run_ready},
     {"pub", "TOPIC [BODY]", "publish a message",
      "BODY is the message's bytes; without it, or when it is -, they are read from standard\n"
      "input. With --confirm the exit code is 1 when nobody took it.\n",

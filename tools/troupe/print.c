@@ -15,12 +15,22 @@
 #define PRINT_COLUMNS_MAX 16
 #define PRINT_CELL_MAX 100 /* Bytes of a cell in a table; more is cut off. */
 
+/* The number of printable bytes at the start. */
+static size_t print_printable_run(const char *text, size_t size)
+{
+    size_t run = 0;
+    for (size_t step = 1; run < size && step > 0; run += step) {
+        step = trp_text_printable_size(text + run, size - run);
+    }
+    return run;
+}
+
 /* Outside strings, JSON is ASCII, so only the characters of strings change. */
 void print_json_text(const char *text, size_t size)
 {
     for (size_t at = 0, step = 0; at < size; at += step) {
         const unsigned char byte = (unsigned char)text[at];
-        step = trp_text_printable_size(text + at, size - at);
+        step = print_printable_run(text + at, size - at);
         if (step > 0) {
             (void)fwrite(text + at, 1, step, stdout);
         } else if (byte == 0xc2 && at + 1 < size && ((unsigned char)text[at + 1] & 0xe0) == 0x80) {

@@ -115,6 +115,7 @@ tool_exit_t tool_run_bench(const tool_args_t *args);
 tool_exit_t tool_run_version(const tool_args_t *args);
 tool_exit_t tool_run_info(const tool_args_t *args);
 tool_exit_t tool_run_ping(const tool_args_t *args);
+tool_exit_t tool_run_ready(const tool_args_t *args);
 tool_exit_t tool_run_members(const tool_args_t *args);
 tool_exit_t tool_run_links(const tool_args_t *args);
 tool_exit_t tool_run_topics(const tool_args_t *args);

@@ -45,9 +45,8 @@ uint64_t trp_dispatcher_busy_ns(const trp_dispatcher_t *d);
 /* The id of the actor that runs now or ran a moment ago, or 0. Any thread. */
 uint64_t trp_dispatcher_sample(const trp_dispatcher_t *d);
 /* How long dispatcher `index` is known to have been in its current activation. Unless that is 0, `ret_path` names
- * the actor. `d` is the system dispatcher. */
-uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index,
-                              char ret_path[TROUPE_PATH_SIZE_MAX]);
+ * the actor, in TROUPE_PATH_SIZE_MAX bytes. On the system dispatcher; with NULL for `ret_path`, any thread. */
+uint64_t trp_watchdog_held_ns(const trp_runtime_t *runtime, uint32_t index, char *ret_path);
 
 /* ---- asking all dispatchers ------------------------------------------------------------------ */
 

@@ -3,13 +3,12 @@
 
 #include "actor/scheduler/watchdog.h"
 
-#include <string.h>
-
 #include "actor/api/stats.h"
 #include "actor/events.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/number.h"
 #include "base/text.h"
 
 #define CHECKS_PER_BOUND 2u
@@ -64,8 +63,9 @@ static void watchdog_check(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32
      * actor's. It stays valid afterwards too, because only this thread frees retired names. */
     uint64_t turn = atomic_load_explicit(&trp_core(other)->slices.turn, memory_order_acquire);
     if (turn % 2 == 0 || turn != watchdog->seen[index]) {
+        watchdog->since_ns[index] =
+            d->now; /* First, so that no reader pairs a turn with an earlier time. */
         watchdog->seen[index] = turn;
-        watchdog->since_ns[index] = d->now;
         watchdog->is_told[index] = false;
         return;
     }
@@ -125,14 +125,14 @@ void trp_watchdog_on_round(trp_dispatcher_t *d)
     }
 }
 
-uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index,
-                              char ret_path[TROUPE_PATH_SIZE_MAX])
+uint64_t trp_watchdog_held_ns(const trp_runtime_t *runtime, uint32_t index, char *ret_path)
 {
-    const trp_runtime_t *runtime = d->runtime;
+    const trp_dispatcher_t *other = runtime->dispatchers[index];
     const uint64_t turn = trp_runtime_core(runtime)->watchdog->seen[index];
-    bool is_held =
-        turn % 2 == 1 && watchdog_identify(runtime->dispatchers[index], turn, ret_path) != 0;
-    return is_held ? d->now - trp_runtime_core(runtime)->watchdog->since_ns[index] : 0;
+    const uint64_t since_ns = trp_runtime_core(runtime)->watchdog->since_ns[index];
+    const bool is_held = turn % 2 == 1 && atomic_load(&trp_core(other)->slices.turn) == turn &&
+                         (ret_path == NULL || watchdog_identify(other, turn, ret_path) != 0);
+    return is_held ? trp_max(trp_clock_now(), since_ns + 1) - since_ns : 0;
 }
 
 bool trp_watchdog_is_due(const trp_dispatcher_t *d)
@@ -145,7 +145,6 @@ bool trp_watchdog_is_due(const trp_dispatcher_t *d)
 
 void trp_watchdog_start(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint64_t bound_ns)
 {
-    memset(watchdog, 0, sizeof(*watchdog));
     watchdog->alarm.fn = watchdog_fired;
     watchdog->bound_ns = bound_ns;
     watchdog->period_ns = bound_ns / CHECKS_PER_BOUND;

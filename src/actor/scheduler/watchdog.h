@@ -23,8 +23,9 @@ typedef struct trp_watchdog {
     trp_alarm_t alarm;
     uint64_t period_ns;
     uint64_t bound_ns;
-    uint64_t seen[TRP_DISPATCHERS_MAX];     /* Each dispatcher's `turn` at the last check. */
-    uint64_t since_ns[TRP_DISPATCHERS_MAX]; /* When that value was first seen. */
+    /* Any thread may read these two. */
+    _Atomic uint64_t seen[TRP_DISPATCHERS_MAX]; /* Each dispatcher's `turn` at the last check. */
+    _Atomic uint64_t since_ns[TRP_DISPATCHERS_MAX]; /* When that value was first seen. */
     bool is_told[TRP_DISPATCHERS_MAX];
 } trp_watchdog_t;
 

@@ -8,6 +8,7 @@
 #include "hub/connection/expiry.h"
 #include "hub/connection/output.h"
 #include "hub/expose/proxies.h"
+#include "hub/expose/service.h"
 #include "rpc/client/actor_call.h"
 
 #define HTTP_UNAUTHORIZED 401u
@@ -116,6 +117,15 @@ void trp_hub_auth_open(trp_hub_connection_t *connection, trp_hub_identity_t *ide
     }
 }
 
+static void upgrade_accept(trp_hub_connection_t *connection, trp_hub_identity_t *identity)
+{
+    if (troupe_websocket_accept(connection->self) == TROUPE_OK) {
+        trp_hub_auth_open(connection, identity);
+    } else {
+        troupe_stop(connection->self);
+    }
+}
+
 static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
 {
     trp_hub_connection_t *connection = call->connection;
@@ -128,10 +138,8 @@ static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *re
         /* Fails if the client left. */
         (void)!troupe_websocket_refuse(connection->self,
                                        is_postponed ? HTTP_UNAVAILABLE : HTTP_UNAUTHORIZED);
-    } else if (troupe_websocket_accept(connection->self) == TROUPE_OK) {
-        trp_hub_auth_open(connection, call->admitted);
     } else {
-        troupe_stop(connection->self);
+        upgrade_accept(connection, call->admitted);
     }
     authenticator_end(connection);
     return TROUPE_OK;
@@ -140,8 +148,13 @@ static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *re
 void trp_hub_auth_upgrade(trp_hub_connection_t *connection)
 {
     const troupe_hub_options_t *options = &connection->hub->options;
+    if (trp_hub_awaits_services(connection->hub)) {
+        /* Clients try again. This fails if the client has left. */
+        (void)!troupe_websocket_refuse(connection->self, HTTP_UNAVAILABLE);
+        return;
+    }
     if (options->authenticate == NULL) {
-        trp_hub_auth_open(connection, NULL);
+        upgrade_accept(connection, NULL);
         return;
     }
     char token[TROUPE_HTTP_HEAD_SIZE_MAX]; /* A copy, which stays valid after the answer. */

@@ -8,9 +8,11 @@
 
 #include "node/admin/admin_session.h"
 
-/* Adds the member "json" to the reply, if this node knows the type as a contract's message, and the JSON has at most
- * 64 KiB. The member is a string, because readers of JSON would round the message's large numbers. */
-void trp_admin_write_json(trp_admin_session_t *session, troupe_text_t type_name,
-                          troupe_text_t packed);
+#define TRP_ADMIN_JSON_SIZE_MAX 65536u /* For a message that is shown beside its bytes. */
+
+/* Adds the member "json" to the reply, and returns true, if this node knows the type as a contract's message, and the
+ * JSON has at most `size_max` bytes. The member is a string, because readers of JSON would round large numbers. */
+bool trp_admin_write_json(trp_admin_session_t *session, troupe_text_t type_name,
+                          troupe_text_t packed, size_t size_max);
 
 #endif

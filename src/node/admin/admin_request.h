@@ -56,7 +56,9 @@
     X(FOUND, "found", 0)                                                                           \
     X(TOP, "top", 0)                                                                               \
     X(REQUEST, "request", TRP_ADMIN_HAS_TOPIC)                                                     \
-    X(REPLY, "reply", TRP_ADMIN_HAS_TOPIC)
+    X(REPLY, "reply", TRP_ADMIN_HAS_TOPIC)                                                         \
+    X(READY, "ready", 0)                                                                           \
+    X(ENTITY_STATES, "entity_states", TRP_ADMIN_HAS_TARGET)
 
 typedef enum trp_admin_op {
 #define TRP_ADMIN_OP_ENUM(op, name, fields) TRP_ADMIN_##op,

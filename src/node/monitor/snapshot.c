@@ -185,7 +185,8 @@ static void part_add_blocking(trp_snapshot_part_t *part, const trp_dispatcher_t 
     char path[TROUPE_PATH_SIZE_MAX];
     for (uint32_t i = 0; i < group->len && part->lens[TRP_SNAPSHOT_BLOCKING] < TRP_SNAPSHOT_TOP_LEN;
          i++) {
-        const uint64_t held_ms = trp_watchdog_held_ns(d, group->first + i, path) / TRP_NS_PER_MS;
+        const uint64_t held_ms =
+            trp_watchdog_held_ns(d->runtime, group->first + i, path) / TRP_NS_PER_MS;
         if (held_ms >= SNAPSHOT_WAIT_MS) {
             trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_BLOCKING, held_ms);
             (void)trp_text_printable(row->name, sizeof(row->name), path);

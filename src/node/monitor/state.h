@@ -92,6 +92,8 @@ struct trp_monitor {
     uint64_t samples;       /* Since the last report. */
     trp_top_keys_t running; /* The actors that these samples found running. */
     trp_monitor_peer_t peers[TRP_MONITOR_PEERS_MAX];
+    uint64_t checked_ns; /* When the program's checks last began to run for the admin socket. */
+    char failed_checks[512];
     /* Under `collecting`, which is taken before `mutex`, and never on a dispatcher. */
     pthread_mutex_t collecting;
     trp_scatter_gather_t *gather;

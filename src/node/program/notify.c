@@ -12,12 +12,15 @@
 
 #include "actor/api/dispatcher.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
+#include "node/monitor/readiness.h"
 
 /* An answer is reported one period after its probe, so a dispatcher may be busy for half of the timeout. */
 #define NOTIFY_PERIODS_PER_TIMEOUT 4u
-#define NOTIFY_LATE_PERIODS 2u /* After so many, the status names the problem. */
-#define NOTIFY_RETRY_NS (500 * TRP_NS_PER_MS)
+#define NOTIFY_LATE_PERIODS 2u               /* After so many, the status names the problem. */
+#define NOTIFY_LOOK_NS (500 * TRP_NS_PER_MS) /* Between two looks at the node's readiness. */
+#define NOTIFY_EXTEND "EXTEND_TIMEOUT_USEC=30000000"
 #define NOTIFY_NS_PER_US UINT64_C(1000)
 #define NOTIFY_TIMEOUT_US_MAX (UINT64_C(86400) * 1000000) /* A longer timeout is fed as this one. */
 
@@ -85,24 +88,33 @@ static bool notify_send(trp_notify_t *notify, const char *text)
                   (const struct sockaddr *)&notify->address, notify->address_size) >= 0;
 }
 
-/* False: the manager's queue is full, or the manager is away. */
-static bool notify_send_state(trp_notify_t *notify, troupe_node_state_t state)
+/* If the manager's queue is full, or the manager is away, the next look sends again. */
+static void notify_send_state(trp_notify_t *notify, troupe_node_t *node)
 {
+    char text[TRP_READINESS_SIZE];
     char status[TRP_NOTIFY_STATUS_SIZE];
-    (void)trp_text_format(
-        status, sizeof(status), "STATUS=%s%s", troupe_node_state_name(state),
-        notify->late_periods >= NOTIFY_LATE_PERIODS ? ", but a dispatcher does not answer" : "");
+    const troupe_node_state_t state = troupe_node_state(node);
+    const bool is_up = state == TROUPE_NODE_UP;
+    const char *obstacle = is_up ? trp_readiness_obstacle(node, text) : NULL;
+    const char *problem =
+        notify->late_periods >= NOTIFY_LATE_PERIODS ? "a dispatcher does not answer" : obstacle;
+    (void)trp_text_format(status, sizeof(status), "STATUS=%s%s%s", troupe_node_state_name(state),
+                          problem != NULL ? ", but " : "", problem != NULL ? problem : "");
     if (strcmp(status, notify->status) != 0) {
         if (!notify_send(notify, status)) {
-            return false;
+            return;
         }
         (void)trp_text_copy(notify->status, sizeof(notify->status), status);
     }
-    if (state == TROUPE_NODE_UP && !notify->is_ready) {
-        notify->is_ready = notify_send(notify, "READY=1");
-        return notify->is_ready;
+    if (!is_up || notify->is_ready) {
+        return;
     }
-    return true;
+    if (obstacle == NULL) {
+        notify->is_ready = notify_send(notify, "READY=1");
+    } else {
+        /* A restart would not remove the obstacle, and would interrupt the node's plain actors and topics. */
+        (void)notify_send(notify, NOTIFY_EXTEND);
+    }
 }
 
 void trp_notify_stopping(trp_notify_t *notify)
@@ -164,7 +176,7 @@ uint64_t trp_notify_update(trp_notify_t *notify, troupe_node_t *node)
         notify_feed_watchdog(notify, node);
         notify->probe_ns = now + notify->period_ns;
     }
-    uint64_t next_ns = notify->period_ns > 0 ? notify->probe_ns : TRP_CLOCK_NEVER;
-    bool is_sent = notify_send_state(notify, troupe_node_state(node));
-    return is_sent || next_ns < now + NOTIFY_RETRY_NS ? next_ns : now + NOTIFY_RETRY_NS;
+    notify_send_state(notify, node);
+    return trp_min(notify->period_ns > 0 ? notify->probe_ns : TRP_CLOCK_NEVER,
+                   now + NOTIFY_LOOK_NS);
 }

@@ -17,7 +17,7 @@
 
 #include <troupe/node.h>
 
-#define TRP_NOTIFY_STATUS_SIZE 96
+#define TRP_NOTIFY_STATUS_SIZE 128
 
 /* Dispatchers write to it, so it must outlive every node that trp_notify_update was given. */
 typedef struct trp_notify {
@@ -38,7 +38,7 @@ typedef struct trp_notify {
 const char *trp_notify_open(trp_notify_t *notify);
 void trp_notify_close(trp_notify_t *notify);
 
-/* Sends what has changed: STATUS, and READY when a node is first up. Sends WATCHDOG if it is due, and if every
+/* Sends what has changed: STATUS, and READY when a node is first ready. Sends WATCHDOG if it is due, and if every
  * dispatcher of the default group has answered. Never waits. Returns the time of the next call, or TRP_CLOCK_NEVER.
  * Call it also when the node's state changes. */
 uint64_t trp_notify_update(trp_notify_t *notify, troupe_node_t *node);

@@ -410,6 +410,7 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
                            : troupe_node_recreate(&program->options, &program->node);
     if (err == TROUPE_OK) {
         trp_node_of(program->node)->is_of_main = true;
+        atomic_store(&trp_node_of(program->node)->awaits_setup, program->hooks.setup != NULL);
         err = troupe_node_start(program->node);
     }
     if (err != TROUPE_OK) {
@@ -424,6 +425,7 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
         (void)!node_stop(program);
         return TRP_EXIT_FAILED;
     }
+    atomic_store(&trp_node_of(program->node)->awaits_setup, false);
     *ret_end = node_wait(program);
     troupe_err_t reason = (troupe_err_t)atomic_load(&program->reason);
     if (*ret_end == NODE_IS_DOWN && program->rejoins) {

@@ -10,6 +10,7 @@
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/utf8.h"
+#include "net/gateway/gateway.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/stats/disconnect_log.h"
@@ -192,6 +193,20 @@ static void guard_begin(trp_gateway_session_t *session)
                   session->since_ns + trp_clock_from_ms(session->source->rules.handshake_ms));
 }
 
+static void server_send_file(trp_gateway_session_t *session, const troupe_http_file_t *file)
+{
+    const trp_gateway_t *gateway = session->shard->gateway;
+    char text[TRP_GATEWAY_OBSTACLE_SIZE];
+    const char *obstacle = file == &trp_ws_health_page && gateway->obstacle != NULL
+                               ? gateway->obstacle(gateway->runtime->node, text)
+                               : NULL;
+    if (obstacle != NULL) {
+        upgrade_refuse(session, 503, obstacle);
+    } else {
+        server_respond(session, TRP_HTTP_OK, file);
+    }
+}
+
 static trp_upgrade_step_t server_decide(trp_gateway_session_t *session)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
@@ -200,7 +215,7 @@ static trp_upgrade_step_t server_decide(trp_gateway_session_t *session)
     const trp_ws_verdict_t verdict =
         trp_ws_check_request(&source->rules.websocket, &ws->upgrade->head);
     if (verdict.file != NULL) {
-        server_respond(session, verdict.status, verdict.file);
+        server_send_file(session, verdict.file);
         return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
     }
     if (verdict.route == NULL) {

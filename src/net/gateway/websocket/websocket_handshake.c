@@ -115,6 +115,8 @@ static bool offer_parse(troupe_text_t text, offer_t *ret_offer)
 
 /* ---- servers --------------------------------------------------------------------------------- */
 
+const troupe_http_file_t trp_ws_health_page = {NULL, "text/plain", "ok\n", 3};
+
 static trp_ws_verdict_t refusal(uint32_t status, const char *text)
 {
     return (trp_ws_verdict_t){.status = status, .text = text};
@@ -134,13 +136,13 @@ static bool file_is_at(const troupe_http_file_t *file, troupe_text_t path)
 static const troupe_http_file_t *file_find(const troupe_websocket_options_t *options,
                                            troupe_text_t path)
 {
-    static const troupe_http_file_t health = {NULL, "text/plain", "ok\n", 3};
     for (size_t i = 0; i < options->file_len; i++) {
         if (file_is_at(&options->files[i], path)) {
             return &options->files[i];
         }
     }
-    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &health : NULL;
+    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &trp_ws_health_page
+                                                                           : NULL;
 }
 
 static bool path_matches(troupe_text_t path, troupe_text_t pattern)
@@ -353,6 +355,7 @@ static const char *status_phrase(uint32_t status)
         {426, "Upgrade Required\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13"},
         {429, "Too Many Requests"},
         {431, "Request Header Fields Too Large"},
+        {503, "Service Unavailable"},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(phrases); i++) {
         if (phrases[i].status == status) {

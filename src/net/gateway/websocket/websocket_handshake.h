@@ -35,6 +35,9 @@ typedef struct trp_ws_verdict {
 
 /* ---- servers --------------------------------------------------------------------------------- */
 
+/* The file of a verdict on `health_path`. */
+extern const troupe_http_file_t trp_ws_health_page;
+
 trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options,
                                       const trp_http_head_t *request);
 

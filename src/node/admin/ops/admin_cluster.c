@@ -14,6 +14,7 @@
 #include "node/admin/ops/admin_ops.h"
 #include "node/lookup.h"
 #include "node/monitor/cluster_view.h"
+#include "node/monitor/readiness.h"
 #include "node/monitor/report.h"
 #include "node/node_cluster.h"
 
@@ -302,4 +303,20 @@ troupe_err_t trp_admin_ping(trp_admin_session_t *session, const trp_admin_reques
     }
     return session->node->cluster != NULL ? cluster_ping_member(session, request)
                                           : cluster_refuse_local(session);
+}
+
+troupe_err_t trp_admin_ready(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    trp_monitor_t *monitor = session->node->monitor;
+    char text[TRP_READINESS_SIZE] = "";
+    const char *obstacle = trp_readiness_obstacle(&session->node->base, text);
+    if (obstacle == NULL && trp_readiness_has_checks(monitor)) {
+        const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(request->timeout_ms);
+        const troupe_err_t err = trp_readiness_await_checks(monitor, deadline_ns, text);
+        obstacle = err == TROUPE_OK ? text : "the program's checks do not answer";
+    }
+    trp_admin_reply_begin(session);
+    trp_json_bool(&session->json, "ready", obstacle == NULL || obstacle[0] == '\0');
+    trp_json_text(&session->json, "reason", obstacle != NULL ? obstacle : "");
+    return trp_admin_reply_send(session, false);
 }

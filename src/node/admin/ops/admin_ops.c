@@ -24,7 +24,7 @@ static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_reques
         [TRP_ADMIN_LEAVE] = trp_admin_leave,     [TRP_ADMIN_DOWN] = trp_admin_down,
         [TRP_ADMIN_LOG] = trp_admin_log,         [TRP_ADMIN_FOUND] = trp_admin_found,
         [TRP_ADMIN_TOP] = trp_admin_top,         [TRP_ADMIN_REQUEST] = trp_admin_pub,
-        [TRP_ADMIN_REPLY] = trp_admin_sub,
+        [TRP_ADMIN_REPLY] = trp_admin_sub,       [TRP_ADMIN_READY] = trp_admin_ready,
     };
     TRP_ASSERT((size_t)request->op < TRP_ARRAY_LEN(ops));
     return ops[request->op] != NULL ? ops[request->op](session, request)

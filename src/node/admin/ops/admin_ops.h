@@ -22,6 +22,7 @@ troupe_err_t trp_admin_members(trp_admin_session_t *session, const trp_admin_req
 troupe_err_t trp_admin_top(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_links(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_ping(trp_admin_session_t *session, const trp_admin_request_t *request);
+troupe_err_t trp_admin_ready(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_leave(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_found(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_down(trp_admin_session_t *session, const trp_admin_request_t *request);

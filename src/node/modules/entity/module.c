@@ -12,6 +12,7 @@
 #include "base/number.h"
 #include "durable/durable.h"
 #include "entity/entities.h"
+#include "entity/inspect.h"
 #include "entity/kind.h"
 #include "entity/state/timers.h"
 #include "node/admin/admin_json.h"
@@ -24,6 +25,7 @@
 
 #define ENTITY_REPORT_KINDS_LEN 32u
 #define ENTITY_FLUSH_MS 5000u
+#define ENTITY_JSON_SIZE_MAX ((size_t)3 << 20) /* Quoted once more, it still fits a reply. */
 
 /* ---- reports --------------------------------------------------------------------------------- */
 
@@ -191,6 +193,16 @@ static void entity_write_metrics(trp_node_t *node, trp_prometheus_t *writer)
     }
 }
 
+/* An outage of the database is no obstacle: it hits all nodes, whose plain actors and topics keep working. */
+static const char *entity_obstacle(trp_node_t *node)
+{
+    troupe_store_info_t store = {.size = sizeof(store)};
+    if (troupe_store_info(&node->base, &store) == TROUPE_OK && store.has_failed) {
+        return "store: the database has lost commits, is corrupt, or is not this cluster's";
+    }
+    return store.is_unverified ? "store: no older member has confirmed the database yet" : NULL;
+}
+
 /* ---- the admin socket ------------------------------------------------------------------------ */
 
 /* A query adds no kind to the node's table, as troupe_kind_open would. NULL: there is none. */
@@ -242,6 +254,7 @@ typedef struct entities_walk {
     trp_admin_session_t *session;
     uint32_t left;      /* Rows, until the limit. */
     troupe_err_t error; /* An error of the client's connection. */
+    bool is_export;     /* The rows are those of many keys. */
 } entities_walk_t;
 
 static const char *entities_name_row(const troupe_store_row_t *row)
@@ -263,9 +276,10 @@ static troupe_err_t entities_on_row(void *user, const troupe_store_row_t *row)
         return TROUPE_EEND;
     }
     trp_json_object_begin(json, NULL);
-    if (row->op == 0) {
+    if (row->op == 0 || walk->is_export) {
         trp_json_bytes(json, "key", row->key.data, row->key.size);
-    } else {
+    }
+    if (row->op != 0) {
         trp_json_text(json, "row", entities_name_row(row));
         trp_json_bytes(json, "name", row->name.data, row->name.size);
         trp_json_u64(json, "seq", row->seq);
@@ -277,9 +291,17 @@ static troupe_err_t entities_on_row(void *user, const troupe_store_row_t *row)
                          row->version); /* Readers of JSON round the number. */
         }
         trp_json_u64(json, "size", row->body.size);
-        trp_json_bytes(json, "body", row->body.data,
-                       trp_min(row->body.size, TROUPE_ENTITY_BODY_SIZE_MAX));
-        trp_admin_write_json(walk->session, row->type, row->body);
+        const bool is_decoded =
+            walk->is_export &&
+            trp_admin_write_json(walk->session, row->type, row->body, ENTITY_JSON_SIZE_MAX);
+        if (!is_decoded) {
+            trp_json_bytes(json, "body", row->body.data,
+                           trp_min(row->body.size, TROUPE_ENTITY_BODY_SIZE_MAX));
+        }
+        if (!walk->is_export) {
+            (void)trp_admin_write_json(walk->session, row->type, row->body,
+                                       TRP_ADMIN_JSON_SIZE_MAX);
+        }
     }
     trp_json_object_end(json);
     walk->error = trp_admin_rows_next(walk->session, "rows");
@@ -315,7 +337,8 @@ static troupe_err_t admin_stored(trp_admin_session_t *session, const trp_admin_r
     troupe_kind_t *kind = entities_find(session->node, request->target);
     const troupe_entity_t entity = {kind != NULL ? kind : &unknown,
                                     {(const char *)request->key.data, request->key.size}};
-    entities_walk_t walk = {session, request->limit != 0 ? request->limit : UINT32_MAX, TROUPE_OK};
+    entities_walk_t walk = {session, request->limit != 0 ? request->limit : UINT32_MAX, TROUPE_OK,
+                            request->op == TRP_ADMIN_ENTITY_STATES};
     troupe_inbox_t *inbox = NULL;
     troupe_err_t err = TROUPE_OK;
     if (kind == NULL &&
@@ -337,8 +360,13 @@ static troupe_err_t admin_stored(trp_admin_session_t *session, const trp_admin_r
                                 : trp_admin_refuse(session, err, entities_explain(err));
     }
     trp_admin_rows_begin(session, "rows");
-    err = (request->op == TRP_ADMIN_ENTITY_KEYS ? troupe_entity_list : troupe_entity_show)(
-        entity, request->timeout_ms, entities_on_row, &walk);
+    if (walk.is_export) {
+        session->is_patient = true;
+        err = trp_entities_export(entity, request->timeout_ms, entities_on_row, &walk);
+    } else {
+        err = (request->op == TRP_ADMIN_ENTITY_KEYS ? troupe_entity_list : troupe_entity_show)(
+            entity, request->timeout_ms, entities_on_row, &walk);
+    }
     if (err == TROUPE_OK || err == TROUPE_EEND) {
         return trp_admin_rows_end(session, err == TROUPE_EEND);
     }
@@ -369,12 +397,28 @@ static troupe_err_t admin_resume(trp_admin_session_t *session, const trp_admin_r
     if (!is_store && strcmp(request->target, "entities") != 0) {
         return trp_admin_refuse(session, TROUPE_EINVAL, "give store or entities");
     }
-    const troupe_err_t err =
-        (is_store ? troupe_store_resume : troupe_entities_resume)(&session->node->base);
+    troupe_node_t *node = &session->node->base;
+    troupe_store_info_t store = {.size = sizeof(store)};
+    const bool was_stopped =
+        is_store && troupe_store_info(node, &store) == TROUPE_OK && store.has_failed;
+    const troupe_err_t err = (is_store ? troupe_store_resume : troupe_entities_resume)(node);
     if (err != TROUPE_OK) {
         return trp_admin_refuse(session, err, NULL);
     }
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(request->wait_ms);
+    bool is_stopped = was_stopped;
+    while (is_stopped && !trp_admin_is_deserted(session) &&
+           trp_node_rest(session->node, deadline_ns) == TROUPE_OK) {
+        is_stopped =
+            troupe_store_info(node, &store) != TROUPE_OK || store.has_failed || !store.is_available;
+    }
     trp_admin_reply_begin(session);
+    if (is_store) {
+        trp_json_bool(&session->json, "was_stopped", was_stopped);
+    }
+    if (is_stopped) {
+        trp_json_text(&session->json, "problem", store.problem);
+    }
     return trp_admin_reply_send(session, false);
 }
 
@@ -580,9 +624,11 @@ const trp_module_t trp_entity_module = {
     .phases[TRP_PHASE_CLOSE] = entity_close_store,
     .destroy = entity_destroy,
     .on_member = entity_on_member,
+    .obstacle = entity_obstacle,
     .admin_ops[TRP_ADMIN_ENTITIES] = admin_entities,
     .admin_ops[TRP_ADMIN_ENTITY_KEYS] = admin_stored,
     .admin_ops[TRP_ADMIN_ENTITY_ROWS] = admin_stored,
+    .admin_ops[TRP_ADMIN_ENTITY_STATES] = admin_stored,
     .admin_ops[TRP_ADMIN_ENTITY_DELETE] = admin_stored,
     .admin_ops[TRP_ADMIN_BACKUP] = admin_backup,
     .admin_ops[TRP_ADMIN_RESUME] = admin_resume,

@@ -6,19 +6,16 @@
 
 #include <string.h>
 
-#include <troupe/entity.h>
-
 #include "base/memory.h"
 #include "base/text.h"
-#include "base/tsan.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/websocket/http.h"
 #include "node/modules/gateway/module.h"
 #include "node/modules/http/metrics.h"
 #include "node/monitor/cluster_view.h"
+#include "node/monitor/readiness.h"
 #include "node/monitor/worker.h"
-#include "node/node_cluster.h"
 
 /* The limit of a request's head. A response is sent in pieces of this size. */
 #define HTTP_HEAD_SIZE_MAX 16384u
@@ -29,8 +26,6 @@
 #define HTTP_ACCEPTS_PER_S 500u
 #define HTTP_HANDSHAKES_PER_S 100u
 #define HTTP_TIMEOUT_MS 10000u
-/* A dispatcher that is in one callback for so long makes the node unready. */
-#define HTTP_HUNG_MS 5000u
 #define HTTP_TOKEN_SIZE_MAX 512u
 #define HTTP_REASON_SIZE 512
 
@@ -167,17 +162,10 @@ static void job_cluster(trp_monitor_t *monitor, uint64_t session)
 static void job_checks(trp_monitor_t *monitor, uint64_t session)
 {
     http_result_t result = result_make(session, HTTP_TEXT);
-    troupe_err_t err = TROUPE_OK;
-    for (const trp_monitor_addition_t *one = monitor->additions; one != NULL && err == TROUPE_OK;
-         one = one->next) {
-        trp_tsan_take(one);
-        const char *reason = one->check != NULL ? one->check(one->user) : NULL;
-        if (reason != NULL) {
-            result.status = HTTP_UNAVAILABLE;
-            err = trp_buf_append_format(&result.body, "%s: %s\n", one->name, reason);
-        }
-    }
-    if (err == TROUPE_OK && result.body.size == 0) {
+    troupe_err_t err = trp_readiness_run_checks(monitor, &result.body);
+    if (result.body.size > 0) {
+        result.status = HTTP_UNAVAILABLE;
+    } else if (err == TROUPE_OK) {
         err = trp_buf_append_string(&result.body, "ready\n");
     }
     result_send(monitor, &result, err);
@@ -191,69 +179,14 @@ static void http_submit(troupe_actor_t *self, trp_monitor_t *monitor, trp_monito
     }
 }
 
-/* ---- readiness ------------------------------------------------------------------------------- */
-
-static void skip_seed(void *context, const trp_cluster_seed_t *seed)
-{
-    (void)context;
-    (void)seed;
-}
-
-/* Returns why the node is not ready, or NULL. Only the default group counts, because other groups are for actors
- * that block. */
-static const char *http_obstacle(const trp_dispatcher_t *d, trp_node_t *node,
-                                 char out[HTTP_REASON_SIZE])
-{
-    const trp_group_t *group = &node->base.runtime->groups[0];
-    pthread_mutex_lock(&node->mutex);
-    const bool is_draining = node->is_stop_begun;
-    pthread_mutex_unlock(&node->mutex);
-    const troupe_node_state_t state = troupe_node_state(&node->base);
-    if (is_draining) {
-        return "draining";
-    }
-    if (state != TROUPE_NODE_UP) {
-        const bool is_waiting = state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED;
-        const char *why =
-            is_waiting && node->cluster != NULL
-                ? trp_cluster_visit_seeds(trp_node_cluster_driver(node->cluster), skip_seed, NULL)
-                : NULL;
-        (void)trp_text_format(out, HTTP_REASON_SIZE, "%s%s%s", troupe_node_state_name(state),
-                              why != NULL ? ": " : "", why != NULL ? why : "");
-        return out;
-    }
-    troupe_store_info_t store = {.size = sizeof(store)};
-    if (troupe_store_info(&node->base, &store) == TROUPE_OK && store.has_failed) {
-        return "store: the database has lost commits, is corrupt, or is not this cluster's";
-    }
-    if (store.is_unverified) {
-        return "store: no older member has confirmed the database yet";
-    }
-    for (uint32_t i = 0; i < group->len; i++) {
-        char path[TROUPE_PATH_SIZE_MAX]; /* Not shown, because the probe needs no token. */
-        const uint64_t held_ns = trp_watchdog_held_ns(d, group->first + i, path);
-        if (held_ns >= trp_clock_from_ms(HTTP_HUNG_MS)) {
-            (void)trp_text_format(out, HTTP_REASON_SIZE,
-                                  "dispatcher %s-%u has been in one callback for %u s", group->name,
-                                  i, (unsigned)(held_ns / TRP_NS_PER_S));
-            return out;
-        }
-    }
-    return NULL;
-}
-
 /* Without checks of the program, the probe does not wait behind scrapes. */
 static void http_ready(troupe_actor_t *self, trp_monitor_t *monitor)
 {
-    char text[HTTP_REASON_SIZE];
-    const char *obstacle = http_obstacle(self->dispatcher, monitor->node, text);
-    const trp_monitor_addition_t *check = monitor->additions;
-    while (check != NULL && check->check == NULL) {
-        check = check->next;
-    }
+    char text[TRP_READINESS_SIZE];
+    const char *obstacle = trp_readiness_obstacle(&monitor->node->base, text);
     if (obstacle != NULL) {
         http_respond_text(self, HTTP_UNAVAILABLE, obstacle);
-    } else if (check != NULL) {
+    } else if (trp_readiness_has_checks(monitor)) {
         http_submit(self, monitor, job_checks);
     } else {
         http_respond_text(self, HTTP_OK, "ready");

@@ -1,0 +1,116 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Decides whether a node is ready, and runs the program's checks. */
+
+#include "node/monitor/readiness.h"
+
+#include "base/tsan.h"
+#include "node/module.h"
+#include "node/monitor/worker.h"
+#include "node/node_cluster.h"
+
+/* A dispatcher that is in one callback for so long makes the node unready. */
+#define READINESS_HUNG_NS (5 * TRP_NS_PER_S)
+
+static void readiness_skip_seed(void *context TRP_UNUSED, const trp_cluster_seed_t *seed TRP_UNUSED)
+{
+}
+
+static const char *readiness_of_state(trp_node_t *node, char out[TRP_READINESS_SIZE])
+{
+    pthread_mutex_lock(&node->mutex);
+    const bool is_draining = node->is_stop_begun;
+    pthread_mutex_unlock(&node->mutex);
+    const troupe_node_state_t state = troupe_node_state(&node->base);
+    if (is_draining) {
+        return "draining";
+    }
+    if (state == TROUPE_NODE_UP) {
+        return atomic_load(&node->awaits_setup) ? "the program's setup has not returned" : NULL;
+    }
+    const bool is_waiting = state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED;
+    const char *why = is_waiting && node->cluster != NULL
+                          ? trp_cluster_visit_seeds(trp_node_cluster_driver(node->cluster),
+                                                    readiness_skip_seed, NULL)
+                          : NULL;
+    (void)trp_text_format(out, TRP_READINESS_SIZE, "%s%s%s", troupe_node_state_name(state),
+                          why != NULL ? ": " : "", why != NULL ? why : "");
+    return out;
+}
+
+const char *trp_readiness_obstacle(troupe_node_t *node, char out[TRP_READINESS_SIZE])
+{
+    const char *obstacle = readiness_of_state(trp_node_of(node), out);
+    TRP_MODULES_FOREACH (module, trp_node_of(node)->settings.modules, obstacle) {
+        obstacle = obstacle != NULL ? obstacle : module->obstacle(trp_node_of(node));
+    }
+    /* Only the default group counts, because other groups are for actors that block. */
+    const trp_group_t *group = &node->runtime->groups[0];
+    for (uint32_t i = 0; i < group->len && obstacle == NULL; i++) {
+        const uint64_t held_ns = trp_watchdog_held_ns(node->runtime, group->first + i, NULL);
+        if (held_ns >= READINESS_HUNG_NS) {
+            (void)trp_text_format(out, TRP_READINESS_SIZE,
+                                  "dispatcher %s-%u has been in one callback for %u s", group->name,
+                                  i, (unsigned)(held_ns / TRP_NS_PER_S));
+            obstacle = out;
+        }
+    }
+    return obstacle;
+}
+
+/* ---- the program's checks -------------------------------------------------------------------- */
+
+bool trp_readiness_has_checks(const trp_monitor_t *monitor)
+{
+    const trp_monitor_addition_t *one = monitor->additions;
+    while (one != NULL && one->check == NULL) {
+        one = one->next;
+    }
+    return one != NULL;
+}
+
+troupe_err_t trp_readiness_run_checks(const trp_monitor_t *monitor, trp_buf_t *out)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (const trp_monitor_addition_t *one = monitor->additions; one != NULL && err == TROUPE_OK;
+         one = one->next) {
+        trp_tsan_take(one);
+        const char *reason = one->check != NULL ? one->check(one->user) : NULL;
+        if (reason != NULL) {
+            err = trp_buf_append_format(out, "%s: %s\n", one->name, reason);
+        }
+    }
+    return err;
+}
+
+static void readiness_keep_checks(trp_monitor_t *monitor, uint64_t argument TRP_UNUSED)
+{
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t lines = {.limit = UINT16_MAX};
+    const uint64_t begun_ns = trp_clock_now();
+    const troupe_err_t err = trp_readiness_run_checks(monitor, &lines);
+    pthread_mutex_lock(&monitor->mutex);
+    (void)trp_text_copy(monitor->failed_checks, sizeof(monitor->failed_checks),
+                        err != TROUPE_OK ? troupe_err_text(err) : "");
+    if (lines.size > 0) {
+        (void)trp_text_format(monitor->failed_checks, sizeof(monitor->failed_checks), "%.*s",
+                              (int)lines.size - 1, (const char *)lines.data);
+    }
+    monitor->checked_ns = begun_ns;
+    pthread_mutex_unlock(&monitor->mutex);
+}
+
+troupe_err_t trp_readiness_await_checks(trp_monitor_t *monitor, uint64_t deadline_ns,
+                                        char ret_lines[TRP_READINESS_SIZE])
+{
+    const uint64_t asked_ns = trp_clock_now();
+    troupe_err_t err = trp_monitor_submit(monitor, readiness_keep_checks, 0);
+    for (bool is_done = false; err == TROUPE_OK && !is_done;) {
+        err = trp_node_rest(monitor->node, deadline_ns);
+        pthread_mutex_lock(&monitor->mutex);
+        is_done = monitor->checked_ns >= asked_ns;
+        (void)trp_text_copy(ret_lines, TRP_READINESS_SIZE, monitor->failed_checks);
+        pthread_mutex_unlock(&monitor->mutex);
+    }
+    return err;
+}
