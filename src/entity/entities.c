@@ -210,12 +210,15 @@ static void entities_on_store(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 troupe_err_t trp_entities_open_store(trp_entities_t *entities, const troupe_node_options_t *own,
-                                     bool is_rejoin, char problem[TROUPE_STORE_PROBLEM_SIZE])
+                                     bool is_rejoin, bool is_before_0_4,
+                                     char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
     const trp_writer_options_t options = {.runtime = entities->runtime,
                                           .url = own->store_url,
                                           .url_file = own->store_url_file,
                                           .resumes_after_loss = own->store_resume_after_loss,
+                                          .resumes_at_start =
+                                              own->store_resume_after_loss || is_before_0_4,
                                           .is_rejoin = is_rejoin,
                                           .cluster = own->cluster_name,
                                           .create = own->store_create,

@@ -25,7 +25,8 @@ void trp_entities_destroy(trp_entities_t **entities_p);
 /* Opens the store, after the dispatchers have started. Returns the store's errors, except EUNREACHABLE. ECLUSTER:
  * the database belongs to another cluster. Blocks. */
 troupe_err_t trp_entities_open_store(trp_entities_t *entities, const troupe_node_options_t *own,
-                                     bool is_rejoin, char problem[TROUPE_STORE_PROBLEM_SIZE]);
+                                     bool is_rejoin, bool is_before_0_4,
+                                     char problem[TROUPE_STORE_PROBLEM_SIZE]);
 /* Commits what entities have written, and closes the store. After they have stopped. Blocks. */
 void trp_entities_close_store(trp_entities_t *entities, uint64_t deadline_ns);
 

@@ -457,6 +457,7 @@ static troupe_err_t restore_meanwhile(const troupe_entry_t *entry, void *context
         CHECK_OK(troupe_sim_start(sim, index));
         troupe_sim_sleep(sim, 15000);
     }
+    CHECK_OK(troupe_store_resume(troupe_sim_node(sim, 0)));
     publish(troupe_sim_node(sim, CLIENT), 2, 6);
     return TROUPE_EEND;
 }

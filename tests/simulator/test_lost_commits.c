@@ -115,6 +115,25 @@ static void a_node_that_starts_with_the_option_resumes(void)
     scene_end();
 }
 
+static void configure_as_0_3(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->size = offsetof(troupe_node_options_t, nats_crl_file);
+}
+
+static void a_restart_resumes_a_program_of_release_0_3(void)
+{
+    scene_prepare(1, true);
+    scene.options.configure = configure_as_0_3;
+    scene_begin();
+    lose_an_addition("ann");
+    CHECK(is_stopped(0));
+    scene_stop(0);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 2);
+    scene_end();
+}
+
 static void a_resume_reaches_a_node_without_a_link(void)
 {
     scene_prepare(NODES, true);
@@ -235,6 +254,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_newcomer_is_stopped_until_a_resume),
     CHECK_CASE(a_restart_lifts_no_stop_and_repeats_none),
     CHECK_CASE(a_node_that_starts_with_the_option_resumes),
+    CHECK_CASE(a_restart_resumes_a_program_of_release_0_3),
     CHECK_CASE(a_resume_reaches_a_node_without_a_link),
     CHECK_CASE(an_entry_comes_again_if_another_node_has_lost_its_work),
     CHECK_CASE(a_failover_without_a_loss_repeats_no_entry),

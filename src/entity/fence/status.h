@@ -76,6 +76,8 @@ typedef struct trp_writer_options {
     const char *url_file; /* May be NULL. */
     bool resumes_after_loss;
     bool
+        resumes_at_start; /* For a program from before release 0.4, a restart is the only resume. */
+    bool
         is_rejoin; /* The URL has worked in this process, so a refused password may be in rotation. */
     const char *cluster;
     troupe_store_create_fn create;

@@ -515,9 +515,9 @@ static troupe_err_t entity_open_store(trp_node_t *node)
     if (own->store_url == NULL) {
         return TROUPE_OK;
     }
-    troupe_err_t err =
-        trp_entities_open_store(node->modules.entities, own,
-                                trp_node_cluster_is_rejoin(node->cluster), node->start_problem);
+    troupe_err_t err = trp_entities_open_store(node->modules.entities, own,
+                                               trp_node_cluster_is_rejoin(node->cluster),
+                                               node->settings.is_before_0_4, node->start_problem);
     node->failed_option = err != TROUPE_OK ? "store.url" : NULL;
     return err;
 }
