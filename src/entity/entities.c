@@ -217,7 +217,7 @@ troupe_err_t trp_entities_open_store(trp_entities_t *entities, const troupe_node
                                           .url = own->store_url,
                                           .url_file = own->store_url_file,
                                           .resumes_after_loss = own->store_resume_after_loss,
-                                          .resumes_at_start =
+                                          .lifts_stored_stop =
                                               own->store_resume_after_loss || is_before_0_4,
                                           .is_rejoin = is_rejoin,
                                           .cluster = own->cluster_name,

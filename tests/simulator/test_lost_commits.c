@@ -146,6 +146,54 @@ static void a_resume_reaches_a_node_without_a_link(void)
     scene_end();
 }
 
+static troupe_store_t real_store;
+
+/* The writer learns that its batch has landed, and then the database loses that batch. */
+static troupe_err_t commit_and_forget(troupe_store_t *store, const troupe_store_batch_t *batch,
+                                      uint64_t *ret_turn)
+{
+    const troupe_err_t err = real_store.commit(store, batch, ret_turn);
+    if (err == TROUPE_EREFUSED && *ret_turn == batch->turn + 1) {
+        CHECK_OK(troupe_sim_store_roll_back(scene.sim));
+    }
+    return err;
+}
+
+static void the_loss_of_a_write_that_was_never_confirmed_stops_nothing(void)
+{
+    scene_prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "ann", "add?");
+    real_store = *troupe_sim_store(scene.sim);
+    troupe_sim_store(scene.sim)->commit = commit_and_forget;
+    REQUIRE_OK(troupe_sim_store_lose_answers(scene.sim, 0, 1));
+    CHECK_ERR(scene_ask(0, "ann", "add?", PATIENCE_MS, NULL), TROUPE_EUNREACHABLE);
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 2);
+    scene_end();
+}
+
+/* The second node is younger than the backup, and reaches the database only after the first has been resumed. */
+static void a_node_whose_writer_the_restore_has_removed_stores_its_stop(void)
+{
+    scene_prepare(2, true);
+    scene_begin();
+    scene_stop(1);
+    troupe_sim_sleep(scene.sim, 3000);
+    REQUIRE_OK(troupe_sim_store_backup(scene.sim));
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 5000);
+    set_outage(2, true);
+    REQUIRE_OK(troupe_sim_store_restore(scene.sim));
+    for (uint32_t node = 0; node < 2; node++) {
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, node, false));
+        troupe_sim_sleep(scene.sim, 4000);
+        CHECK(is_stopped(node));
+        CHECK_OK(node == 0 ? troupe_store_resume(node_at(0)) : TROUPE_OK);
+    }
+    CHECK_NOT_NULL(strstr(store_info(0).problem, "nobody has resumed"));
+    scene_end();
+}
+
 /* ---- acknowledgements ------------------------------------------------------------------------ */
 
 static troupe_err_t keep(const troupe_entry_t *entry, void *context)
@@ -256,6 +304,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_that_starts_with_the_option_resumes),
     CHECK_CASE(a_restart_resumes_a_program_of_release_0_3),
     CHECK_CASE(a_resume_reaches_a_node_without_a_link),
+    CHECK_CASE(the_loss_of_a_write_that_was_never_confirmed_stops_nothing),
+    CHECK_CASE(a_node_whose_writer_the_restore_has_removed_stores_its_stop),
     CHECK_CASE(an_entry_comes_again_if_another_node_has_lost_its_work),
     CHECK_CASE(a_failover_without_a_loss_repeats_no_entry),
     CHECK_CASE(a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart),

@@ -55,8 +55,7 @@ static troupe_err_t consumer_describe(trp_durable_topic_t *topic, trp_cursor_t *
     const char *text = window->options.description;
     err = err == TROUPE_OK ? trp_buf_append(&topic->cell, text, strlen(text)) : err;
     const trp_durable_entry_t item = {.seq = begun,
-                                      .time_ms =
-                                          window->generation, /* The time of the last seek. */
+                                      .time_ms = window->generation, /* When it was last raised. */
                                       .origin_seq = window->options.start_seq,
                                       .consumer = cursor->gauge.consumer,
                                       .body = trp_buf_view(&topic->cell)};

@@ -192,7 +192,7 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
 
 /* A delay may be hours, and runs on while the topic does not, so its end takes the place of the serial. */
 static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_slot_t *slot, uint64_t len,
-                                      bool is_last)
+                                      bool is_stopping)
 {
     const uint64_t left_ms = trp_clock_left_ms(slot->due_ns) - 1;
     const uint64_t run = (len - 1) << WINDOW_RUN_SHIFT;
@@ -203,7 +203,8 @@ static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_slot_t *s
                                     left_ms,   run | (slot->is_doomed ? doom : 0)};
         return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     }
-    const uint64_t flags = is_last ? slot->is_alone : run | (slot->is_kept ? 0 : WINDOW_BATCHED);
+    const uint64_t flags =
+        is_stopping ? slot->is_alone : run | (slot->is_kept ? 0 : WINDOW_BATCHED);
     const uint64_t numbers[] = {slot->seq, slot->worker, slot->node, slot->serial, left_ms, flags};
     return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
 }
@@ -219,7 +220,7 @@ static bool window_continues_run(const trp_window_slot_t *slot)
 
 /* Appends all records, or with `is_update` those that replace the archive's. Release 0.4 knows no runs. */
 static troupe_err_t window_put_records(const trp_durable_topic_t *topic, const trp_window_t *window,
-                                       bool is_update, bool is_last, trp_buf_t *out)
+                                       bool is_update, bool is_stopping, trp_buf_t *out)
 {
     const trp_window_slot_t *slots = trp_window_slots(window);
     const uint64_t now = troupe_now(topic->self);
@@ -230,10 +231,11 @@ static troupe_err_t window_put_records(const trp_durable_topic_t *topic, const t
                       : slot->worker == 0 && slot->due_ns <= now && !slot->is_doomed) {
             continue;
         }
-        while (!is_last && i + len < trp_window_len(window) && window_continues_run(slot + len)) {
+        while (!is_stopping && i + len < trp_window_len(window) &&
+               window_continues_run(slot + len)) {
             len++;
         }
-        err = window_put_record(out, slot, len, is_last);
+        err = window_put_record(out, slot, len, is_stopping);
     }
     return err;
 }
@@ -248,20 +250,20 @@ static troupe_err_t window_put_archive(trp_durable_topic_t *topic, trp_view_t na
 
 /* Leaves the records for the first cell in `out`, and writes or removes the archive. */
 static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t *window,
-                                        trp_view_t name, bool is_last)
+                                        trp_view_t name, bool is_stopping)
 {
     bool is_update = false;
-    for (size_t i = 0; window->has_archive && !is_last && i < trp_window_len(window); i++) {
+    for (size_t i = 0; window->has_archive && !is_stopping && i < trp_window_len(window); i++) {
         is_update |= trp_window_slots(window)[i].is_archived;
     }
     uint64_t head[] = {WINDOW_RUNNING, troupe_self(topic->self).node, is_update};
     trp_buf_clear(&topic->out);
     trp_buf_clear(&topic->cell);
     troupe_err_t err =
-        trp_durable_put_numbers(&topic->out, head, is_last ? 0 : TRP_ARRAY_LEN(head));
-    err =
-        err == TROUPE_OK ? window_put_records(topic, window, is_update, is_last, &topic->out) : err;
-    if (err == TROUPE_OK && !is_last && topic->out.size > WINDOW_RECENT_SIZE_MAX) {
+        trp_durable_put_numbers(&topic->out, head, is_stopping ? 0 : TRP_ARRAY_LEN(head));
+    err = err == TROUPE_OK ? window_put_records(topic, window, is_update, is_stopping, &topic->out)
+                           : err;
+    if (err == TROUPE_OK && !is_stopping && topic->out.size > WINDOW_RECENT_SIZE_MAX) {
         TRP_WINDOW_FOREACH (slot, window) {
             slot->is_archived = true;
         }
@@ -403,15 +405,15 @@ static troupe_err_t window_put_cell(trp_durable_topic_t *topic, uint8_t kind, tr
 }
 
 troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name,
-                             bool is_last)
+                             bool is_stopping)
 {
     uint8_t room[4 * TRP_VARINT_SIZE_MAX + TRP_DURABLE_DESCRIPTION_SIZE];
     trp_buf_t stated = trp_buf_fixed(room, sizeof(room));
     bool is_whole = false;
-    if (!window->is_changed && !is_last) {
+    if (!window->is_changed && !is_stopping) {
         return TROUPE_OK;
     }
-    troupe_err_t err = window_save_records(topic, window, name, is_last);
+    troupe_err_t err = window_save_records(topic, window, name, is_stopping);
     if (err != TROUPE_OK || (!window->is_changed && topic->out.size == 0)) {
         return err;
     }

@@ -66,7 +66,7 @@ typedef struct trp_window {
     uint64_t high;
     uint64_t missed;     /* Entries that have expired unread, */
     uint64_t missed_at;  /* before this one. */
-    uint64_t generation; /* Each seek raises it, which voids the verdicts on earlier deliveries. */
+    uint64_t generation; /* A seek or lost commits raise it, which voids earlier deliveries. */
     trp_window_options_t options;
     trp_buf_t slots; /* Sorted by `seq`. */
     size_t loaded_size;
@@ -119,9 +119,9 @@ void trp_window_compact(trp_window_t *window);
 /* Counts the entries up to `expired` as missed, except kept ones, and loaded ones that are held or given up. */
 void trp_window_skip(trp_window_t *window, uint64_t expired);
 
-/* Writes the cells if the window has changed. `name` is the consumer's. `is_last`: the topic stops in order. */
+/* Writes the cells if the window has changed. `name` is the consumer's. `is_stopping`: the topic stops in order. */
 troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name,
-                             bool is_last);
+                             bool is_stopping);
 troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name);
 /* These take the first cell, and then the second. EBODY, ENOMEM. */
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body);

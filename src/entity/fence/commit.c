@@ -123,7 +123,7 @@ static void commit_landed(trp_writer_t *writer)
     writer->landed = batch->position;
     writer->backlog_at += batch->size;
     writer->is_unmarked |= batch->appends > 0;
-    writer->data_turn = batch->appends > 0 ? writer->turn : writer->data_turn;
+    writer->has_unconfirmed_data |= batch->appends > 0;
     trp_outbox_landed(writer);
     trp_trims_landed(writer);
     trp_rejects_landed(writer);
@@ -131,15 +131,23 @@ static void commit_landed(trp_writer_t *writer)
     TRP_ASSERT(writer->landed <= writer->position && batch->size <= writer->info.queued_bytes);
     writer->shown_id = writer->id;
     writer->shown_turn = writer->turn;
-    if (batch->appends > 0) {
-        writer->last_write = (trp_last_write_t){.writer = writer->id, .turn = writer->turn};
-    }
     writer->info.commits++;
     writer->info.commit_ns += trp_clock_boot() - batch->first_sent_ns;
     writer->info.rows += batch->len;
     writer->info.queued_bytes -= batch->size;
     atomic_store(&writer->options.status->is_full,
                  writer->info.queued_bytes >= TRP_WRITER_QUEUE_FULL);
+    pthread_mutex_unlock(&writer->mutex);
+}
+
+/* Data that has only landed may be lost without harm, because nobody was told of it. */
+static void commit_note_data(trp_writer_t *writer)
+{
+    writer->has_unconfirmed_data = false;
+    writer->has_confirmed_data = true;
+    writer->data_turn = writer->turn;
+    pthread_mutex_lock(&writer->mutex);
+    writer->last_write = (trp_last_write_t){.writer = writer->id, .turn = writer->turn};
     pthread_mutex_unlock(&writer->mutex);
 }
 
@@ -151,6 +159,9 @@ static void commit_confirm(trp_writer_t *writer)
     uint64_t lease_until = writer->batch.first_sent_ns + TRP_LEASE_NS;
     uint64_t now = trp_clock_boot();
     const uint64_t before = atomic_load(&status->lease_until);
+    if (writer->has_unconfirmed_data) {
+        commit_note_data(writer);
+    }
     if (before != 0 && before <= now) {
         atomic_store(&status->resumed_ns, trp_clock_now());
     }
@@ -175,6 +186,7 @@ static void commit_end_generation(trp_writer_t *writer)
     atomic_store(&status->lease_until, 0);
     writer->id = 0;
     writer->batch.is_open = false;
+    writer->has_unconfirmed_data = false;
     writer->backlog_at = writer->backlog.size;
     writer->trims_at = writer->trims.size;
     writer->landed = (trp_writer_generation(status) + 1) << TRP_GENERATION_SHIFT;
@@ -236,7 +248,7 @@ static void commit_lost(trp_writer_t *writer)
 {
     static const char problem[] = "the database has lost commits, as after a restore";
     /* A node that has stored no data, such as one that was refused on a copy, must not stop the others. */
-    const bool must_stop = !writer->options.resumes_after_loss && writer->last_write.writer != 0;
+    const bool must_stop = !writer->options.resumes_after_loss && writer->has_confirmed_data;
     commit_went_back(writer, must_stop ? TRP_LOSS_STOP : TRP_LOSS_WENT_BACK);
     pthread_mutex_lock(&writer->mutex);
     writer->info.losses++;
@@ -253,11 +265,10 @@ static void commit_lost(trp_writer_t *writer)
 }
 
 /* The old writer cannot go on: its turns would repeat, and the lost commits may include its takeover. */
-static void commit_lost_heartbeats(trp_writer_t *writer)
+static void commit_lost_no_data(trp_writer_t *writer)
 {
     TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "store.went_back",
             "text=%s", "the database has gone back, but has all data that this node has stored");
-    commit_went_back(writer, TRP_LOSS_WENT_BACK);
     commit_forget_records(writer);
     commit_end_generation(writer);
 }
@@ -280,21 +291,22 @@ static void commit_refused(trp_writer_t *writer, uint64_t turn)
         writer->was_ended = true;
         commit_end_generation(writer);
     } else if (turn >= writer->data_turn && turn < writer->turn) {
-        commit_lost_heartbeats(writer);
+        commit_went_back(writer, TRP_LOSS_WENT_BACK);
+        commit_lost_no_data(writer);
     } else {
         commit_lost(writer);
     }
 }
 
-void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn)
+void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn, bool is_stored)
 {
-    commit_went_back(writer, TRP_LOSS_WENT_BACK);
+    commit_went_back(writer, is_stored ? TRP_LOSS_NONE : TRP_LOSS_WENT_BACK);
     if (turn != writer->turn && turn != writer->turn + 1) {
         commit_refused(writer, turn);
     } else if (atomic_load(&writer->options.status->denied_id) == writer->id) {
         commit_diverged(writer);
     } else {
-        commit_lost_heartbeats(writer);
+        commit_lost_no_data(writer);
     }
 }
 
@@ -376,7 +388,7 @@ static troupe_err_t commit_add_writer(trp_writer_t *writer)
 static void commit_obey_stop(trp_writer_t *writer)
 {
     const uint64_t id = writer->id;
-    if (writer->options.resumes_at_start) {
+    if (writer->options.lifts_stored_stop) {
         trp_losses_resume(writer);
         return;
     }

@@ -127,11 +127,12 @@ struct trp_writer {
     uint64_t id; /* 0: the store must be opened. */
     uint64_t turn;
     uint64_t store_id;
-    uint64_t
-        data_turn; /* The turn after the last batch with appends. Later batches are heartbeats. */
-    uint64_t url_hash; /* Identifies the engine's current URL. */
-    trp_buf_t backlog; /* Appends that the thread has taken from `queue`. */
-    size_t backlog_at; /* The bytes of `backlog` that are stored. */
+    uint64_t data_turn;        /* The turn after the last batch that has confirmed appends. */
+    bool has_unconfirmed_data; /* Appends have landed, and the next batch confirms them. */
+    bool has_confirmed_data;   /* In any generation. */
+    uint64_t url_hash;         /* Identifies the engine's current URL. */
+    trp_buf_t backlog;         /* Appends that the thread has taken from `queue`. */
+    size_t backlog_at;         /* The bytes of `backlog` that are stored. */
     uint64_t
         landed; /* The position up to which the store has the appends, but may still lose them. */
     trp_commit_batch_t batch;

@@ -37,7 +37,7 @@ static inline bool trp_rejection_covers(uint64_t rejection, uint64_t position)
     return rejection <= trp_rejection_make(position, trp_rejection_error(rejection));
 }
 
-/* A writer's last batch with appends. */
+/* A writer's last batch that has confirmed appends. */
 typedef struct trp_last_write {
     uint64_t writer; /* 0: there is none. */
     uint64_t turn;   /* The writer's turn after that batch. */
@@ -75,8 +75,8 @@ typedef struct trp_writer_options {
     const char *url;
     const char *url_file; /* May be NULL. */
     bool resumes_after_loss;
-    bool
-        resumes_at_start; /* For a program from before release 0.4, a restart is the only resume. */
+    /* Instead of obeying it. A program from before release 0.4 has no other way to resume. */
+    bool lifts_stored_stop;
     bool
         is_rejoin; /* The URL has worked in this process, so a refused password may be in rotation. */
     const char *cluster;

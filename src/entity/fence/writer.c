@@ -127,8 +127,7 @@ static troupe_err_t writer_work(trp_writer_t *writer)
     }
     if (err != TROUPE_OK) {
         if (atomic_load(&status->store_id) != 0) {
-            writer->recheck.state = TRP_RECHECK_DUE;
-            writer->recheck.until = 0;
+            trp_recheck_after_error(writer);
         }
         trp_takeover_forget(writer);
         writer_read_url(writer);

@@ -72,13 +72,21 @@ static troupe_err_t recheck_look(trp_writer_t *writer, recheck_look_t *look)
     return err == TROUPE_OK ? trp_losses_read(writer) : err;
 }
 
+void trp_recheck_after_error(trp_writer_t *writer)
+{
+    trp_writer_recheck_t *recheck = &writer->recheck;
+    if (recheck->state == TRP_RECHECK_DONE) {
+        recheck->went_back = atomic_load(&writer->options.status->went_back);
+    }
+    recheck->state = TRP_RECHECK_DUE;
+    recheck->until = 0;
+}
+
 troupe_err_t trp_recheck_step(trp_writer_t *writer)
 {
     trp_writer_recheck_t *recheck = &writer->recheck;
-    const _Atomic uint64_t *went_back = &writer->options.status->went_back;
     recheck_look_t look = {.own_id = writer->id};
     if (recheck->state == TRP_RECHECK_DONE) {
-        recheck->went_back = atomic_load(went_back);
         return TROUPE_OK;
     }
     if (recheck->state == TRP_RECHECK_DUE && trp_clock_now() < recheck->at) {
@@ -98,8 +106,9 @@ troupe_err_t trp_recheck_step(trp_writer_t *writer)
     }
     const uint64_t now = trp_clock_now();
     recheck->at = now;
-    if (writer->id != 0 && (look.lacks_write || atomic_load(went_back) != recheck->went_back)) {
-        trp_commit_on_members_loss(writer, look.own_turn);
+    const bool is_stored = atomic_load(&writer->options.status->went_back) != recheck->went_back;
+    if (writer->id != 0 && (look.lacks_write || is_stored)) {
+        trp_commit_on_members_loss(writer, look.own_turn, is_stored);
         return TROUPE_EAGAIN;
     }
     /* A member whose lease lasts longer than this renews it in another database. */
@@ -111,6 +120,6 @@ troupe_err_t trp_recheck_step(trp_writer_t *writer)
         recheck->at = now + RECHECK_AGAIN_NS;
         return TROUPE_EAGAIN;
     }
-    *recheck = (trp_writer_recheck_t){.went_back = atomic_load(went_back)};
+    *recheck = (trp_writer_recheck_t){0};
     return TROUPE_OK;
 }
