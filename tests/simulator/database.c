@@ -145,7 +145,8 @@ static bool database_hides_nodes(const trp_fault_t *fault, const trp_fault_t *bl
 {
     const bool is_shared =
         fault->from == (1u << record.plan->nodes) - 1 && fault->at_ms < blackout->at_ms;
-    return (fault->kind == TRP_FAULT_STORE_OUTAGE || fault->kind == TRP_FAULT_STORE_DELAY) &&
+    return (fault->kind == TRP_FAULT_STORE_OUTAGE || fault->kind == TRP_FAULT_STORE_DELAY ||
+            fault->kind == TRP_FAULT_STORE_COPY) &&
            fault->from != 0 && !is_shared && fault->at_ms <= record_now() &&
            fault->at_ms < blackout->at_ms + blackout->duration_ms &&
            blackout->at_ms < fault->at_ms + fault->duration_ms;

@@ -16,7 +16,7 @@ void database_draw(trp_random_t *random, plan_t *plan);
 const trp_fault_t *database_fault(trp_fault_kind_t kind);
 
 /* Whether the present or recent blackout has met a store that is away or slow for only some nodes, or that became so
- * during the blackout. */
+ * during the blackout. A node on a copy is away from the original. */
 bool database_has_failed_in_blackout(void);
 
 void database_on_begin(const trp_fault_t *fault);
