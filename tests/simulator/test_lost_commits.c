@@ -103,6 +103,18 @@ static void a_restart_lifts_no_stop_and_repeats_none(void)
     scene_end();
 }
 
+static void a_loss_that_a_node_finds_while_it_stops_is_stored(void)
+{
+    scene_prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "ann", "add?");
+    REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
+    scene_stop(0);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK(is_stopped(0));
+    scene_end();
+}
+
 static void a_node_that_starts_with_the_option_resumes(void)
 {
     scene_prepare(1, true);
@@ -301,6 +313,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_member_that_has_lost_nothing_goes_on_and_takes_nothing_over),
     CHECK_CASE(a_newcomer_is_stopped_until_a_resume),
     CHECK_CASE(a_restart_lifts_no_stop_and_repeats_none),
+    CHECK_CASE(a_loss_that_a_node_finds_while_it_stops_is_stored),
     CHECK_CASE(a_node_that_starts_with_the_option_resumes),
     CHECK_CASE(a_restart_resumes_a_program_of_release_0_3),
     CHECK_CASE(a_resume_reaches_a_node_without_a_link),
