@@ -213,10 +213,11 @@ static troupe_err_t inspect_give_pair(const inspect_walk_t *walk, const inspect_
     troupe_store_row_t event;
     troupe_err_t err = pair->events->error != TROUPE_OK ? pair->events->error : pair->state->error;
     bool has_event = err == TROUPE_OK && trp_rows_take(&events, &event);
-    if (err == TROUPE_OK && (next->seq == 0 || (has_event && event.seq > next->seq))) {
-        if (!trp_rows_take(&cells, &row) || row.name.size > 0) {
-            row = (troupe_store_row_t){.shard = next->shard};
-        }
+    if (err != TROUPE_OK || !trp_rows_take(&cells, &row) || row.name.size > 0) {
+        row = (troupe_store_row_t){.shard = next->shard};
+    }
+    const bool has_gap = has_event ? event.seq > next->seq : row.seq >= next->seq;
+    if (err == TROUPE_OK && (next->seq == 0 || has_gap)) {
         row.op = TROUPE_STORE_PUT;
         row.key = next->key;
         next->seq = trp_max(next->seq, row.seq + 1);

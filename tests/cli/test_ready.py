@@ -90,7 +90,8 @@ def a_joining_edge_is_unready_and_turns_away_only_clients_that_need_the_cluster(
         assert get(edge.hub, "/", **UPGRADE)[0] == 503
         assert get(edge.plain_hub, "/", **UPGRADE)[0] == 101
         seed.start()
-        edge.await_obstacle("the program's setup has not returned")
+        wait(20, "the probes do not wait for the setup", lambda: get(edge.monitor, "/ready")[0] == 200)
+        assert edge.tool("ready") == (1, "the program's setup has not returned")
         edge.end_setup()
         edge.await_ready()
         seed.tool("leave")

@@ -200,6 +200,29 @@ static void an_export_gives_each_state_and_the_events_after_it(void)
     scene_end();
 }
 
+static troupe_err_t compact_meanwhile(void *last, const troupe_store_row_t *row)
+{
+    if (row->op == TROUPE_STORE_APPEND && row->seq == 1) {
+        (void)scene_do(0, "ann", "compact?");
+    }
+    *(uint64_t *)last = row->seq;
+    return TROUPE_OK;
+}
+
+static void an_export_ends_with_the_state_that_has_replaced_its_events(void)
+{
+    uint64_t last = 0;
+    scene_prepare(1, true);
+    scene_begin();
+    for (uint32_t i = 0; i < 20; i++) {
+        (void)scene_do(0, "ann", "add?");
+    }
+    CHECK_OK(trp_entities_export(troupe_entity(scene.kinds[0], ""), PATIENCE_MS, compact_meanwhile,
+                                 &last));
+    CHECK_EQ_U64(last, 20);
+    scene_end();
+}
+
 static bool are_trims_slow;
 
 static troupe_err_t commit_slow_trims(troupe_store_t *store, const troupe_store_batch_t *batch,
@@ -258,6 +281,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_rejoins_while_its_password_is_rotated),
     CHECK_CASE(large_states_after_many_small_ones_are_loaded_in_steps),
     CHECK_CASE(an_export_gives_each_state_and_the_events_after_it),
+    CHECK_CASE(an_export_ends_with_the_state_that_has_replaced_its_events),
     CHECK_CASE(a_short_trim_that_times_out_outlives_its_node),
 };
 

@@ -78,11 +78,11 @@ static troupe_err_t writer_look(trp_writer_t *writer)
     return err == TROUPE_OK ? trp_takeover_look(writer) : err;
 }
 
-/* A writer that has failed only watches for a resume on another node. */
+/* A writer that has failed watches for a resume on another node. Its reads also lead the lease to the next primary. */
 static troupe_err_t writer_await_resume(trp_writer_t *writer)
 {
     const bool was_stopped = trp_losses_is_stopped(writer);
-    const troupe_err_t err = was_stopped ? trp_losses_read(writer) : TROUPE_OK;
+    const troupe_err_t err = trp_losses_read(writer);
     if (err == TROUPE_OK && was_stopped && !trp_losses_is_stopped(writer)) {
         trp_commit_resume(writer);
     }

@@ -27,7 +27,7 @@ static const char *readiness_of_state(trp_node_t *node, char out[TRP_READINESS_S
         return "draining";
     }
     if (state == TROUPE_NODE_UP) {
-        return atomic_load(&node->awaits_setup) ? "the program's setup has not returned" : NULL;
+        return NULL;
     }
     const bool is_waiting = state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED;
     const char *why = is_waiting && node->cluster != NULL

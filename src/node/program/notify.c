@@ -111,8 +111,9 @@ static void notify_send_state(trp_notify_t *notify, troupe_node_t *node)
     }
     if (obstacle == NULL) {
         notify->is_ready = notify_send(notify, "READY=1");
-    } else {
-        /* A restart would not remove the obstacle, and would interrupt the node's plain actors and topics. */
+    } else if (notify->late_periods < NOTIFY_LATE_PERIODS) {
+        /* A restart would only interrupt plain actors and topics. But a node that hangs needs one, and the manager's
+         * watchdog does not run before READY. */
         (void)notify_send(notify, NOTIFY_EXTEND);
     }
 }

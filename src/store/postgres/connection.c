@@ -148,6 +148,8 @@ static bool pg_wait(trp_pg_t *pg, short events)
         pg_fail(pg, NULL, text);
         if (pg->login_ns == 0) {
             pg_pass_over(pg);
+            pg->server.is_exact =
+                false; /* The name's addresses may have changed since the login. */
             trp_pg_note_commit(
                 pg, wait_ns); /* A server that is only slow must get the time to finish. */
         }
