@@ -41,7 +41,8 @@ static troupe_err_t inspect_begin(const inspect_walk_t *walk, const troupe_store
         return TROUPE_ETHREAD;
     }
     if (writer == NULL || atomic_load(&entities->is_store_refused) ||
-        atomic_load(&entities->store.has_failed)) {
+        (atomic_load(&entities->store.has_failed) &&
+         !atomic_load(&entities->store.is_stop_stored))) {
         return writer == NULL ? TROUPE_ENOENT : TROUPE_EUNREACHABLE;
     }
     trp_read_t *read = trp_read_create(query);

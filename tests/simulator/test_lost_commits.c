@@ -151,6 +151,7 @@ static void a_resume_reaches_a_node_without_a_link(void)
     scene_prepare(NODES, true);
     scene_begin();
     lose_an_addition(scene_key_on(2));
+    troupe_sim_sleep(scene.sim, 1000);
     REQUIRE_OK(troupe_sim_partition(scene.sim, (uint32_t[]){2}, 1));
     CHECK_OK(troupe_store_resume(node_at(0)));
     troupe_sim_sleep(scene.sim, 2000);
@@ -203,6 +204,69 @@ static void a_node_whose_writer_the_restore_has_removed_stores_its_stop(void)
         CHECK_OK(node == 0 ? troupe_store_resume(node_at(0)) : TROUPE_OK);
     }
     CHECK_NOT_NULL(strstr(store_info(0).problem, "nobody has resumed"));
+    scene_end();
+}
+
+static void a_member_stores_the_stop_for_a_node_that_cannot_reach_the_database(void)
+{
+    scene_prepare(NODES, true);
+    scene_begin();
+    const char *key = scene_key_on(2);
+    (void)scene_do(0, key, "add?");
+    (void)scene_do(0, key, "add?");
+    REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
+    set_outage(NODES, true);
+    troupe_sim_sleep(scene.sim, 5000);
+    set_outage(2, false);
+    check_waits_for_a_resume(key, 0);
+    scene_end();
+}
+
+static uint32_t stale_answers;
+
+/* As an old primary that has lost its standby: it refuses by its old turn, and then is silent. */
+static troupe_err_t commit_on_a_stale_server(troupe_store_t *store,
+                                             const troupe_store_batch_t *batch, uint64_t *ret_turn)
+{
+    if (stale_answers == 0) {
+        return real_store.commit(store, batch, ret_turn);
+    }
+    stale_answers--;
+    *ret_turn = 1;
+    return TROUPE_EREFUSED;
+}
+
+static void a_loss_that_only_another_server_has_shown_is_not_stored(void)
+{
+    scene_prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "ann", "add?");
+    real_store = *troupe_sim_store(scene.sim);
+    troupe_sim_store(scene.sim)->commit = commit_on_a_stale_server;
+    stale_answers = 1;
+    troupe_sim_sleep(scene.sim, 2000);
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 2);
+    scene_end();
+}
+
+static troupe_err_t count_row(void *len, const troupe_store_row_t *row)
+{
+    *(uint64_t *)len += row->op == TROUPE_STORE_APPEND;
+    return TROUPE_OK;
+}
+
+static void a_stopped_node_shows_what_has_survived(void)
+{
+    scene_prepare(1, true);
+    scene_begin();
+    lose_an_addition("ann");
+    for (uint32_t round = 0; round < 2; round++) {
+        uint64_t len = 0;
+        CHECK_OK(troupe_entity_show(troupe_entity(scene.kinds[0], "ann"), 500, count_row, &len));
+        CHECK(len == 1 && is_stopped(0));
+        scene_stop(0);
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    }
     scene_end();
 }
 
@@ -280,6 +344,19 @@ static void a_failover_without_a_loss_repeats_no_entry(void)
     fail_over_with_an_open_acknowledgement(false);
 }
 
+static void a_failover_that_loses_only_heartbeats_repeats_no_entry(void)
+{
+    (void)begin_with_an_entry();
+    troupe_sim_sleep(scene.sim, 1000);
+    REQUIRE_OK(troupe_sim_store_backup(scene.sim));
+    troupe_sim_sleep(scene.sim, 3000);
+    REQUIRE_OK(troupe_sim_store_restore(scene.sim));
+    troupe_sim_sleep(scene.sim, 3000);
+    acknowledge(PATIENCE_MS);
+    CHECK_EQ_U64(count_deliveries(), 1);
+    scene_end();
+}
+
 static void a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart(void)
 {
     for (uint32_t restarts = 0; restarts < 2; restarts++) {
@@ -319,6 +396,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_resume_reaches_a_node_without_a_link),
     CHECK_CASE(the_loss_of_a_write_that_was_never_confirmed_stops_nothing),
     CHECK_CASE(a_node_whose_writer_the_restore_has_removed_stores_its_stop),
+    CHECK_CASE(a_member_stores_the_stop_for_a_node_that_cannot_reach_the_database),
+    CHECK_CASE(a_loss_that_only_another_server_has_shown_is_not_stored),
+    CHECK_CASE(a_stopped_node_shows_what_has_survived),
+    CHECK_CASE(a_failover_that_loses_only_heartbeats_repeats_no_entry),
     CHECK_CASE(an_entry_comes_again_if_another_node_has_lost_its_work),
     CHECK_CASE(a_failover_without_a_loss_repeats_no_entry),
     CHECK_CASE(a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart),

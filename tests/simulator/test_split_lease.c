@@ -293,6 +293,20 @@ static void a_node_without_seeds_calls_only_the_holder_of_a_live_lease(void)
     }
 }
 
+static void crashed_nodes_without_seeds_find_each_other_by_the_lease(void)
+{
+    begin(3);
+    for (uint32_t node = 0; node < 3; node++) {
+        REQUIRE_OK(troupe_sim_crash(scene.sim, node));
+    }
+    no_seeds = 7;
+    for (uint32_t node = 0; node < 3; node++) {
+        REQUIRE_OK(troupe_sim_start(scene.sim, node));
+    }
+    CHECK(comes_up(0, 9000));
+    scene_end();
+}
+
 /* Node 1 joins without the database, so it never learns the term of its cluster. */
 static void a_freed_lease_stops_a_loser_that_has_never_read_it(void)
 {
@@ -418,6 +432,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
     CHECK_CASE(without_a_common_seed_only_a_live_lease_leads_to_its_cluster),
     CHECK_CASE(a_node_without_seeds_calls_only_the_holder_of_a_live_lease),
+    CHECK_CASE(crashed_nodes_without_seeds_find_each_other_by_the_lease),
     CHECK_CASE(a_freed_lease_stops_a_loser_that_has_never_read_it),
     CHECK_CASE(a_node_founds_nothing_on_a_refused_database),
     CHECK_CASE(a_later_lease_in_another_database_displaces_no_cluster),

@@ -204,6 +204,17 @@ static const char *lease_why_not_take(const trp_cluster_core_t *core, const leas
                : "the lease is not renewed, and expires after cluster.refound_after_ms";
 }
 
+static bool lease_lists_own_address(const trp_cluster_core_t *core, const lease_record_t *record)
+{
+    const uint64_t hash = lease_hash(core->self->identity->address);
+    for (size_t i = 0; i < record->len; i++) {
+        if (lease_hash_at(record, i) == hash) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void lease_seek(trp_cluster_core_t *core, const lease_record_t *record,
                        trp_lease_exchange_t *exchange)
 {
@@ -216,7 +227,10 @@ static void lease_seek(trp_cluster_core_t *core, const lease_record_t *record,
     }
     /* A copy of the database also names a running cluster, but nobody renews its lease. */
     lease->renewed_by = lease->versions_seen >= LEASE_ALIEN_WRITES ? record->cluster : 0;
-    if (lease->renewed_by != 0 && strcmp(record->address, core->self->identity->address) != 0 &&
+    /* After a crash of all members, those without seeds have only the holder's address to meet at. */
+    const bool was_member = record->cluster != 0 && lease_lists_own_address(core, record);
+    if ((lease->renewed_by != 0 || was_member) &&
+        strcmp(record->address, core->self->identity->address) != 0 &&
         trp_contacts_add(core, record->address, TRP_CONTACT_MET) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }

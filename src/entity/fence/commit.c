@@ -237,19 +237,21 @@ void trp_commit_resume(trp_writer_t *writer)
             "text=%s", "the node goes on with the data that the database has now");
 }
 
-static void commit_went_back(trp_writer_t *writer, trp_loss_t loss)
+static void commit_went_back(trp_writer_t *writer)
 {
     atomic_store(&writer->options.status->has_gone_back, true);
-    writer->losses.unstored = loss;
-    writer->recheck.state = TRP_RECHECK_DUE;
+    trp_writer_doubt(writer);
 }
 
-static void commit_lost(trp_writer_t *writer)
+/* `missed` is the write that the database lacks, if that is how the loss has shown. */
+static void commit_lost(trp_writer_t *writer, trp_last_write_t missed)
 {
     static const char problem[] = "the database has lost commits, as after a restore";
+    commit_went_back(writer);
     /* A node that has stored no data, such as one that was refused on a copy, must not stop the others. */
-    const bool must_stop = !writer->options.resumes_after_loss && writer->has_confirmed_data;
-    commit_went_back(writer, must_stop ? TRP_LOSS_STOP : TRP_LOSS_WENT_BACK);
+    if (writer->has_confirmed_data) {
+        trp_losses_note(writer, missed);
+    }
     pthread_mutex_lock(&writer->mutex);
     writer->info.losses++;
     pthread_mutex_unlock(&writer->mutex);
@@ -269,6 +271,7 @@ static void commit_lost_no_data(trp_writer_t *writer)
 {
     TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "store.went_back",
             "text=%s", "the database has gone back, but has all data that this node has stored");
+    commit_went_back(writer);
     commit_forget_records(writer);
     commit_end_generation(writer);
 }
@@ -291,16 +294,16 @@ static void commit_refused(trp_writer_t *writer, uint64_t turn)
         writer->was_ended = true;
         commit_end_generation(writer);
     } else if (turn >= writer->data_turn && turn < writer->turn) {
-        commit_went_back(writer, TRP_LOSS_WENT_BACK);
         commit_lost_no_data(writer);
     } else {
-        commit_lost(writer);
+        const uint64_t missed = turn < writer->data_turn ? writer->id : 0;
+        commit_lost(writer, (trp_last_write_t){.writer = missed, .turn = writer->data_turn});
     }
 }
 
-void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn, bool is_stored)
+void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn)
 {
-    commit_went_back(writer, is_stored ? TRP_LOSS_NONE : TRP_LOSS_WENT_BACK);
+    commit_went_back(writer);
     if (turn != writer->turn && turn != writer->turn + 1) {
         commit_refused(writer, turn);
     } else if (atomic_load(&writer->options.status->denied_id) == writer->id) {
@@ -427,7 +430,7 @@ troupe_err_t trp_commit_open(trp_writer_t *writer)
     }
     const uint64_t unused = writer->is_checked ? 0 : writer->id;
     if (verdict == TRP_RECORDS_WENT_BACK) {
-        commit_lost(writer);
+        commit_lost(writer, (trp_last_write_t){0});
     } else {
         commit_fail(writer, "store.other_cluster", writer->store->problem);
     }

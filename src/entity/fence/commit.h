@@ -21,8 +21,8 @@ bool trp_commit_has_work(trp_writer_t *writer);
 troupe_err_t trp_commit_next(trp_writer_t *writer);
 
 /* The database has lost another node's commits, on which the open batch may depend. Ends the generation. `turn` is this
- * writer's turn in the database, or 0. `is_stored`: the record has the loss already. */
-void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn, bool is_stored);
+ * writer's turn in the database, or 0. */
+void trp_commit_on_members_loss(trp_writer_t *writer, uint64_t turn);
 
 /* Lets a writer that has failed begin again, with the database as it is. */
 void trp_commit_resume(trp_writer_t *writer);

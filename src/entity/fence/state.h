@@ -78,6 +78,8 @@ typedef enum trp_loss {
 /* See loss/losses.h. */
 typedef struct trp_writer_losses {
     trp_loss_t unstored;
+    trp_last_write_t
+        missed;       /* The write by which that loss has shown; its writer is 0 if unknown. */
     uint64_t stopped; /* The last stop that this node has seen. */
     uint64_t resumed; /* As it is stored, or higher after a resume on this node. */
 } trp_writer_losses_t;
@@ -208,6 +210,17 @@ static inline troupe_err_t trp_writer_register(trp_writer_t *writer, uint64_t *r
         *ret_id = id;
     }
     return err;
+}
+
+/* Has the database checked before the next commit (loss/recheck.h). */
+static inline void trp_writer_doubt(trp_writer_t *writer)
+{
+    trp_writer_recheck_t *recheck = &writer->recheck;
+    if (recheck->state == TRP_RECHECK_DONE) {
+        recheck->went_back = atomic_load(&writer->options.status->went_back);
+    }
+    recheck->state = TRP_RECHECK_DUE;
+    recheck->until = 0;
 }
 
 /* For a look at the writers alone. */

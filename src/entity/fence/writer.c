@@ -82,9 +82,11 @@ static troupe_err_t writer_look(trp_writer_t *writer)
 static troupe_err_t writer_await_resume(trp_writer_t *writer)
 {
     const bool was_stopped = trp_losses_is_stopped(writer);
-    const troupe_err_t err = trp_losses_read(writer);
+    troupe_err_t err = trp_losses_read(writer);
     if (err == TROUPE_OK && was_stopped && !trp_losses_is_stopped(writer)) {
         trp_commit_resume(writer);
+    } else if (err == TROUPE_OK && trp_reads_are_ready(writer)) {
+        err = trp_reads_run(writer); /* An operator may look at the data before the resume. */
     }
     return err;
 }
@@ -114,8 +116,12 @@ static troupe_err_t writer_work(trp_writer_t *writer)
 {
     const trp_writer_status_t *status = writer->options.status;
     writer->store->problem[0] = '\0';
+    bool is_lost = true;
     troupe_err_t err =
-        writer->losses.unstored != TRP_LOSS_NONE ? trp_losses_store(writer) : TROUPE_OK;
+        writer->losses.unstored != TRP_LOSS_NONE ? trp_losses_store(writer, &is_lost) : TROUPE_OK;
+    if (!is_lost && atomic_load(&status->has_failed)) {
+        trp_commit_resume(writer);
+    }
     if (err == TROUPE_OK && atomic_load(&status->has_failed)) {
         err = writer_await_resume(writer);
     } else if (err == TROUPE_OK) {
@@ -127,7 +133,7 @@ static troupe_err_t writer_work(trp_writer_t *writer)
     }
     if (err != TROUPE_OK) {
         if (atomic_load(&status->store_id) != 0) {
-            trp_recheck_after_error(writer);
+            trp_writer_doubt(writer);
         }
         trp_takeover_forget(writer);
         writer_read_url(writer);
@@ -162,7 +168,9 @@ static bool writer_goes_on(trp_writer_t *writer)
 static uint64_t writer_work_at(trp_writer_t *writer)
 {
     if (atomic_load(&writer->options.status->has_failed)) {
-        return writer->losses.unstored == TRP_LOSS_NONE ? trp_clock_now() + TRP_LEASE_RENEW_NS : 0;
+        const bool is_idle =
+            writer->losses.unstored == TRP_LOSS_NONE && !trp_reads_are_ready(writer);
+        return is_idle ? trp_clock_now() + TRP_LEASE_RENEW_NS : 0;
     }
     if (writer->id == 0 || trp_commit_has_work(writer) || trp_reads_are_ready(writer)) {
         return 0;

@@ -53,22 +53,49 @@ troupe_err_t trp_losses_read(trp_writer_t *writer)
     return TROUPE_OK;
 }
 
-/* Commits the rows with a writer that lives for this one batch, and so gets no lease and no shard. */
+void trp_losses_note(trp_writer_t *writer, trp_last_write_t missed)
+{
+    writer->losses.unstored =
+        writer->options.resumes_after_loss ? TRP_LOSS_WENT_BACK : TRP_LOSS_STOP;
+    writer->losses.missed = missed;
+}
+
+static void losses_on_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
+{
+    trp_writer_losses_t *losses = context;
+    (void)node;
+    if (id == losses->missed.writer && turn >= losses->missed.turn) {
+        losses->unstored = TRP_LOSS_NONE;
+    }
+}
+
+/* Commits the rows with a writer that lives for this one batch, and so gets no lease and no shard.
+ *
+ * An old primary that has come back without its standby shows a loss, but commits nothing. The next server may have
+ * the write, and must not get the record. In that case this clears `unstored`. */
 static troupe_err_t losses_commit(trp_writer_t *writer, const troupe_store_row_t *rows, size_t len)
 {
+    const troupe_store_visitor_t visitor = {losses_on_writer, trp_writer_skip_shard,
+                                            &writer->losses};
     troupe_store_t *store = writer->store;
     uint64_t id = 0;
-    uint64_t turn = 0;
+    uint64_t turn = 1;
     troupe_err_t err = trp_writer_register(writer, &id);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = store->commit(store, &(troupe_store_batch_t){id, 1, rows, len}, &turn);
-    (void)!store->end(store, id, err == TROUPE_OK ? 2 : 1); /* Or else a takeover ends it. */
+    err = store->look(store, 0, 0, &visitor);
+    if (writer->losses.unstored == TRP_LOSS_NONE) {
+        err = TROUPE_OK;
+    } else if (err == TROUPE_OK) {
+        err = store->commit(store, &(troupe_store_batch_t){id, turn, rows, len}, &(uint64_t){0});
+        turn += err == TROUPE_OK;
+    }
+    (void)!store->end(store, id, turn); /* Or else a takeover ends it. */
     return err;
 }
 
-troupe_err_t trp_losses_store(trp_writer_t *writer)
+troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost)
 {
     trp_writer_losses_t *losses = &writer->losses;
     trp_writer_status_t *status = writer->options.status;
@@ -86,9 +113,14 @@ troupe_err_t trp_losses_store(trp_writer_t *writer)
     if (err != TROUPE_OK) {
         return err;
     }
+    *ret_is_lost = losses->unstored != TRP_LOSS_NONE;
+    if (!*ret_is_lost) {
+        return TROUPE_OK;
+    }
     atomic_store(&status->went_back, number);
     if (stops) {
         losses->stopped = number;
+        atomic_store(&status->is_stop_stored, true);
     }
     losses->unstored = TRP_LOSS_NONE;
     pthread_mutex_lock(&writer->mutex);

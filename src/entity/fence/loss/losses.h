@@ -3,8 +3,8 @@
 
 /* The stored record of lost commits: three numbers in cells of the shard 2^62, which older releases ignore.
  *
- *     went_back   rises when a node sees that the database has gone back; outdates earlier deliveries to workers
- *     stopped     rises when a node stops because it has lost confirmed writes
+ *     went_back   rises when a node sees that confirmed writes are lost; outdates earlier deliveries to workers
+ *     stopped     rises with it, unless that node has store.resume_after_loss
  *     resumed     the value of `stopped` that an operator has resumed
  *
  * The *stop* stands while `stopped` is above `resumed`. No writer then ends another node's, and a node that starts is
@@ -20,8 +20,12 @@
 /* Reads the numbers. The store's errors. */
 troupe_err_t trp_losses_read(trp_writer_t *writer);
 
-/* Stores the loss that `losses.unstored` names. The node has no writer at that time. The store's errors. */
-troupe_err_t trp_losses_store(trp_writer_t *writer);
+/* The database has lost a confirmed write of this node or of a member. The writer of `missed` may be 0. */
+void trp_losses_note(trp_writer_t *writer, trp_last_write_t missed);
+
+/* Stores that loss, unless this server has the write after all. The node has no writer at that time. The store's
+ * errors. */
+troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost);
 
 /* Lifts the stop that this node knows of. */
 void trp_losses_resume(trp_writer_t *writer);

@@ -14,7 +14,8 @@ typedef struct recheck_look {
     uint64_t own_id;
     uint64_t own_turn; /* 0: the row is missing. */
     trp_buf_t writes;
-    bool lacks_write;
+    trp_last_write_t
+        missed; /* A member's write that the database lacks; its writer is 0 if there is none. */
     bool is_unnoticed; /* A member that has lost a write is still active. */
 } recheck_look_t;
 
@@ -29,7 +30,7 @@ static void recheck_on_writer(void *context, uint64_t id, uint64_t node, uint64_
     }
     for (size_t i = 0; i < look->writes.size / sizeof(*writes); i++) {
         if (writes[i].writer == id && writes[i].turn > turn) {
-            look->lacks_write = true;
+            look->missed = writes[i];
             look->is_unnoticed |= writes[i].is_active;
         }
     }
@@ -72,16 +73,6 @@ static troupe_err_t recheck_look(trp_writer_t *writer, recheck_look_t *look)
     return err == TROUPE_OK ? trp_losses_read(writer) : err;
 }
 
-void trp_recheck_after_error(trp_writer_t *writer)
-{
-    trp_writer_recheck_t *recheck = &writer->recheck;
-    if (recheck->state == TRP_RECHECK_DONE) {
-        recheck->went_back = atomic_load(&writer->options.status->went_back);
-    }
-    recheck->state = TRP_RECHECK_DUE;
-    recheck->until = 0;
-}
-
 troupe_err_t trp_recheck_step(trp_writer_t *writer)
 {
     trp_writer_recheck_t *recheck = &writer->recheck;
@@ -107,8 +98,15 @@ troupe_err_t trp_recheck_step(trp_writer_t *writer)
     const uint64_t now = trp_clock_now();
     recheck->at = now;
     const bool is_stored = atomic_load(&writer->options.status->went_back) != recheck->went_back;
-    if (writer->id != 0 && (look.lacks_write || is_stored)) {
-        trp_commit_on_members_loss(writer, look.own_turn, is_stored);
+    /* That member may not reach the database before its shards are taken over. */
+    if (look.missed.writer != 0 && !is_stored && !trp_losses_is_stopped(writer)) {
+        trp_losses_note(writer, look.missed);
+        recheck->state = TRP_RECHECK_DUE;
+    }
+    if (writer->id != 0 && (look.missed.writer != 0 || is_stored)) {
+        trp_commit_on_members_loss(writer, look.own_turn);
+    }
+    if (recheck->state == TRP_RECHECK_DUE) {
         return TROUPE_EAGAIN;
     }
     /* A member whose lease lasts longer than this renews it in another database. */

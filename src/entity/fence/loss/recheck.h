@@ -16,9 +16,6 @@
 
 #include "entity/fence/state.h"
 
-/* A call to the store has failed. */
-void trp_recheck_after_error(trp_writer_t *writer);
-
 /* OK: the writer may commit. EAGAIN: call it again at `recheck.at`, or after a wake-up. The store's errors. */
 troupe_err_t trp_recheck_step(trp_writer_t *writer);
 
