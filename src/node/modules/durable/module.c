@@ -343,8 +343,11 @@ static troupe_err_t durable_list(durable_sub_t *sub)
         return trp_admin_refuse(session, TROUPE_ENOENT,
                                 "only a node with store.url can list the topics");
     }
+    /* A stopped node can read the topics' names, but their owners do not answer. */
     const troupe_err_t err =
-        trp_durable_list(&session->node->base, sub->request->timeout_ms, durable_on_key, sub);
+        store.has_failed
+            ? TROUPE_EUNREACHABLE
+            : trp_durable_list(&session->node->base, sub->request->timeout_ms, durable_on_key, sub);
     if (sub->error == TROUPE_OK && (err == TROUPE_EUNREACHABLE || err == TROUPE_ETIMEOUT)) {
         return durable_refuse_unanswered(session, err, "this node cannot read its store");
     }
