@@ -289,6 +289,8 @@ def memory_and_descriptors_are_flat_and_all_is_accounted_for():
             print("resident memory is not judged: most of it is the sanitizer's own")
         else:
             check_flat(memory, sum(clients[WARM_UP:]), MEMORY_SLACK, "resident")
+        # Every 10 s the dispatchers return their caches, and a sample right after that is no baseline.
+        pools[WARM_UP - 1] = max(pools[:WARM_UP])
         check_flat(pools, sum(clients[WARM_UP:]), POOL_SLACK, "in pools")
         print(f"{sum(clients)} clients in {len(clients)} rounds; {memory[-1] >> 10} KiB resident beside pools, "
               f"{pools[-1] >> 10} KiB in use of {stats['pool_kept_bytes'] >> 10} KiB in pools")
