@@ -6,7 +6,6 @@
 #include "actor/flow/state.h"
 
 #include "actor/events.h"
-#include "actor/memory/trim.h"
 #include "actor/runtime.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/cond.h"
@@ -57,6 +56,22 @@ static bool budget_is_short(trp_runtime_t *runtime)
     return false;
 }
 
+static void budget_on_flush(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)payload;
+    (void)size;
+    trp_pool_flush(&d->pool);
+}
+
+/* Asks all dispatchers to return their cached blocks. Without memory, some may miss the request. */
+static void budget_flush_pools(trp_runtime_t *runtime)
+{
+    const uint8_t nothing = 0;
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        (void)!trp_runtime_post(runtime, i, budget_on_flush, &nothing, sizeof(nothing));
+    }
+}
+
 trp_budget_verdict_t trp_budget_clock_step(trp_budget_clock_t *clock, size_t used, uint64_t now,
                                            uint64_t stall_ns)
 {
@@ -102,7 +117,7 @@ TRP_NOINLINE bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_class_
     }
     /* Cached blocks count as used. If they came back one by one, each would look like progress. */
     if (verdict.may_relent && !atomic_exchange(&budget->has_flushed, true)) {
-        trp_trim_flush_pools(runtime);
+        budget_flush_pools(runtime);
     }
     if (since == 0) {
         atomic_store(&budget->waiting_since[kind], now);

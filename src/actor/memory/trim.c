@@ -27,14 +27,6 @@ static void trim_flush_pool(trp_dispatcher_t *d, void *payload, size_t size)
     trp_pool_flush(&d->pool);
 }
 
-void trp_trim_flush_pools(trp_runtime_t *runtime)
-{
-    const uint8_t nothing = 0;
-    for (uint32_t i = 0; i < runtime->len; i++) {
-        (void)!trp_runtime_post(runtime, i, trim_flush_pool, &nothing, sizeof(nothing));
-    }
-}
-
 /* Wakes no dispatcher of a small or idle node. */
 static void trim_begin_period(trp_dispatcher_t *d, trp_trim_t *trim)
 {

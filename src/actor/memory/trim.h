@@ -13,7 +13,4 @@
 void trp_trim_start(trp_dispatcher_t *d);
 void trp_trim_stop(trp_dispatcher_t *d);
 
-/* Asks all dispatchers to return their cached blocks. Without memory, some may miss the request. Any thread. */
-void trp_trim_flush_pools(trp_runtime_t *runtime);
-
 #endif
