@@ -150,25 +150,11 @@ def run_test(test):
     return process.returncode, log
 
 
-def run_unlisted_cases(test, entries):
-    """A case that fails can leave its simulation behind, and no later case of that process can then start one."""
-    source = c_source(TODAY.parent / "old-tests" / test["release"] / "source", test["name"])
-    cases = [case for case in re.findall(r"CHECK_CASE\((\w+)\)", source.read_text())
-             if not any(differences.matches(entry, case) for entry in entries)]
-    status, log = run_test({**test, "command": [*test["command"], *cases]})
-    return differences.compare([], status, log.read_text(errors="replace")), log
-
-
 def judge(test, entries):
     begin = time.monotonic()
+    status, log = run_test(test)
     own = [entry for entry in entries if test["release"] in entry.releases and entry.test == test["name"]]
-    problems, status = [], 1
-    if own and test["name"].startswith("simulator."):
-        problems, log = run_unlisted_cases(test, own)
-        test = {**test, "command": [*test["command"], *(entry.case for entry in own)]}
-    if not problems:
-        status, log = run_test(test)
-        problems = differences.compare(own, status, log.read_text(errors="replace"))
+    problems = differences.compare(own, status, log.read_text(errors="replace"))
     result = "FAILED" if problems else {0: "passed", differences.SKIPPED: "skipped"}.get(status, "as listed")
     lines = [f"{result:9} {time.monotonic() - begin:5.1f} s  {test['release']} {test['name']}"]
     if problems:
