@@ -287,7 +287,9 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
         return true; /* Its log asks for a restart with the right URL. */
     }
     if (strstr(info.problem, "nobody has resumed") != NULL) {
-        if (record_check("refused", database_may_lose() == EXCUSE_NONE, EXCUSE_NONE)) {
+        /* A copy lacks the members' later writes, so a node that reaches one stores a stop there. */
+        const bool has_cause = database_may_lose() != EXCUSE_NONE || database_has_copy(index);
+        if (record_check("refused", !has_cause, EXCUSE_NONE)) {
             record_fail("refused", "node %u finds a stop, but no commit was lost", index);
         }
         database_resume(node);
