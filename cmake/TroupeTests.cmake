@@ -304,6 +304,8 @@ troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chat
 # A program on troupe_main with something for the monitor to show.
 troupe_add_driven_program(troupe-watched "${PROJECT_SOURCE_DIR}/tests/monitor/watched.c")
 troupe_contract(troupe-watched "${PROJECT_SOURCE_DIR}/examples/bank/bank.troupe")
+troupe_add_driven_program(troupe-waiting "${PROJECT_SOURCE_DIR}/tests/monitor/waiting.c")
+troupe_contract(troupe-waiting "${PROJECT_SOURCE_DIR}/tests/simulator/load.troupe")
 
 # Servers for the command line, and for a browser.
 foreach(example "bank bank" "orders shop" "quotes market" "webchat chat" "dashboard stress")

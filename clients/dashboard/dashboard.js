@@ -47,7 +47,7 @@ const sum = (members, figure) => members.reduce((all, { report }) => all + (repo
 function gather(members, list, order) {
     return members
         .flatMap((member) => [list === "members" ? member : member.report?.[list] ?? []].flat().map(
-            (/** @type {Row} */ row) => ({ ...row, node: label(member) })))
+            (/** @type {Row} */ row) => ({ ...row, node: label(member), path: row.entity || row.path })))
         .sort((/** @type {Row} */ a, /** @type {Row} */ b) => b[order] - a[order]);
 }
 
@@ -182,7 +182,7 @@ function showTree(members) {
     };
     showTable("tree", [...rows].sort((a, b) => (order(a) < order(b) ? -1 : 1)), [
         ["Actor", indented], column("Behavior", "behavior"), column("Children", "children"), column("Mail", "mail"),
-        column("State", "state"), column("Topics", "topics"),
+        column("State", "state"), column("Topics", "topics"), column("Entity", "entity"),
     ]);
 }
 
@@ -193,6 +193,10 @@ function showTables(members) {
     showTable("mailboxes", gather(members, "mailboxes", "mail").slice(0, ROWS),
         [actor, node, column("State", "state"), column("Mail", "mail"), column("Wait ms", "wait_ms"),
             column("Topics", "topics"), behavior]);
+    const handlers = gather(members, "handlers", "age_ms").slice(0, ROWS);
+    showTable("handlers", handlers, [actor, node, column("Request", "request"), column("Age ms", "age_ms"),
+        column("Mail", "mail"), column("Waits for", "awaits"), column("Reference", "ref")]);
+    byId("handlers-panel").hidden = handlers.length === 0;
     const incidents = gather(members, "incidents", "age_s").reverse().slice(0, 10 * ROWS);
     showTable("incidents", incidents, [column("Member or actor", "subject"), column("State", "state"),
         column("Seconds ago", "age_s"), column("Times", "count"), column("Seen by", "node"), column("Error", "error")]);

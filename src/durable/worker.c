@@ -690,9 +690,13 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     worker_parent_t parent = {self, fn, context,
                               .delivery = {.fn = worker_call_parent, .context = &parent}};
     (void)trp_handler_take_aborted(self);
-    self->dispatcher->is_serving = true;
+    const trp_handler_t *handler_before = self->dispatcher->handler;
+    const trp_handler_t handler = {.subject = worker != NULL ? worker->client.topic : NULL,
+                                   .action = worker != NULL ? worker->name : "entry",
+                                   .is_serving = true};
+    self->dispatcher->handler = &handler;
     const troupe_err_t err = worker_handle(node, &frame, &parent.delivery, &verdicts);
-    self->dispatcher->is_serving = false;
+    self->dispatcher->handler = handler_before;
     if (parent.has_failed) {
         (void)!troupe_reply_error(self, TROUPE_EFAILED);
     } else if (parent.open_seq == 0 ||

@@ -27,6 +27,13 @@
 
 /* ---- dispatchers ----------------------------------------------------------------------------- */
 
+static const char *entities_name(const troupe_actor_t *cell, char *out)
+{
+    const trp_entity_t *entity = trp_entity_of(cell);
+    return trp_handler_name_entity(trp_entity_config(entity)->kind->name, trp_entity_key(entity),
+                                   out);
+}
+
 static void entities_arrive(trp_dispatcher_t *d, trp_message_t *message)
 {
     trp_local_t *local = trp_local_of(d);
@@ -163,6 +170,7 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
                                              .may_run = trp_lease_may_run,
                                              .ended = trp_instance_ended,
                                              .aborted = trp_transaction_aborted,
+                                             .name = entities_name,
                                              .failed = trp_transaction_failed,
                                              .settle = trp_instance_settle,
                                              .must_defer = trp_transaction_must_defer,

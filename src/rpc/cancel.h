@@ -42,4 +42,12 @@ static inline trp_view_t trp_attempt_headers(const trp_attempt_t *attempt)
                : trp_view_make(NULL, 0);
 }
 
+/* The key, if it may be shown. */
+static inline troupe_text_t trp_attempt_public_key(const trp_attempt_t *attempt)
+{
+    return attempt != NULL && attempt->has_public_key
+               ? trp_headers_find(trp_attempt_headers(attempt), TRP_HEADER_KEY)
+               : troupe_text_from("");
+}
+
 #endif

@@ -16,6 +16,7 @@
 #include <troupe/node.h>
 #include <troupe/service.h>
 
+#include "actor/api/handler.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "net/link/send/external_outbox.h"
@@ -117,14 +118,6 @@ struct trp_rpc {
     trp_served_t *served; /* Everything ever served on this node. Under the mutex. */
 };
 
-/* The context that a nested call inherits from its outer call. */
-typedef struct trp_outer_call {
-    bool is_set;
-    uint64_t deadline_ns;       /* Applies while the outer call is open. 0: none. */
-    troupe_ref_t caller;        /* The outer call's caller. */
-    trp_rpc_buffer_t principal; /* Empty: anonymous. */
-} trp_outer_call_t;
-
 typedef struct trp_rpc_shard {
     trp_rpc_t *rpc;
     trp_dispatcher_t *d;
@@ -133,9 +126,8 @@ typedef struct trp_rpc_shard {
     troupe_type_t out_type; /* The message type of the answer in `out`. */
     void *request;          /* Holds the unpacked request that is being served. */
     size_t request_size;
-    const troupe_call_t *serving;    /* Set while a method runs. */
+    trp_handler_t method;            /* The record while a method runs. Only its `call` changes. */
     troupe_problem_t problem;        /* Why the last answer could not be encoded, or "". */
-    const trp_outer_call_t *outer;   /* Set while the result callback of a nested call runs. */
     trp_due_t *dues[TRP_DUE_CHUNKS]; /* Deferred calls. */
     uint32_t due_fresh;
     uint32_t due_free; /* Index + 1. */

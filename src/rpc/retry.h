@@ -27,6 +27,7 @@ typedef struct trp_attempt {
     uint32_t repeats;         /* Retries on the same host. */
     bool may_repeat;          /* A retry is allowed even if the call has started. */
     bool is_parked;           /* Waits for the next socket to an endpoint. */
+    bool has_public_key;      /* The key of a per-caller session may be a secret. */
     uint64_t asker;           /* The ask that receives the answer; 0: not an actor's call. */
 } trp_attempt_t;
 

@@ -47,6 +47,7 @@ static troupe_err_t shard_attach(void *context, trp_dispatcher_t *d)
     }
     shard->rpc = context;
     shard->d = d;
+    shard->method = (trp_handler_t){.is_serving = true, .is_inherited = true};
     /* Starts at a hashed value, because a client may still pull a stream id of another dispatcher or an earlier
      * node. */
     shard->forward_number = trp_hash_u64(d->uid ^ d->index);
@@ -214,8 +215,13 @@ static troupe_err_t rpc_hook(trp_rpc_t *rpc)
         err = trp_runtime_add_hook(rpc->runtime, &hook);
     }
     if (err == TROUPE_OK) {
-        rpc->runtime->callers = (trp_caller_port_t){rpc, rpc_answer, rpc_node_down,
-                                                    trp_reply_stream_on_undelivered, rpc_reader};
+        rpc->runtime->callers = (trp_caller_port_t){rpc,
+                                                    rpc_answer,
+                                                    rpc_node_down,
+                                                    trp_reply_stream_on_undelivered,
+                                                    rpc_reader,
+                                                    trp_call_fill_handler,
+                                                    trp_actor_call_name};
     }
     return err;
 }

@@ -128,7 +128,8 @@ tool_exit_t tool_run_tree(const tool_args_t *args)
         {"ACTOR", "path", false},           {"BEHAVIOR", "behavior", false},
         {"DISPATCHER", "dispatcher", true}, {"MAIL", "mail", true},
         {"CHILDREN", "children", true},     {"MARKS", "marks", false},
-        {"TOPICS", "topics", false},
+        {"TOPICS", "topics", false},        {"ENTITY", "entity", false},
+        {"HANDLER ms", "age_ms", true},     {"WAITS FOR", "awaits", false},
     };
     return query_rows(args, query_with_limit(args, "tree", QUERY_TREE_LIMIT), "actors", columns,
                       TRP_ARRAY_LEN(columns));

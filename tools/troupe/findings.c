@@ -22,6 +22,10 @@ static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
     cJSON *copy = cJSON_IsObject(row) ? cJSON_Duplicate(row, true) : NULL;
     name = name[0] != '\0' ? name : findings_text(member, "address");
     cJSON_AddStringToObject(copy, "node", name[0] != '\0' ? name : "this node");
+    if (findings_text(row, "entity")[0] != '\0') { /* An entity's path tells a reader nothing. */
+        cJSON_DeleteItemFromObject(copy, "path");
+        cJSON_AddStringToObject(copy, "path", findings_text(row, "entity"));
+    }
     cJSON *report = cJSON_DetachItemFromObject(copy, "report");
     while (cJSON_IsObject(report) && report->child != NULL) {
         cJSON_AddItemToArray(copy, cJSON_DetachItemViaPointer(report, report->child));

@@ -58,6 +58,8 @@ typedef struct trp_slots {
     trp_slot_t *_Atomic chunks[TRP_SLOT_CHUNKS];
 } trp_slots_t;
 
+typedef struct trp_handler trp_handler_t;
+
 struct trp_dispatcher {
     trp_pool_t pool;
     trp_runtime_t *runtime;
@@ -69,11 +71,11 @@ struct trp_dispatcher {
     int ready_len;       /* The descriptors that the last poll found ready. */
     trp_random_t random;
     void *ext[TRP_EXT_LEN];
-    troupe_actor_t *current; /* The actor whose callback runs, or NULL. */
-    trp_message_t *message;  /* The message that it handles; NULL in other callbacks. */
-    bool must_stop;          /* It has called troupe_stop. */
-    bool is_serving;         /* Set around a service's method or a consumer's callback. */
-    bool has_stateful;       /* Set by the entity module, to turn on the hook `must_defer`. */
+    troupe_actor_t *current;      /* The actor whose callback runs, or NULL. */
+    trp_message_t *message;       /* The message that it handles; NULL in other callbacks. */
+    const trp_handler_t *handler; /* See handler.h. */
+    bool must_stop;               /* It has called troupe_stop. */
+    bool has_stateful;            /* Set by the entity module, to turn on the hook `must_defer`. */
 
     /* Private: only for the core and the inline functions of this folder. */
     bool attention; /* Something must be checked before the next message. */

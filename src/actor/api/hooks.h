@@ -10,6 +10,7 @@
 #define TROUPE_ACTOR_API_HOOKS_H
 
 #include <troupe/abort.h>
+#include <troupe/ask.h>
 #include <troupe/events.h>
 #include <troupe/publish.h>
 #include <troupe/stats.h>
@@ -19,6 +20,7 @@
 
 typedef struct trp_dispatcher trp_dispatcher_t;
 typedef struct trp_parking trp_parking_t;
+struct trp_handler;
 
 /* Runs on each dispatcher's thread when the thread starts and stops. */
 typedef struct trp_runtime_hook {
@@ -196,6 +198,8 @@ typedef struct trp_entity_hooks {
     void (*ended)(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
     /* See troupe_abort. True: the callback's work is discarded, and the entity fails when the callback returns. */
     bool (*aborted)(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error, const char *text);
+    /* As trp_cell_entity_name. */
+    const char *(*name)(const troupe_actor_t *cell, char *out);
 
     /* For actors with TRP_CELL_STATEFUL. */
 
@@ -237,6 +241,10 @@ typedef struct trp_caller_port {
     bool (*undelivered)(trp_dispatcher_t *d, trp_message_t *message);
     /* The inbox that a waiting caller's thread had read last, or no actor. May be NULL. */
     troupe_ref_t (*reader)(void *context, uint64_t id);
+    /* Sets the fields of the record that its `call` stands for (handler.h). */
+    void (*fill)(struct trp_handler *handler);
+    /* If an ask with that callback and context is a call, writes its target, in TRP_HANDLER_TEXT_SIZE bytes. */
+    bool (*name_call)(troupe_reply_fn on_reply, const void *context, char *out);
 } trp_caller_port_t;
 
 static inline bool trp_id_is_caller(uint64_t id)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actor/behavior/ask_reply.h"
+#include "actor/behavior/hold.h"
 #include "actor/behavior/shedding.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
@@ -391,6 +392,7 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
         return err;
     }
     trp_dispatcher_t *d = self->dispatcher;
+    trp_handler_note_ask(d, id, to.id);
     const trp_deadline_t deadline =
         trp_deadline_make(d->now + timeout_ms * TRP_NS_PER_MS, timeout_ms);
     trp_message_t *question =
@@ -419,9 +421,14 @@ troupe_err_t troupe_sleep(troupe_actor_t *self, uint32_t time_ms, troupe_reply_f
                           void *context)
 {
     uint64_t id = 0;
-    return trp_is_here(self)
-               ? trp_ask_open(self, 0, time_ms > 0 ? time_ms : 1, on_reply, context, &id)
-               : trp_here_error(self);
+    const troupe_err_t err =
+        trp_is_here(self) ? trp_ask_open(self, 0, time_ms > 0 ? time_ms : 1, on_reply, context, &id)
+                          : trp_here_error(self);
+    if (err == TROUPE_OK) {
+        trp_handler_note_ask(self->dispatcher, id, 0);
+        trp_core(self->dispatcher)->last_target.kind = NULL;
+    }
+    return err;
 }
 
 trp_deadline_t trp_ask_deadline(trp_dispatcher_t *d, uint64_t id)

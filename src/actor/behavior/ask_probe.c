@@ -27,11 +27,18 @@ typedef struct ask_probe_askers {
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
+/* An entity is known by its kind and key, and any other actor by its path. */
+static bool probe_name(const troupe_actor_t *cell, char out[TROUPE_PATH_SIZE_MAX])
+{
+    return trp_cell_entity_name(cell, out)[0] != '\0' ||
+           troupe_path(cell, out, TROUPE_PATH_SIZE_MAX) == TROUPE_OK;
+}
+
 static void probe_add_path(ask_probe_t *probe, const troupe_actor_t *cell)
 {
     char path[TROUPE_PATH_SIZE_MAX];
     const size_t size = strlen(probe->paths);
-    if (troupe_path(cell, path, sizeof(path)) == TROUPE_OK) {
+    if (probe_name(cell, path)) {
         trp_text_format(probe->paths + size, sizeof(probe->paths) - size, "%s%s",
                         size > 0 ? "," : "", path);
     }
@@ -136,8 +143,8 @@ static void probe_on_arrival(trp_dispatcher_t *d, void *payload, size_t size)
     const bool is_held = (cell->flags & TRP_CELL_HELD) != 0;
     troupe_ref_t waiter =
         ask != NULL ? trp_ask_table_waiter(&trp_core(d)->asks, ask->id) : troupe_ref_none();
-    if (waiter.id == 0 && is_held && cell->extra->is_asked) {
-        waiter = cell->extra->asker;
+    if (waiter.id == 0 && is_held && cell->extra->handler != NULL) {
+        waiter = cell->extra->handler->request.asker;
     }
     probe_add_path(&probe, cell);
     const bool is_passed_on = probe_send(d, &probe, waiter);
@@ -154,8 +161,7 @@ static void probe_on_end(trp_dispatcher_t *d, void *payload, size_t size)
     const ask_probe_t probe = TRP_PAYLOAD(ask_probe_t, payload, size);
     const troupe_actor_t *cell = trp_cell_find(d, probe.notice.receiver);
     char path[TROUPE_PATH_SIZE_MAX];
-    if (cell != NULL && trp_congestion_take_blocking(cell) &&
-        troupe_path(cell, path, sizeof(path)) == TROUPE_OK) {
+    if (cell != NULL && trp_congestion_take_blocking(cell) && probe_name(cell, path)) {
         TRP_LOG_LIMITED(d->runtime->log, &trp_core(d)->flow.blocked_log, d->now, TROUPE_LOG_ACTOR,
                         TROUPE_LOG_WARN, "receiver.blocking", "receiver=%s waiting=%s", path,
                         probe.paths);

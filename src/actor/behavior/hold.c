@@ -6,12 +6,50 @@
 #include "actor/delivery/mailbox.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "base/clock.h"
+#include "base/copy.h"
+#include "base/memory.h"
+#include "base/number.h"
 
 static void hold_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
     trp_extra_t *extra = TRP_CONTAINER_OF(alarm, trp_extra_t, hold);
     trp_extra_pend(extra->cell, TRP_PENDING_HOLD_EXPIRED);
+}
+
+/* Copies the bytes to `*at`, and advances it. */
+static const char *hold_keep_text(char **at, const void *text, size_t size)
+{
+    char *copy = *at;
+    trp_copy(copy, text, size);
+    *at += size;
+    return text != NULL ? copy : NULL;
+}
+
+/* Copies the record of the running callback. NULL: no memory. */
+static trp_open_handler_t *hold_open_handler(trp_dispatcher_t *d)
+{
+    trp_handler_t request = d->handler != NULL ? *d->handler : (trp_handler_t){0};
+    if (request.call != NULL) {
+        d->runtime->callers.fill(&request);
+        request.call = NULL;
+    }
+    const bool is_asked = d->message != NULL && trp_id_is_ask(d->message->sender);
+    request.asker = is_asked ? trp_message_sender(d, d->message) : troupe_ref_none();
+    const size_t subject_size = request.subject != NULL ? strlen(request.subject) + 1 : 0;
+    const size_t action_size = request.action != NULL ? strlen(request.action) + 1 : 0;
+    trp_open_handler_t *handler =
+        trp_alloc(sizeof(*handler) + subject_size + action_size + request.principal.size);
+    if (handler == NULL) {
+        return NULL;
+    }
+    char *at = handler->texts;
+    request.subject = hold_keep_text(&at, request.subject, subject_size);
+    request.action = hold_keep_text(&at, request.action, action_size);
+    request.principal.data =
+        (const uint8_t *)hold_keep_text(&at, request.principal.data, request.principal.size);
+    *handler = (trp_open_handler_t){.request = request, .since_ns = trp_dispatcher_now_exact(d)};
+    return handler;
 }
 
 troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms)
@@ -30,19 +68,14 @@ troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms)
     if ((self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending) {
         return TROUPE_ESTOPPED;
     }
+    if (extra->handler == NULL && (extra->handler = hold_open_handler(d)) == NULL) {
+        return TROUPE_ENOMEM;
+    }
     uint64_t hold_ms = timeout_ms == 0 ? TRP_HOLD_MS_DEFAULT : timeout_ms;
     self->flags |= TRP_CELL_HELD;
     d->attention = true;
     extra->hold.fn = hold_fired;
     trp_alarm_set(d, &extra->hold, trp_dispatcher_now_exact(d) + hold_ms * TRP_NS_PER_MS);
-    if (!trp_handler_is_open(self)) {
-        extra->handler.since_ns = d->now;
-        extra->is_asked = d->message != NULL && trp_id_is_ask(d->message->sender);
-        if (extra->is_asked) {
-            extra->asker = trp_message_sender(d, d->message);
-        }
-        extra->is_serving = d->is_serving;
-    }
     /* The answers that the actor waits for must not be stuck behind user mail. */
     if (self->head != NULL) {
         trp_mailbox_promote_answers(d, self);
@@ -88,14 +121,14 @@ void trp_hold_expired(trp_dispatcher_t *d, troupe_actor_t *cell)
 bool trp_handler_goes_on(const troupe_actor_t *cell)
 {
     return (cell->flags & TRP_CELL_HELD) != 0 && trp_handler_is_open(cell) &&
-           cell->extra->handler.on_end == NULL;
+           cell->extra->handler->on_end == NULL;
 }
 
 void trp_handler_on_end(troupe_actor_t *cell, trp_handler_end_fn on_end, void *context)
 {
     TRP_ASSERT(trp_handler_goes_on(cell));
-    cell->extra->handler.on_end = on_end;
-    cell->extra->handler.context = context;
+    cell->extra->handler->on_end = on_end;
+    cell->extra->handler->context = context;
 }
 
 void trp_handler_end(troupe_actor_t *cell, troupe_err_t error)
@@ -103,26 +136,46 @@ void trp_handler_end(troupe_actor_t *cell, troupe_err_t error)
     if (!trp_handler_is_open(cell)) {
         return;
     }
-    const trp_open_handler_t handler = cell->extra->handler;
-    cell->extra->handler = (trp_open_handler_t){0};
-    if (handler.on_end != NULL) {
-        handler.on_end(cell, handler.context, error);
+    trp_open_handler_t *handler = cell->extra->handler;
+    cell->extra->handler = NULL;
+    if (handler->on_end != NULL) {
+        handler->on_end(cell, handler->context, error);
     }
+    trp_free(handler);
 }
 
 uint64_t trp_handler_since(const troupe_actor_t *cell)
 {
-    return trp_handler_is_open(cell) ? cell->extra->handler.since_ns : TRP_CLOCK_NEVER;
+    return trp_handler_is_open(cell) ? cell->extra->handler->since_ns : TRP_CLOCK_NEVER;
+}
+
+void trp_handler_keep_target(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    const trp_ask_target_t *target = &trp_core(d)->last_target;
+    if (target->ask != 0 && trp_ask_owner(d, target->ask) == cell) {
+        cell->extra->handler->last_target = *target;
+    }
+}
+
+void trp_handler_note_entity_ask(trp_dispatcher_t *d, uint64_t ask, const char *kind,
+                                 troupe_text_t key)
+{
+    trp_ask_target_t *target = &trp_core(d)->last_target;
+    trp_handler_note_ask(d, ask, 0);
+    target->kind = kind;
+    target->key_size = (uint8_t)trp_min(key.size, sizeof(target->key));
+    trp_copy(target->key, key.data, target->key_size);
 }
 
 bool trp_handler_expects(const troupe_actor_t *cell, troupe_err_t error)
 {
     const trp_dispatcher_t *d = cell->dispatcher;
-    if ((d->is_serving && d->current == cell) ||
-        (trp_handler_is_open(cell) && cell->extra->is_serving)) {
+    const trp_handler_t *open = trp_handler_is_open(cell) ? &cell->extra->handler->request : NULL;
+    if ((d->handler != NULL && d->handler->is_serving && d->current == cell) ||
+        (open != NULL && open->is_serving)) {
         return true;
     }
-    return trp_handler_is_open(cell) && cell->extra->is_asked &&
+    return open != NULL && open->asker.id != 0 &&
            (error == TROUPE_ETIMEOUT || error == TROUPE_ECANCELED || error == TROUPE_EREFUSED ||
             error == TROUPE_ERAISED || error == TROUPE_EUNREACHABLE || error == TROUPE_EFULL);
 }

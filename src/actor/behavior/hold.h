@@ -7,6 +7,7 @@
 #define TROUPE_ACTOR_BEHAVIOR_HOLD_H
 
 #include "actor/memory/cell_extra.h"
+#include "actor/scheduler/dispatcher.h"
 
 #define TRP_HOLD_MS_DEFAULT 30000u
 
@@ -17,8 +18,21 @@ void trp_hold_expired(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 static inline bool trp_handler_is_open(const troupe_actor_t *cell)
 {
-    return cell->extra != NULL && cell->extra->handler.since_ns != 0;
+    return cell->extra != NULL && cell->extra->handler != NULL;
 }
+
+/* Notes the target of the running actor's ask. If the actor is held, the end of the callback keeps it. */
+static inline void trp_handler_note_ask(trp_dispatcher_t *d, uint64_t ask, uint64_t actor)
+{
+    trp_core(d)->last_target.ask = ask;
+    trp_core(d)->last_target.actor = actor;
+    if (TRP_UNLIKELY((d->current->flags & TRP_CELL_HELD) != 0)) {
+        d->attention = true;
+    }
+}
+
+/* A callback has left the handler open. Keeps the target of the callback's last ask. */
+void trp_handler_keep_target(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Whether others can cause this failure at will: the handler serves a call or an entry, or it serves an ask, and
  * something that it has waited for was late, absent or unwilling. */

@@ -14,6 +14,7 @@
 #include <troupe/actor.h>
 
 #include "actor/api/actor.h"
+#include "actor/api/handler.h"
 #include "actor/behavior/shedding.h"
 #include "actor/lifecycle/names.h"
 #include "actor/scheduler/dispatcher.h"
@@ -53,9 +54,12 @@ typedef struct trp_becomes {
 
 /* behavior/hold.c: the open handler. */
 typedef struct trp_open_handler {
-    uint64_t since_ns; /* 0: there is none. */
+    trp_handler_t request; /* Without `call`. It points into `texts`. */
+    uint64_t since_ns;
+    trp_ask_target_t last_target;
     trp_handler_end_fn on_end;
     void *context;
+    char texts[];
 } trp_open_handler_t;
 
 /* Steps that an alarm or the end of a child leaves for the actor's next activation. */
@@ -104,12 +108,9 @@ struct trp_extra {
     uint32_t
         put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
-    bool is_asked;      /* The open handler serves an ask or a call. */
-    bool is_serving;    /* It serves a call or a consumer's entry. */
-    uint8_t aborted;    /* trp_aborted_t */
-    troupe_ref_t asker; /* With `is_asked`. */
+    uint8_t aborted; /* trp_aborted_t */
     trp_alarm_t hold;
-    trp_open_handler_t handler;
+    trp_open_handler_t *handler; /* NULL: none is open. */
     /* delivery/mailbox.c */
     trp_message_t *searched; /* No message of the mailbox up to this one passes a hold. */
     struct trp_mail_index *index;

@@ -65,9 +65,12 @@ static void cell_park(trp_dispatcher_t *d, troupe_actor_t *cell, trp_parking_t *
 /* Acts on what the callback asked for. Parking waits for the end of the activation. */
 static void activation_attend(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    if (TRP_UNLIKELY(trp_handler_is_open(cell)) &&
-        ((cell->flags & TRP_CELL_HELD) == 0 || d->must_stop)) {
-        trp_handler_end(cell, TROUPE_OK);
+    if (TRP_UNLIKELY(trp_handler_is_open(cell))) {
+        if ((cell->flags & TRP_CELL_HELD) == 0 || d->must_stop) {
+            trp_handler_end(cell, TROUPE_OK);
+        } else {
+            trp_handler_keep_target(d, cell);
+        }
     }
     d->attention = false;
     if (d->must_stop) {

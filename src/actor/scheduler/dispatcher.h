@@ -17,6 +17,7 @@
 #include <troupe/events.h>
 #include <troupe/stats.h>
 
+#include "actor/api/handler.h"
 #include "actor/behavior/ask_table.h"
 #include "actor/behavior/mailbox_depth.h"
 #include "actor/delivery/channel_set.h"
@@ -61,6 +62,7 @@ typedef struct trp_dispatcher_core {
     uint32_t prepared_flags; /* TRP_CELL_SLOW_BEGIN; with TRP_CELL_RUNNING while a crowd waits. */
     bool is_ending;          /* The callback is `stop`: it can't spawn. */
     troupe_ref_t forward_to;
+    trp_ask_target_t last_target;
     size_t backlog_before;     /* The backlog when the present lap began. */
     size_t debt;               /* Backlog to work off before more may come in. */
     troupe_actor_t *lap;       /* A dummy cell that marks the end of a lap in the run queue. */

@@ -128,6 +128,8 @@ troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_
     err = send_as(self, ask, &to, &(trp_typed_body_t){type, body, size});
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, ask);
+    } else {
+        trp_handler_note_entity_ask(self->dispatcher, ask, to.kind->name, to.key);
     }
     return err;
 }

@@ -417,7 +417,9 @@ static void timers_fire(troupe_actor_t *self, void *context)
     TRP_ASSERT(entity->extra->firing == NULL);
     entity->extra->firing = timer;
     troupe_err_t err = period_ms != 0 ? timers_put(entity, &next) : TROUPE_OK;
+    self->dispatcher->handler = &(const trp_handler_t){.action = "timer"};
     err = err == TROUPE_OK ? trp_stored_deliver(self, self->receive, &timer->row) : err;
+    self->dispatcher->handler = NULL;
     err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;
     if (err == TROUPE_OK && trp_handler_goes_on(self)) {
         trp_handler_on_end(self, timers_on_handled, timer);

@@ -215,6 +215,7 @@ static void report_actor(trp_json_t *json, const trp_snapshot_row_t *row, const 
                          uint64_t value)
 {
     trp_json_text(json, "path", row->name);
+    trp_json_text(json, "entity", row->entity);
     trp_json_text(json, "behavior", row->behavior);
     trp_json_text(json, "topics", row->topics);
     trp_json_text(json, "state", row->state);
@@ -277,6 +278,36 @@ static troupe_err_t report_lists(report_t *report)
     }
     trp_free(rows);
     return TROUPE_OK;
+}
+
+/* Merges the dispatchers' lists, each of which has its oldest handler first. */
+static void report_handlers(report_t *report)
+{
+    const trp_monitor_t *monitor = report->monitor;
+    uint32_t taken[TRP_DISPATCHERS_MAX] = {0};
+    char ref[TROUPE_REF_TEXT_SIZE];
+    trp_json_array_begin(&report->json, "handlers");
+    for (uint32_t len = 0; len < TRP_SNAPSHOT_TOP_LEN; len++) {
+        const trp_snapshot_handler_t *oldest = NULL;
+        for (uint32_t i = 0; i < monitor->node->base.runtime->len; i++) {
+            const trp_snapshot_part_t *part = monitor->parts[i];
+            if (!report->node.totals.is_late[i] && taken[i] < part->handlers_len &&
+                (oldest == NULL ||
+                 part->handlers[taken[i]].report.age_ns > oldest->report.age_ns)) {
+                oldest = &part->handlers[taken[i]];
+            }
+        }
+        if (oldest == NULL) {
+            break;
+        }
+        taken[trp_id_dispatcher(oldest->ref.id)]++;
+        trp_json_object_begin(&report->json, NULL);
+        report_actor(&report->json, &oldest->actor, "mail", oldest->actor.weight);
+        trp_json_text(&report->json, "ref", troupe_ref_format(oldest->ref, ref));
+        trp_snapshot_write_handler(&report->json, &oldest->report);
+        trp_json_object_end(&report->json);
+    }
+    trp_json_array_end(&report->json);
 }
 
 /* ---- incidents and times --------------------------------------------------------------------- */
@@ -380,6 +411,7 @@ static troupe_err_t report_write(report_t *report)
     trp_json_array_end(json);
     report_messages(report);
     report_dispatchers(report);
+    report_handlers(report);
     TRP_MODULES_FOREACH (module, node->settings.modules, write_report) {
         module->write_report(node, json);
     }

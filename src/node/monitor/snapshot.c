@@ -30,15 +30,21 @@ typedef struct snapshot_gather {
     snapshot_order_t orders[TRP_DISPATCHERS_MAX];
 } snapshot_gather_t;
 
+/* The actors with the highest values, the highest first. */
+typedef struct snapshot_top {
+    uint32_t len;
+    const troupe_actor_t *cells[TRP_SNAPSHOT_TOP_LEN + 1];
+    uint64_t values[TRP_SNAPSHOT_TOP_LEN + 1];
+} snapshot_top_t;
+
 /* The state of a walk over the actors. The pointers are valid until the task ends. */
 typedef struct snapshot_walk {
     trp_snapshot_part_t *part;
     const troupe_behavior_t *behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];
     uint32_t last_behavior;
-    uint32_t fullest_len;
     uint32_t tree_len;
-    const troupe_actor_t *fullest[TRP_SNAPSHOT_TOP_LEN + 1]; /* The fullest first. */
-    uint32_t fullest_lens[TRP_SNAPSHOT_TOP_LEN + 1];
+    snapshot_top_t fullest;
+    snapshot_top_t oldest; /* By the age of their open handlers. */
     const troupe_actor_t *tree[TRP_SNAPSHOT_TREE_LEN];
 } snapshot_walk_t;
 
@@ -66,16 +72,16 @@ static uint32_t walk_find_behavior(snapshot_walk_t *walk, const troupe_behavior_
     return at;
 }
 
-static void walk_note_mailbox(snapshot_walk_t *walk, const troupe_actor_t *cell, uint32_t len)
+static void top_add(snapshot_top_t *top, const troupe_actor_t *cell, uint64_t value)
 {
-    uint32_t at = walk->fullest_len;
-    for (; at > 0 && walk->fullest_lens[at - 1] < len; at--) {
-        walk->fullest[at] = walk->fullest[at - 1];
-        walk->fullest_lens[at] = walk->fullest_lens[at - 1];
+    uint32_t at = top->len;
+    for (; at > 0 && top->values[at - 1] < value; at--) {
+        top->cells[at] = top->cells[at - 1];
+        top->values[at] = top->values[at - 1];
     }
-    walk->fullest[at] = cell;
-    walk->fullest_lens[at] = len;
-    walk->fullest_len += walk->fullest_len < TRP_SNAPSHOT_TOP_LEN ? 1 : 0;
+    top->cells[at] = cell;
+    top->values[at] = value;
+    top->len += top->len < TRP_SNAPSHOT_TOP_LEN ? 1 : 0;
 }
 
 static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
@@ -95,7 +101,10 @@ static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
         sum->mail_size += backlog.size;
         sum->mail_max = backlog.len > sum->mail_max ? backlog.len : sum->mail_max;
         sum->slow += (cell->flags & TRP_CELL_CONGESTED) != 0 ? 1 : 0;
-        walk_note_mailbox(walk, cell, backlog.len);
+        top_add(&walk->fullest, cell, backlog.len);
+    }
+    if ((cell->flags & TRP_CELL_HELD) != 0) {
+        top_add(&walk->oldest, cell, TRP_CLOCK_NEVER - trp_handler_since(cell));
     }
     /* Parents are older than their children, so as a rule they have lower slots. */
     if (walk->tree_len < TRP_SNAPSHOT_TREE_LEN && trp_cell_owns_name(cell)) {
@@ -142,11 +151,10 @@ bool trp_snapshot_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell
     return is_dropping;
 }
 
-static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
-                           const troupe_actor_t *cell, uint64_t weight)
+static void row_set_actor(trp_snapshot_row_t *row, const troupe_actor_t *cell)
 {
     char path[TROUPE_PATH_SIZE_MAX];
-    trp_snapshot_row_t *row = part_add_row(part, list, weight);
+    (void)trp_cell_entity_name(cell, row->entity);
     (void)trp_text_printable(row->name, sizeof(row->name),
                              troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
     copy_behavior_name(row->behavior, cell->behavior);
@@ -159,6 +167,23 @@ static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
         row->state = "dropping";
     } else if ((cell->flags & TRP_CELL_CONGESTED) != 0) {
         row->state = "slow";
+    }
+}
+
+static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
+                           const troupe_actor_t *cell, uint64_t weight)
+{
+    row_set_actor(part_add_row(part, list, weight), cell);
+}
+
+static void part_add_handler(trp_snapshot_part_t *part, const troupe_actor_t *cell)
+{
+    trp_snapshot_handler_t *handler = &part->handlers[part->handlers_len];
+    if (trp_handler_report(cell, &handler->report)) {
+        handler->ref = troupe_self(cell);
+        handler->actor = (trp_snapshot_row_t){.weight = trp_mailbox_backlog(cell).len, .state = ""};
+        row_set_actor(&handler->actor, cell);
+        part->handlers_len++;
     }
 }
 
@@ -198,9 +223,13 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
                              trp_dispatcher_t *d)
 {
     trp_snapshot_part_t *part = walk->part;
-    for (uint32_t i = 0; i < walk->fullest_len; i++) {
-        part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest[i], walk->fullest_lens[i]);
-        part->rows[i].wait_ns = trp_wait_sampler_add(order->sampler, walk->fullest[i]);
+    for (uint32_t i = 0; i < walk->fullest.len; i++) {
+        part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest.cells[i],
+                       walk->fullest.values[i]);
+        part->rows[i].wait_ns = trp_wait_sampler_add(order->sampler, walk->fullest.cells[i]);
+    }
+    for (uint32_t i = 0; i < walk->oldest.len; i++) {
+        part_add_handler(part, walk->oldest.cells[i]);
     }
     for (uint32_t i = 0; i < order->running_len; i++) {
         const troupe_actor_t *cell = trp_cell_find(d, order->running[i]);
@@ -246,8 +275,8 @@ static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         walk_cell(&walk, cell);
     }
-    for (uint32_t i = 0; i < walk.fullest_len; i++) {
-        (void)trp_wait_sampler_add(order->sampler, walk.fullest[i]);
+    for (uint32_t i = 0; i < walk.fullest.len; i++) {
+        (void)trp_wait_sampler_add(order->sampler, walk.fullest.cells[i]);
     }
     /* Prometheus sees no increase in a series that did not begin at 0. */
     for (uint32_t i = 0; i < part->behaviors_len; i++) {
@@ -355,6 +384,17 @@ void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
     trp_balance_sum_external(runtime, &ret_totals->user, &ret_totals->system);
     if (monitor->node->link != NULL) {
         trp_link_count(monitor->node->link, &ret_totals->user, &ret_totals->system);
+    }
+}
+
+void trp_snapshot_write_handler(trp_json_t *json, const trp_handler_report_t *handler)
+{
+    trp_json_u64(json, "age_ms", handler->age_ns / TRP_NS_PER_MS);
+    trp_json_text(json, "request", handler->request);
+    trp_json_text(json, "principal", handler->principal);
+    trp_json_text(json, "awaits", handler->awaits);
+    if (handler->left_ns != TRP_CLOCK_NEVER) {
+        trp_json_u64(json, "left_ms", handler->left_ns / TRP_NS_PER_MS);
     }
 }
 

@@ -11,6 +11,8 @@
 
 #include <troupe/stats.h>
 
+#include "actor/api/handler.h"
+#include "base/json_writer.h"
 #include "node/monitor/state.h"
 #include "node/monitor/wait_sampler.h"
 
@@ -36,6 +38,7 @@ typedef struct trp_snapshot_behavior {
 typedef struct trp_snapshot_row {
     uint64_t weight; /* Messages in the mailbox, samples, deliveries or time: as its list says. */
     char name[TRP_SNAPSHOT_TEXT_SIZE];
+    char entity[TRP_HANDLER_TEXT_SIZE]; /* Its kind and key, or "". */
     char behavior[TRP_SNAPSHOT_TEXT_SIZE];
     char topics[TRP_SNAPSHOT_TEXT_SIZE]; /* The first of its subscriptions. */
     const char *state;                   /* Static: "waiting", "dropping", "slow" or "". */
@@ -54,6 +57,12 @@ typedef enum trp_snapshot_list {
     TRP_SNAPSHOT_LISTS,
 } trp_snapshot_list_t;
 
+typedef struct trp_snapshot_handler {
+    trp_snapshot_row_t actor; /* Its weight is its mail. */
+    troupe_ref_t ref;
+    trp_handler_report_t report;
+} trp_snapshot_handler_t;
+
 struct trp_snapshot_part {
     trp_counters_t user;
     trp_counters_t system;
@@ -64,7 +73,9 @@ struct trp_snapshot_part {
     uint32_t waits_len;
     uint32_t behaviors_len;
     trp_snapshot_behavior_t behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];
-    /* Only with details: the lists, one after the other. */
+    /* Only with details: the oldest open handlers, and the lists, one after the other. */
+    uint32_t handlers_len;
+    trp_snapshot_handler_t handlers[TRP_SNAPSHOT_TOP_LEN];
     uint32_t lens[TRP_SNAPSHOT_LISTS];
     uint32_t rows_len;
     trp_snapshot_row_t rows[];
@@ -104,6 +115,9 @@ void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
 
 /* Returns whether a subscription drops messages because the actor is too slow. On the actor's dispatcher. */
 bool trp_snapshot_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell);
+
+/* Adds the members that describe an open handler to the open object. */
+void trp_snapshot_write_handler(trp_json_t *json, const trp_handler_report_t *handler);
 
 /* "default-0", "system-0". Returns `out`. */
 const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t index,

@@ -6,6 +6,7 @@
 #include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/text.h"
 #include "rpc/cancel.h"
 #include "rpc/client/session_window.h"
 #include "rpc/pending/table.h"
@@ -43,7 +44,7 @@ void trp_actor_call_free_all(trp_rpc_shard_t *shard)
         shard->actor_call_free = call->next_free;
         trp_free(call->attempt.request.data);
         trp_free(call->stream.items.data);
-        trp_free(call->outer.principal.data);
+        trp_free(call->principal.data);
         trp_free(call);
     }
 }
@@ -163,9 +164,9 @@ static troupe_err_t call_run_callback(troupe_actor_t *self, void *state,
                                       const trp_actor_call_t *call, const troupe_result_t *result)
 {
     trp_rpc_shard_t *shard = call->shard;
-    shard->outer = call->outer.is_set ? &call->outer : NULL;
+    shard->d->handler = call->outer.is_inherited ? &call->outer : NULL;
     troupe_err_t err = call->fn(self, state, result, call->context);
-    shard->outer = NULL;
+    shard->d->handler = NULL;
     return err;
 }
 
@@ -293,12 +294,31 @@ static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troup
 /* False without memory. */
 static bool call_set_outer(trp_actor_call_t *call, const trp_rpc_request_t *outgoing)
 {
-    call->outer.is_set = outgoing->is_within;
+    call->outer.is_inherited = outgoing->is_within;
+    if (!outgoing->is_within) {
+        return true;
+    }
+    if (!trp_rpc_buffer_set(&call->principal, outgoing->principal.data, outgoing->principal.size)) {
+        return false;
+    }
     call->outer.deadline_ns = outgoing->within_ns;
-    call->outer.caller = outgoing->within;
-    return !outgoing->is_within ||
-           trp_rpc_buffer_set(&call->outer.principal, outgoing->principal.data,
-                              outgoing->principal.size);
+    call->outer.asker = outgoing->within;
+    call->outer.principal = trp_view_make(call->principal.data, call->principal.size);
+    return true;
+}
+
+bool trp_actor_call_name(troupe_reply_fn on_reply, const void *context, char *out)
+{
+    const trp_actor_call_t *call = context;
+    char target[TRP_HANDLER_TEXT_SIZE];
+    if (on_reply != call_on_reply) {
+        return false;
+    }
+    (void)trp_handler_name_entity(call->inflight.proxy->service->name,
+                                  trp_attempt_public_key(&call->attempt), target);
+    (void)trp_text_format(out, TRP_HANDLER_TEXT_SIZE, "%s (%s)", target,
+                          call->inflight.method->name);
+    return true;
 }
 
 /* Writes and sends the request, and fills in `call`. */
@@ -317,6 +337,7 @@ static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *requ
             attempt.request.size = 0; /* The slot keeps the request. */
         }
         bool is_kept = trp_attempt_set(&call->attempt, &attempt) && call_set_outer(call, &outgoing);
+        call->inflight.attempt = &call->attempt;
         err = is_kept ? TROUPE_OK : TROUPE_ENOMEM;
     }
     if (err == TROUPE_OK) {

@@ -21,7 +21,8 @@ struct trp_actor_call {
     uint64_t ask; /* Id of the current ask, by which the servant identifies the call. */
     troupe_result_fn fn;
     void *context;
-    trp_outer_call_t outer;       /* The outer call, which calls made by `fn` also inherit from. */
+    trp_handler_t outer;          /* The outer call, which calls made by `fn` also inherit from. */
+    trp_rpc_buffer_t principal;   /* The bytes of its principal. */
     trp_reply_stream_in_t stream; /* Only for a streaming method. */
     troupe_slot_t *slot;          /* The slot of a call through an endpoint; otherwise NULL. */
 };
@@ -38,6 +39,8 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
 void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call);
 /* Whether an actor on this dispatcher has a call in flight to `node`. */
 bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node);
+/* The hook `name_call` of trp_caller_port_t. */
+bool trp_actor_call_name(troupe_reply_fn on_reply, const void *context, char *out);
 /* Frees the records on the free list. */
 void trp_actor_call_free_all(trp_rpc_shard_t *shard);
 

@@ -188,6 +188,7 @@ static inline void trp_inflight_begin(trp_inflight_t *inflight, const troupe_req
     const trp_service_stats_t fresh = {.is_open = true};
     inflight->proxy = request->proxy;
     inflight->method = request->method;
+    inflight->attempt = NULL;
     inflight->begun_ns = 0;
     inflight->tally = fresh;
     inflight->memos.len = 0;

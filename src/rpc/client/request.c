@@ -48,12 +48,11 @@ static void rpc_request_set_within(trp_rpc_request_t *outgoing, const troupe_cal
 /* A chain of result callbacks may outlive its outer call, and then no longer inherits the deadline. */
 static void rpc_request_set_outer(trp_rpc_request_t *outgoing, const trp_rpc_shard_t *shard)
 {
-    const trp_outer_call_t *outer = shard->outer;
-    bool is_bound =
-        outer->deadline_ns > trp_clock_now() && trp_due_is_awaited(shard, outer->caller);
+    const trp_handler_t *outer = shard->d->handler;
+    bool is_bound = outer->deadline_ns > trp_clock_now() && trp_due_is_awaited(shard, outer->asker);
     outgoing->is_within = true;
     outgoing->within_ns = is_bound ? outer->deadline_ns : 0;
-    outgoing->within = outer->caller;
+    outgoing->within = outer->asker;
     outgoing->principal =
         (troupe_text_t){(const char *)outer->principal.data, outer->principal.size};
 }
@@ -68,6 +67,7 @@ static troupe_err_t rpc_request_find_within(trp_rpc_request_t *outgoing,
     const trp_rpc_shard_t *shard = self != NULL ? trp_rpc_shard_of(self->dispatcher) : NULL;
     const troupe_call_t *named = request->options->within;
     bool is_near = shard != NULL && (proxy->connection != NULL || shard->rpc == proxy->rpc);
+    const trp_handler_t *handler = is_near ? shard->d->handler : NULL;
     outgoing->is_within = false;
     outgoing->within_ns = 0;
     outgoing->within = troupe_ref_none();
@@ -77,9 +77,9 @@ static troupe_err_t rpc_request_find_within(trp_rpc_request_t *outgoing,
             return TROUPE_ETHREAD;
         }
         rpc_request_set_within(outgoing, named);
-    } else if (is_near && shard->serving != NULL) {
-        rpc_request_set_within(outgoing, shard->serving);
-    } else if (is_near && shard->outer != NULL) {
+    } else if (handler != NULL && handler->call != NULL) {
+        rpc_request_set_within(outgoing, handler->call);
+    } else if (handler != NULL && handler->is_inherited) {
         rpc_request_set_outer(outgoing, shard);
     }
     return TROUPE_OK;
@@ -97,15 +97,19 @@ troupe_err_t troupe_call_as(troupe_actor_t *self, const troupe_text_t *principal
         (name.data == NULL && name.size > 0)) {
         return TROUPE_EINVAL;
     }
-    const trp_outer_call_t outer = {
-        .is_set = true, .principal = {(uint8_t *)(uintptr_t)name.data, (uint32_t)name.size, 0}};
-    const trp_outer_call_t *outer_before = shard->outer;
-    const troupe_call_t *serving_before = shard->serving;
-    shard->outer = principal != NULL ? &outer : NULL;
-    shard->serving = NULL;
+    const trp_handler_t *before = self->dispatcher->handler;
+    trp_handler_t handler = before != NULL ? *before : (trp_handler_t){0};
+    if (handler.call != NULL) {
+        trp_call_fill_handler(&handler);
+    }
+    handler.call = NULL;
+    handler.deadline_ns = 0;
+    handler.asker = troupe_ref_none();
+    handler.principal = trp_view_make(name.data, name.size);
+    handler.is_inherited = principal != NULL;
+    self->dispatcher->handler = &handler;
     fn(context);
-    shard->outer = outer_before;
-    shard->serving = serving_before;
+    self->dispatcher->handler = before;
     return TROUPE_OK;
 }
 
@@ -464,7 +468,8 @@ trp_attempt_t trp_rpc_request_attempt(const trp_rpc_request_t *outgoing)
     trp_attempt_t attempt = {.servant = outgoing->choice.servant,
                              .key_hash = outgoing->key_hash,
                              .deadline_ns = outgoing->deadline_ns,
-                             .may_repeat = choice_may_repeat(&outgoing->choice, outgoing->method)};
+                             .may_repeat = choice_may_repeat(&outgoing->choice, outgoing->method),
+                             .has_public_key = outgoing->choice.instances == TROUPE_INSTANCE_KEY};
     if (proxy->entry != NULL || proxy->connection != NULL) {
         attempt.request = (trp_rpc_buffer_t){outgoing->data, (uint32_t)outgoing->size, 0};
     }

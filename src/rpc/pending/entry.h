@@ -57,6 +57,7 @@ typedef struct trp_sleeper {
 typedef struct trp_inflight {
     troupe_proxy_t *proxy; /* Reference. */
     const troupe_method_t *method;
+    const trp_attempt_t *attempt; /* NULL: the request is not kept. */
     uint64_t begun_ns;
     trp_service_stats_t tally;
     trp_memos_t memos;

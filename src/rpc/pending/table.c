@@ -114,6 +114,7 @@ static bool slot_set(troupe_slot_t *slot, const trp_inflight_t *inflight,
     slot->reader = trp_inbox_reader.inbox;
     slot->inflight.proxy = inflight->proxy;
     slot->inflight.method = inflight->method;
+    slot->inflight.attempt = &slot->attempt;
     slot->inflight.begun_ns = inflight->begun_ns;
     slot->inflight.tally = inflight->tally;
     slot->inflight.memos.len = inflight->memos.len;

@@ -47,6 +47,16 @@ troupe_text_t troupe_call_key(const troupe_call_t *call)
     return troupe_call_header(call, TRP_HEADER_KEY);
 }
 
+void trp_call_fill_handler(trp_handler_t *handler)
+{
+    const troupe_call_t *call = handler->call;
+    const troupe_text_t principal = troupe_call_principal(call);
+    handler->subject = call->instance->served->service->name;
+    handler->action = call->method->name;
+    handler->deadline_ns = call->deadline_ns;
+    handler->principal = trp_view_make(principal.data, principal.size);
+}
+
 uint32_t troupe_call_left_ms(const troupe_call_t *call)
 {
     if (call == NULL || call->deadline_ns == 0) {

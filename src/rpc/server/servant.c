@@ -218,11 +218,10 @@ static troupe_err_t call_run(troupe_call_t *call, void *state, const void *reque
     troupe_method_fn fn = served->servant.functions[call->method - served->service->methods];
     shard->problem.text[0] = '\0';
     call->instance->is_used = true;
-    shard->serving = call;
-    shard->d->is_serving = true;
+    shard->method.call = call;
+    shard->d->handler = &shard->method;
     troupe_err_t err = fn(call->self, state, call, request);
-    shard->d->is_serving = false;
-    shard->serving = NULL;
+    shard->d->handler = NULL;
     return call_returned(call, err);
 }
 

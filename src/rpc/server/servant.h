@@ -107,6 +107,9 @@ struct trp_due {
     struct trp_reply_stream_out *stream; /* NULL: not a stream. */
 };
 
+/* The hook `fill` of trp_caller_port_t. */
+void trp_call_fill_handler(trp_handler_t *handler);
+
 static inline uint64_t trp_due_id(const trp_due_t *due)
 {
     return (uint64_t)due->generation << 32 | due->index;

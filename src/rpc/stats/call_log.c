@@ -13,6 +13,7 @@
 
 #include "base/text.h"
 #include "contract/value.h"
+#include "rpc/cancel.h"
 #include "rpc/client/proxy.h"
 #include "rpc/server/servant.h"
 
@@ -186,16 +187,18 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
     const troupe_proxy_t *proxy = inflight->proxy;
     const uint64_t now = trp_clock_now();
     char servant[TROUPE_REF_TEXT_SIZE];
+    char key[CALL_LOG_FIELD_SIZE];
     if ((inflight->method->flags & TROUPE_METHOD_STREAM) != 0 || error == TROUPE_ECANCELED) {
         return;
     }
     TRP_LOG_LIMITED(
         proxy->log, trp_client_stats_slow_limit(proxy->client_stats), now, TROUPE_LOG_RPC,
         TROUPE_LOG_WARN, "call.slow",
-        "service=%s method=%s side=caller servant=%s duration_ms=%llu error=%s",
+        "service=%s method=%s side=caller servant=%s duration_ms=%llu error=%s key=%s",
         proxy->service->name, inflight->method->name,
         troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
-        (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error));
+        (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error),
+        call_log_escape(trp_attempt_public_key(inflight->attempt), key));
 }
 
 static const troupe_layout_t *result_layout(const troupe_method_t *method,

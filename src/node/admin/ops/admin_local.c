@@ -336,6 +336,7 @@ static void local_tree_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL && tree->left > 0;
          tree->left--) {
         trp_snapshot_row_t row = {0};
+        trp_handler_report_t handler;
         (void)trp_snapshot_set_topics(&row, cell);
         trp_json_object_begin(json, NULL);
         trp_json_text(json, "path",
@@ -346,6 +347,10 @@ static void local_tree_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
         trp_json_u64(json, "children", trp_cell_children(cell));
         local_marks(json, cell->flags);
         trp_json_text(json, "topics", row.topics);
+        trp_json_text(json, "entity", trp_cell_entity_name(cell, row.entity));
+        if (trp_handler_report(cell, &handler)) {
+            trp_snapshot_write_handler(json, &handler);
+        }
         trp_json_object_end(json);
     }
     tree->is_cut = tree->is_cut || cell != NULL;

@@ -1,0 +1,102 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Describes open handlers and entities for people. */
+
+#include "actor/behavior/ask_table.h"
+#include "actor/behavior/hold.h"
+#include "actor/runtime.h"
+#include "actor/scheduler/dispatcher.h"
+#include "base/number.h"
+#include "base/text.h"
+
+#define REPORT_ASKS_MAX 4u /* Further asks would not fit into the text. */
+
+const char *trp_handler_name_entity(const char *kind, troupe_text_t key,
+                                    char out[TRP_HANDLER_TEXT_SIZE])
+{
+    char raw[TRP_HANDLER_TEXT_SIZE];
+    char escaped[TRP_HANDLER_TEXT_SIZE];
+    if (key.size > 0 && memchr(key.data, '\0', key.size) != NULL) {
+        key = troupe_text_from(trp_text_escape(escaped, sizeof(escaped), key.data, key.size));
+    }
+    (void)trp_text_format(raw, sizeof(raw), "%s%s%.*s", kind, key.size > 0 ? "/" : "",
+                          (int)key.size, key.size > 0 ? key.data : "");
+    return trp_text_printable(out, TRP_HANDLER_TEXT_SIZE, raw);
+}
+
+const char *trp_cell_entity_name(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_SIZE])
+{
+    out[0] = '\0';
+    return (cell->flags & TRP_CELL_ENTITY) != 0
+               ? cell->dispatcher->runtime->entities.name(cell, out)
+               : out;
+}
+
+static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SIZE])
+{
+    const trp_caller_port_t *callers = &ask->owner->dispatcher->runtime->callers;
+    const trp_ask_target_t *target = &ask->owner->extra->handler->last_target;
+    if (callers->context != NULL && callers->name_call(ask->on_reply, ask->context, out)) {
+        return out;
+    }
+    if (ask->id != target->ask) {
+        return ask->kind == TRP_ASK_PLAIN ? "an answer" : "a reply on a topic";
+    }
+    if (target->actor != 0) {
+        _Static_assert(TROUPE_REF_TEXT_SIZE <= TRP_HANDLER_TEXT_SIZE, "a reference fits");
+        return troupe_ref_format((troupe_ref_t){ask->target_node, target->actor}, out);
+    }
+    return target->kind != NULL
+               ? trp_handler_name_entity(target->kind,
+                                         (troupe_text_t){target->key, target->key_size}, out)
+               : "a sleep";
+}
+
+static void report_append(char list[TRP_HANDLER_TEXT_SIZE], const char *item)
+{
+    char joined[2 * TRP_HANDLER_TEXT_SIZE];
+    (void)trp_text_format(joined, sizeof(joined), "%s%s%s", list, list[0] != '\0' ? ", " : "",
+                          item);
+    (void)trp_text_printable(list, TRP_HANDLER_TEXT_SIZE, joined);
+}
+
+static void report_awaits(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_SIZE])
+{
+    char text[TRP_HANDLER_TEXT_SIZE];
+    uint32_t len = 0;
+    out[0] = '\0';
+    TRP_LIST_FOREACH (link, &cell->extra->asks) {
+        if (len++ == REPORT_ASKS_MAX) {
+            report_append(out, "...");
+            break;
+        }
+        report_append(out, report_ask(TRP_CONTAINER_OF(link, trp_ask_t, owner_link), text));
+    }
+    if (cell->extra->offloads > 0) {
+        report_append(out, "offloaded work");
+    } else if (len == 0) {
+        report_append(out, "its release");
+    }
+}
+
+bool trp_handler_report(const troupe_actor_t *cell, trp_handler_report_t *ret_report)
+{
+    if (!trp_handler_is_open(cell)) {
+        return false;
+    }
+    const trp_handler_t *request = &cell->extra->handler->request;
+    const uint64_t now = trp_clock_now();
+    char text[TRP_HANDLER_TEXT_SIZE];
+    ret_report->age_ns = now - cell->extra->handler->since_ns;
+    ret_report->left_ns =
+        request->deadline_ns != 0 ? trp_max(request->deadline_ns, now) - now : TRP_CLOCK_NEVER;
+    (void)trp_text_format(
+        text, sizeof(text), "%s%s%s", request->subject != NULL ? request->subject : "",
+        request->subject != NULL ? "." : "", request->action != NULL ? request->action : "message");
+    (void)trp_text_printable(ret_report->request, sizeof(ret_report->request), text);
+    (void)trp_text_escape(ret_report->principal, sizeof(ret_report->principal),
+                          request->principal.data, request->principal.size);
+    report_awaits(cell, ret_report->awaits);
+    return true;
+}
