@@ -43,7 +43,7 @@ typedef struct worker {
     uint32_t pause_ms;  /* How long the worker may hold entries without a timeout. */
     bool is_ending;
     bool has_waited; /* The handler of an entry has held the parent. */
-    bool is_retired; /* The node stops. The child takes no entries, and ends with its parent. */
+    bool is_retired; /* The node stops, or the parent moves. The child takes no more entries. */
     troupe_inbox_t *inbox; /* Only a thread uses these two fields. */
     uint64_t progress_ns;
     trp_buf_t batch;         /* These three are a child's: the frame that its parent is handling, */
@@ -278,9 +278,14 @@ troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_opti
 static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
                                       const troupe_reply_t *reply, void *context);
 
-/* A node that stops would have to cut the last of an endless row of waiting handlers short. */
-static bool worker_must_retire(const worker_t *worker)
+/* A stop or a move would have to cut the last of an endless row of handlers short. */
+static bool worker_must_retire(troupe_actor_t *self, const worker_t *worker)
 {
+    const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    if (parent != NULL && (parent->flags & TRP_CELL_ENTITY) != 0 &&
+        trp_entity_holds_up_move(trp_entity_of(parent))) {
+        return true;
+    }
     return worker->has_waited &&
            atomic_load(&trp_entities_of(worker->client.node)->phase) != TRP_ENTITIES_RUNNING;
 }
@@ -314,7 +319,7 @@ static void worker_withdraw_unread(troupe_actor_t *self, worker_t *worker)
 static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
 {
     worker->is_stuck = worker_is_parent_stuck(self, worker);
-    worker->is_retired = worker_must_retire(worker);
+    worker->is_retired = worker_must_retire(self, worker);
     const trp_durable_frame_t frame = worker_frame(worker, WORKER_WAIT_MS);
     if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
         return trp_durable_client_pause(self, &worker->client);
@@ -403,7 +408,7 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
     }
     trp_durable_frame_t rest;
     worker->has_waited |= handled == TROUPE_EAGAIN;
-    if (handled == TROUPE_EAGAIN && !worker_must_retire(worker) &&
+    if (handled == TROUPE_EAGAIN && !worker_must_retire(self, worker) &&
         worker_find_rest(worker, &rest)) {
         return worker_ask_parent(self, worker, rest);
     }
@@ -433,7 +438,7 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
         troupe_stop(self);
         return TROUPE_OK;
     }
-    if (worker_must_retire(worker)) {
+    if (worker_must_retire(self, worker)) {
         return worker->is_retired && frame.items.size == 0 ? TROUPE_OK : worker_fetch(self, worker);
     }
     if (worker->is_stuck) {

@@ -11,6 +11,8 @@
 #include "entity/kind.h"
 #include "entity/lane/host.h"
 #include "entity/lane/instance.h"
+#include "entity/lane/move.h"
+#include "entity/lane/replace.h"
 #include "entity/lane/shard.h"
 #include "entity/mail/router.h"
 #include "entity/placement/peers.h"
@@ -168,7 +170,8 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
                                              .arrive = entities_arrive,
                                              .prefetch = trp_shard_prefetch,
                                              .may_run = trp_lease_may_run,
-                                             .ended = trp_instance_ended,
+                                             .stops_timers = trp_move_stops_timers,
+                                             .ended = trp_replace_ended,
                                              .aborted = trp_transaction_aborted,
                                              .name = entities_name,
                                              .failed = trp_transaction_failed,

@@ -17,6 +17,7 @@
 #include "actor/api/handler.h"
 #include "base/map.h"
 #include "base/multimap.h"
+#include "base/table.h"
 #include "entity/state.h"
 
 #define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
@@ -85,6 +86,7 @@ struct trp_kind_lane {
     uint64_t front;
     uint64_t seed;
     trp_hash_table_t table; /* Holds trp_entity_slot_t. */
+    trp_table_t failures;   /* The keys whose entities have failed lately (lane/replace.h). */
     uint32_t number;        /* It has the shards s with s % len == number. */
     uint32_t len;
     uint16_t places
@@ -113,13 +115,13 @@ typedef struct trp_entity_extra {
     uint32_t timers_len;
     /* A handler has held up the timers that were due at this time, so they overtake the mail. 0: none. */
     uint64_t overdue_ms;
-    uint64_t starts_ns;   /* When `awaits_mail` ends; 0: never. */
     bool is_timer_queued; /* The callback that fires the first of them is on its way. */
     bool has_told_itself; /* Such a message may be waiting for a commit. */
-    /* The entity does not start without mail. It exists to keep `saved` after `start` has failed, or to start at
-     * `starts_ns`. */
+    /* The entity does not start without mail. It exists to keep `saved` after a failure. */
     bool awaits_mail;
-    bool is_consumer; /* It has spawned a worker of a durable topic. */
+    bool keeps_idle_time; /* It has replaced a failed entity without mail. */
+    bool holds_up_move;   /* It begins no more work of its own (lane/move.h). */
+    bool is_consumer;     /* It has spawned a worker of a durable topic. */
     bool is_starting; /* The handler of `start` is open. Set only if timers may have been loaded. */
     uint8_t guard;    /* trp_guard_state_t */
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */
@@ -191,6 +193,25 @@ static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity,
 static inline const trp_kind_config_t *trp_entity_config(const trp_entity_t *entity)
 {
     return entity->shard->lane->config;
+}
+
+/* The clock of `used_ms`, which is never 0. */
+static inline uint32_t trp_entity_now_ms(const trp_dispatcher_t *d)
+{
+    return (uint32_t)(d->now / TRP_NS_PER_MS) | 1u;
+}
+
+/* Whether the entity has had no mail for its idle time, and keeps no state in memory. */
+static inline bool trp_entity_is_unused(const trp_dispatcher_t *d, const trp_entity_t *entity)
+{
+    return entity->used_ms != 0 &&
+           trp_entity_now_ms(d) - entity->used_ms >= trp_kind_idle_ms(trp_entity_config(entity)) &&
+           (entity->extra == NULL || entity->extra->saved.size == 0);
+}
+
+static inline bool trp_entity_holds_up_move(const trp_entity_t *entity)
+{
+    return entity->extra != NULL && entity->extra->holds_up_move;
 }
 
 typedef struct trp_local {

@@ -194,6 +194,8 @@ typedef struct trp_entity_hooks {
 
     /* Called in each activation, before the mail. If it returns false, it has parked the actor. */
     bool (*may_run)(trp_dispatcher_t *d, troupe_actor_t *cell);
+    /* Whether the actor is being moved, so that its timers must not fire. */
+    bool (*stops_timers)(const troupe_actor_t *cell);
     /* The actor's `stop` has run, and its mail is dropped next. */
     void (*ended)(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
     /* See troupe_abort. True: the callback's work is discarded, and the entity fails when the callback returns. */

@@ -30,6 +30,12 @@ typedef struct trp_mailbox_bounds {
     size_t stashed_frames_size;
 } trp_mailbox_bounds_t;
 
+static inline bool trp_mailbox_has_stash(const troupe_actor_t *cell)
+{
+    const trp_mailbox_bounds_t *bounds = (const void *)cell->extra;
+    return bounds != NULL && bounds->stash_len > 0;
+}
+
 /* Whether a message can be pushed without any further check. */
 static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
 {

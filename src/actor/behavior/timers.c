@@ -88,10 +88,17 @@ static void timer_rearm(trp_dispatcher_t *d, trp_actor_timer_t *timer)
     trp_alarm_set(d, &timer->alarm, timer->due_ns);
 }
 
+static bool timer_is_stopped(const trp_dispatcher_t *d, const trp_actor_timer_t *timer)
+{
+    return (timer->cell->flags & TRP_CELL_ENTITY) != 0 &&
+           d->runtime->entities.stops_timers(timer->cell);
+}
+
 static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_actor_timer_t *timer = TRP_CONTAINER_OF(alarm, trp_actor_timer_t, alarm);
-    trp_message_t *message = timer->is_queued ? NULL : firing_new(d, timer);
+    trp_message_t *message =
+        timer->is_queued || timer_is_stopped(d, timer) ? NULL : firing_new(d, timer);
     if (message != NULL) {
         timer->is_queued = true;
         trp_balance_enter(d, TRP_USER, TRP_MADE);
@@ -99,7 +106,8 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_mailbox_push(d, timer->cell, message);
         trp_mailbox_kick(d, timer->cell);
     } else if (!timer->is_queued && timer->period_ns == 0) {
-        trp_alarm_set(d, alarm, d->now + TRP_NS_PER_MS); /* No memory: retry in a tick. */
+        /* There is no memory, or the timer is stopped, so try again in a tick. */
+        trp_alarm_set(d, alarm, d->now + TRP_NS_PER_MS);
         return;
     }
     if (timer->period_ns != 0) {
@@ -115,6 +123,13 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
         return TROUPE_OK;
     }
     timer->is_queued = false;
+    if (TRP_UNLIKELY(timer_is_stopped(d, timer))) {
+        if (timer->period_ns == 0) {
+            trp_alarm_set(d, &timer->alarm, d->now);
+        }
+        trp_balance_drop(d, TRP_USER, TROUPE_DROP_TIMER_CANCELLED);
+        return TROUPE_OK;
+    }
     if (timer->period_ns == 0) {
         timer_end(d, timer);
     }

@@ -7,6 +7,7 @@
 #include "base/sized.h"
 #include "base/text.h"
 #include "entity/kind.h"
+#include "entity/lane/replace.h"
 #include "entity/lane/shard.h"
 
 #define HOST_IDLE_MS 300000u
@@ -35,6 +36,7 @@ static void lane_destroy(trp_dispatcher_t *d, trp_kind_lane_t *lane)
     for (uint32_t i = 0; i < lane_shards_len(lane->number, lane->len); i++) {
         trp_alarm_cancel(d, &lane->shards[i].alarm);
     }
+    trp_replace_fini(d, lane);
     trp_hash_table_fini(&lane->table);
     trp_free(lane);
 }
@@ -59,6 +61,7 @@ static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *arg
                               .seed = trp_random_next(&d->random),
                               .number = own->number,
                               .len = own->len};
+    trp_table_init(&lane->failures, lane->seed, own->config->options.entities_max);
     for (uint32_t i = 0; i < shards_len; i++) {
         trp_shard_init(&lane->shards[i], lane, i * own->len + own->number);
         lane->places[lane->shards[i].number] = (uint16_t)(i + 1);

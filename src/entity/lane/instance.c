@@ -13,7 +13,7 @@
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
 
-/* Before a timer, a singleton or a consumer starts an entity that has failed. */
+/* Before a timer or a singleton starts an entity that has failed. */
 #define INSTANCE_RETRY_MS 1000u
 #define INSTANCE_RESTART_MS 10u /* Before a singleton that has stopped itself starts again. */
 
@@ -195,7 +195,8 @@ static void instance_pass_mail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe
 
 /* Starts a new entity that takes over the mail and the saved state. An entity that never started passes no mail on,
  * so that failing starts cannot loop. */
-static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason)
+static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason,
+                             bool is_planned)
 {
     trp_shard_t *shard = entity->shard;
     troupe_actor_t *cell = entity->cell;
@@ -204,22 +205,17 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
     bool is_closing = shard->state == TRP_SHARD_CLOSING;
     bool keeps_state = saved.size > 0 && entity->extra->awaits_mail && !is_closing;
     bool has_own_mail = entity->has_failed && trp_transaction_redirect(entity, cell) > 0;
-    bool has_work = has_own_mail || instance_has_mail(cell) ||
-                    (saved.size > 0 && entity->has_failed && !is_closing);
-    /* A consumer's mail comes from its worker, which has ended with it. */
-    bool must_consume = !has_work && entity->has_failed && !is_closing && entity->extra != NULL &&
-                        entity->extra->is_consumer &&
-                        !trp_entity_config(entity)->options.is_singleton;
+    bool has_mail = has_own_mail || instance_has_mail(cell);
+    bool has_work = has_mail || (saved.size > 0 && entity->has_failed && !is_closing);
     bool may_follow = (entity->has_started || keeps_state) &&
                       (reason == TROUPE_OK || entity->has_failed) &&
                       (cell->flags & TRP_CELL_KILLED) == 0 && !trp_shard_is_lost(local, shard) &&
                       (!is_closing || local->d->now < shard->until_ns);
     trp_entity_t *successor = NULL;
     troupe_store_row_t state;
-    troupe_err_t err =
-        (has_work || must_consume) && may_follow
-            ? instance_start(local, shard, trp_entity_key(entity), entity->has_failed, &successor)
-            : TROUPE_ESTOPPED;
+    troupe_err_t err = has_work && may_follow ? instance_start(local, shard, trp_entity_key(entity),
+                                                               entity->has_failed, &successor)
+                                              : TROUPE_ESTOPPED;
     if (err == TROUPE_OK) {
         if (entity->has_started) {
             instance_pass_mail(local->d, cell, successor->cell);
@@ -230,10 +226,8 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
         if (saved.size > 0) {
             successor->extra = entity->extra;
             successor->extra->entity = successor;
+            successor->extra->awaits_mail |= is_planned && !has_mail;
             entity->extra = NULL;
-        } else if (must_consume && trp_entity_extra(successor) != NULL) {
-            successor->extra->awaits_mail = true;
-            successor->extra->starts_ns = local->d->now + trp_clock_from_ms(INSTANCE_RETRY_MS);
         }
     } else if (is_closing && trp_rows_take(&saved, &state)) {
         shard->reopenings_left = 0; /* The key would start here again without its state. */
@@ -257,15 +251,13 @@ static void instance_leave_timers(trp_dispatcher_t *d, trp_entity_t *entity, boo
     }
 }
 
-void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
+void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason,
+                        bool is_planned)
 {
     trp_entity_t *entity = trp_entity_of(cell);
     trp_shard_t *shard = entity->shard;
     troupe_kind_t *kind = trp_entity_config(entity)->kind;
     bool has_failed = reason != TROUPE_OK || entity->has_failed || !entity->has_started;
-    if (trp_cell_is_stateful(cell)) {
-        trp_transaction_settle(d, cell);
-    }
     trp_hash_table_remove(&shard->lane->table, &trp_entity_slot_kind,
                           trp_instance_find(shard->lane, trp_entity_key(entity)), NULL);
     trp_list_remove(&entity->link);
@@ -274,7 +266,7 @@ void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     atomic_fetch_add(&kind->failed, reason != TROUPE_OK && reason != TROUPE_ESTOPPED);
     trp_guard_release(entity);
     instance_leave_timers(d, entity, has_failed);
-    instance_succeed(trp_local_of(d), entity, reason);
+    instance_succeed(trp_local_of(d), entity, reason, is_planned);
     if (entity->extra != NULL) {
         trp_buf_fini(&entity->extra->saved);
         trp_buf_fini(&entity->extra->unknown);

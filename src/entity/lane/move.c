@@ -3,6 +3,7 @@
 
 #include "entity/lane/move.h"
 
+#include "actor/api/mailbox.h"
 #include "base/number.h"
 #include "entity/kind.h"
 #include "entity/lane/instance.h"
@@ -63,6 +64,44 @@ static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard
 bool trp_move_is_waiting(const trp_local_t *local, trp_shard_t *shard)
 {
     return shard->closes_ns == 0 && move_oldest_handler(local, shard) <= shard->reopened_ns;
+}
+
+/* A timer or a publish may be what ends a deferred call or a stream, or empties the stash. */
+static bool move_may_need_own_work(const trp_entity_t *entity)
+{
+    const trp_shard_t *shard = entity->shard;
+    const trp_kind_extension_t *extension = &shard->lane->config->extension;
+    troupe_actor_t *cell = entity->cell;
+    return trp_mailbox_has_stash(cell) ||
+           (extension->deferred_since != NULL &&
+            extension->deferred_since(cell) != TRP_CLOCK_NEVER) ||
+           (extension->is_busy != NULL && extension->is_busy(cell) &&
+            cell->dispatcher->now + MOVE_CLOSE_NS - MOVE_WAIT_NS < shard->until_ns);
+}
+
+bool trp_move_stops_timers(const troupe_actor_t *cell)
+{
+    const trp_entity_t *entity = trp_entity_of(cell);
+    return (entity->shard->state == TRP_SHARD_CLOSING || trp_entity_holds_up_move(entity)) &&
+           !move_may_need_own_work(entity);
+}
+
+/* This cannot be undone, so while the shard may open again, it spares the entities that have no open handler. */
+static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_handlers)
+{
+    const trp_topic_hooks_t *topics = &local->d->runtime->topics;
+    TRP_LIST_FOREACH (link, &shard->entities) {
+        trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
+        if ((has_handlers ? trp_handler_since(entity->cell) == TRP_CLOCK_NEVER
+                          : trp_instance_is_quiet(local, entity)) ||
+            move_may_need_own_work(entity) || trp_entity_extra(entity) == NULL) {
+            continue;
+        }
+        entity->extra->holds_up_move = true;
+        if (topics->ended != NULL) {
+            topics->ended(topics->context, local->d, entity->cell->id);
+        }
+    }
 }
 
 /* Whether to stop the entity now. The wait is bounded, because the shard's other keys have no owner meanwhile. */
@@ -127,6 +166,9 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard)
         return;
     }
     TRP_ASSERT(shard->state == TRP_SHARD_CLOSING && shard->tenure == 0);
+    if (now >= shard->until_ns - MOVE_CLOSE_NS + MOVE_SLOW_NS) {
+        move_end_own_work(local, shard, oldest_ns != TRP_CLOCK_NEVER);
+    }
     if (oldest_ns == TRP_CLOCK_NEVER) {
         move_stop_entities(local, shard);
         return;

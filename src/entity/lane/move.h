@@ -9,6 +9,9 @@
  *       is slow v   |
  *             reopened: OPEN, and routers find it by probes (mail/router.h)
  *
+ * An entity's own work could keep a handler open for ever. So no timer fires in a closing shard. An entity that is still
+ * busy after 100 ms also loses its subscriptions and consumers, and its timers stay off if the shard reopens.
+ *
  * Thread rule: owner dispatcher, outside callbacks. */
 
 #ifndef TROUPE_ENTITY_LANE_MOVE_H
@@ -25,5 +28,8 @@ void trp_move_step(trp_local_t *local, trp_shard_t *shard);
 /* Whether a reopened shard still waits for its slow handler. If not, that handler's caller may already be sending its
  * next request, which belongs to the next owner. May run inside any callback. */
 bool trp_move_is_waiting(const trp_local_t *local, trp_shard_t *shard);
+
+/* The hook `stops_timers`. May run inside the entity's activation. */
+bool trp_move_stops_timers(const troupe_actor_t *cell);
 
 #endif

@@ -24,11 +24,10 @@
 /* The time counts from the sweep after the last mail, so a long callback does not count as idle. */
 static bool shard_entity_is_idle(const trp_local_t *local, trp_entity_t *entity)
 {
-    const uint32_t now_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS) | 1u;
-    entity->used_ms = entity->used_ms != 0 ? entity->used_ms : now_ms;
-    return now_ms - entity->used_ms >= trp_kind_idle_ms(trp_entity_config(entity)) &&
-           (entity->extra == NULL || entity->extra->saved.size == 0) &&
-           trp_instance_is_quiet(local, entity);
+    if (entity->used_ms == 0) {
+        entity->used_ms = trp_entity_now_ms(local->d);
+    }
+    return trp_entity_is_unused(local->d, entity) && trp_instance_is_quiet(local, entity);
 }
 
 static void shard_tend_singleton(trp_local_t *local, trp_shard_t *shard)

@@ -144,7 +144,6 @@ static void loader_note_failed_start(trp_entity_t *entity)
     entity->has_started = false;
     if (entity->extra != NULL) {
         entity->extra->awaits_mail = true;
-        entity->extra->starts_ns = 0;
     }
 }
 
@@ -152,8 +151,6 @@ static void loader_note_failed_start(trp_entity_t *entity)
 static bool loader_awaits_mail(const trp_entity_t *entity)
 {
     return entity->extra != NULL && entity->extra->awaits_mail &&
-           (entity->extra->starts_ns == 0 ||
-            entity->cell->dispatcher->now < entity->extra->starts_ns) &&
            !trp_cell_has_mail(entity->cell) && entity->shard->state != TRP_SHARD_CLOSING &&
            (!trp_entity_config(entity)->options.is_singleton ||
             entity->cell->dispatcher->now < entity->shard->until_ns);
@@ -200,7 +197,9 @@ static void loader_start(troupe_actor_t *self)
     } else {
         loader_set_starting(entity, false);
     }
-    trp_entity_touch(entity);
+    if (entity->extra == NULL || !entity->extra->keeps_idle_time) {
+        trp_entity_touch(entity);
+    }
     trp_entity_timers_release_guard(entity);
 }
 

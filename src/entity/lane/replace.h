@@ -1,0 +1,25 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Replaces an entity that has failed, even if no mail comes, because its subscriptions, plain timers and consumers have
+ * ended with it. The lane keeps a record for each such key:
+ *
+ *     failure --> waiting --the delay is over: start--> running --no failure for a while--> no record
+ *                    ^                                     |
+ *                    `------ failure: twice the delay -----'
+ *
+ * Mail starts the key at any time, as it starts any other.
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ENTITY_LANE_REPLACE_H
+#define TROUPE_ENTITY_LANE_REPLACE_H
+
+#include "entity/local.h"
+
+/* The hook `ended`. */
+void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
+
+void trp_replace_fini(trp_dispatcher_t *d, trp_kind_lane_t *lane);
+
+#endif

@@ -1,0 +1,242 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Work that an entity begins by itself, from timers, subscriptions and consumers: after a failure, and in a move. */
+
+#include "simulator/counter.h"
+
+#define TOPIC "news"
+#define KEYS 12u
+#define KEY_SIZE 16u
+#define ENTRIES 1000u
+
+typedef enum source { EVERY, AGAIN, DURABLE_TIMER, TOPICS, CONSUMER, SOURCES } source_t;
+
+static struct own_work_seen {
+    source_t source;
+    uint32_t work_ms;    /* 0: the handler does not wait. */
+    uint32_t failures;   /* So many further handlers fail, */
+    uint32_t bad_starts; /* and so many further starts. */
+    uint64_t begun;
+    uint64_t ended;
+} seen;
+
+static troupe_err_t work_end(troupe_actor_t *self, void *state TRP_UNUSED,
+                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    seen.ended++;
+    troupe_release(self);
+    if (seen.source == TOPICS) {
+        return troupe_publish_name(self, troupe_entity_self(self).key.data,
+                                   troupe_entity_self(self).key.size, TROUPE_TYPE_TEXT, "work", 4);
+    }
+    return seen.source == AGAIN ? troupe_timer_once(self, 1, 0, TROUPE_TYPE_TEXT, "work", 4)
+                                : TROUPE_OK;
+}
+
+static troupe_err_t work_begin(troupe_actor_t *self)
+{
+    seen.begun++;
+    if (seen.failures > 0) {
+        seen.failures--;
+        return TROUPE_ETIMEOUT;
+    }
+    if (seen.work_ms == 0) {
+        return TROUPE_OK;
+    }
+    CHECK_OK(troupe_hold(self, UINT32_MAX));
+    return troupe_sleep(self, seen.work_ms, work_end, NULL);
+}
+
+static troupe_err_t take_entry(const troupe_entry_t *entry TRP_UNUSED, void *self)
+{
+    return work_begin(self);
+}
+
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    if (troupe_consumer_receive(self, message, take_entry, self)) {
+        return TROUPE_OK;
+    }
+    for (uint32_t i = 0; is_command(message, "fill") && i < ENTRIES; i++) {
+        CHECK_OK(troupe_entity_publish(self, TOPIC, NULL, TROUPE_TYPE_TEXT, "job", 3));
+    }
+    return is_command(message, "work") ? work_begin(self) : counter_receive(self, state, message);
+}
+
+static troupe_err_t worker_start(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    const troupe_text_t key = troupe_entity_self(self).key;
+    const troupe_subscribe_options_t options = {.size = sizeof(options), .no_ack = true};
+    char name[KEY_SIZE] = "";
+    troupe_topic_t topic;
+    memcpy(name, key.data, key.size);
+    if (seen.bad_starts > 0) {
+        seen.bad_starts--;
+        return TROUPE_ETIMEOUT;
+    }
+    switch (seen.source) {
+    case DURABLE_TIMER:
+        return troupe_entity_timer_every(self, 1, 50, TROUPE_TYPE_TEXT, "work", 4);
+    case TOPICS:
+        CHECK_OK(troupe_topic_open(troupe_actor_node(self), key.data, key.size, NULL, &topic));
+        CHECK_OK(troupe_subscribe(self, topic, &options));
+        return troupe_timer_once(self, 1, 50, TROUPE_TYPE_TEXT, "work", 4);
+    case CONSUMER:
+        return troupe_consumer_spawn(
+            self,
+            &(troupe_consumer_options_t){
+                .size = sizeof(troupe_consumer_options_t), .topic = TOPIC, .name = name},
+            NULL);
+    case AGAIN:
+        return troupe_timer_once(self, 1, 50, TROUPE_TYPE_TEXT, "work", 4);
+    default:
+        return troupe_timer_every(self, 1, 50, TROUPE_TYPE_TEXT, "work", 4);
+    }
+}
+
+static void prepare(uint32_t nodes, bool is_durable, source_t source)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .state_size = sizeof(uint64_t),
+                                               .init = counter_init,
+                                               .receive = worker_receive,
+                                               .stop = counter_stop};
+    seen = (struct own_work_seen){.source = source};
+    scene_prepare(nodes, is_durable);
+    scene.kind.behavior = &behavior;
+    scene.kind.start = worker_start;
+}
+
+static uint64_t count_work(uint32_t time_ms)
+{
+    const uint64_t before = seen.begun;
+    troupe_sim_sleep(scene.sim, time_ms);
+    return seen.begun - before;
+}
+
+/* ---- failures -------------------------------------------------------------------------------- */
+
+static void a_failed_entity_is_replaced_without_mail(void)
+{
+    for (uint32_t way = 0; way < 3; way++) {
+        prepare(1, way == 0, EVERY);
+        scene_begin();
+        (void)scene_do(0, "a", way == 2 ? "add?" : "get?");
+        seen.failures = 1;
+        seen.bad_starts = 2;
+        troupe_sim_sleep(scene.sim, 2000);
+        CHECK_GE_U64(count_work(1000), 19);
+        CHECK_EQ_U64(scene.starts, 4);
+        CHECK_EQ_U64(scene_do(0, "a", "get?").count, way == 2);
+        scene_check_balance(0);
+        scene_end();
+    }
+}
+
+static void replacements_slow_down_and_speed_up_again(void)
+{
+    for (uint32_t is_durable = 0; is_durable <= 1; is_durable++) {
+        prepare(1, is_durable, EVERY);
+        scene_begin();
+        (void)scene_do(0, "a", "add?");
+        seen.failures = UINT32_MAX;
+        troupe_sim_sleep(scene.sim, 60000);
+        CHECK(scene.starts >= 9 && scene.starts <= 12);
+        CHECK_OK(scene_ask(0, "a", "get?", 100, NULL)); /* Mail does not wait for the back-off. */
+        seen.failures = 0;
+        troupe_sim_sleep(scene.sim, 40000);
+        seen.failures = 1;
+        CHECK_GE_U64(count_work(1000), 15);
+        scene_end();
+    }
+}
+
+static void an_entity_that_always_fails_still_stops_when_idle(void)
+{
+    prepare(1, true, EVERY);
+    scene.kind.idle_ms = 20000;
+    scene_begin();
+    (void)scene_do(0, "a", "get?");
+    seen.failures = UINT32_MAX;
+    troupe_sim_sleep(scene.sim, 45000);
+    CHECK_EQ_U64(count_work(60000), 0);
+    CHECK_EQ_U64(scene.alive, 0);
+    scene_end();
+}
+
+static void an_entity_that_has_stopped_itself_is_not_replaced(void)
+{
+    prepare(1, true, EVERY);
+    scene_begin();
+    scene_tell(0, "a", "fail");
+    troupe_sim_sleep(scene.sim, 50);
+    (void)scene_do(0, "a", "stop?");
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK_EQ_U64(scene.alive, 0);
+    scene_end();
+}
+
+static void entities_that_wait_for_their_replacement_hold_up_no_other(void)
+{
+    char key[KEY_SIZE];
+    prepare(1, true, EVERY);
+    scene_begin();
+    seen.failures = UINT32_MAX;
+    for (uint32_t i = 0; i < 1000; i++) {
+        (void)snprintf(key, sizeof(key), "key%u", i);
+        scene_tell(0, key, "get");
+    }
+    troupe_sim_sleep(scene.sim, 9000);
+    CHECK_OK(scene_ask(0, "a", "get?", 200, NULL));
+    scene_end();
+}
+
+/* ---- moves ----------------------------------------------------------------------------------- */
+
+/* The new node takes about half of the keys. */
+static void check_move(source_t source, uint32_t work_ms)
+{
+    char keys[KEYS][KEY_SIZE];
+    prepare(2, true, source);
+    seen.work_ms = work_ms;
+    scene_begin();
+    scene_stop(1);
+    for (uint32_t i = 0; i < KEYS; i++) {
+        (void)snprintf(keys[i], KEY_SIZE, "key%u", i);
+        (void)scene_do(0, keys[i], i == 0 && source == CONSUMER ? "fill?" : "get?");
+    }
+    troupe_sim_sleep(scene.sim, 4000);
+    CHECK_GE_U64(count_work(work_ms + 100), KEYS);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    while (scene_info(1).shards_wanted == 0) {
+        troupe_sim_sleep(scene.sim, 10);
+    }
+    troupe_sim_sleep(scene.sim, 2 * work_ms + 1500);
+    if (scene_info(1).shards != scene_info(1).shards_wanted) {
+        CHECK_FAIL("source %d with handlers of %u ms holds up the move", source, work_ms);
+    }
+    CHECK_LE_U64(seen.begun - seen.ended, scene.alive); /* No handler was cut short. */
+    scene_check_balance(0);
+    scene_end();
+}
+
+static void an_entity_that_is_being_moved_begins_no_work_of_its_own(void)
+{
+    for (source_t source = EVERY; source < SOURCES; source++) {
+        check_move(source, 60);
+        check_move(source, 3000);
+    }
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_failed_entity_is_replaced_without_mail),
+    CHECK_CASE(replacements_slow_down_and_speed_up_again),
+    CHECK_CASE(an_entity_that_always_fails_still_stops_when_idle),
+    CHECK_CASE(an_entity_that_has_stopped_itself_is_not_replaced),
+    CHECK_CASE(entities_that_wait_for_their_replacement_hold_up_no_other),
+    CHECK_CASE(an_entity_that_is_being_moved_begins_no_work_of_its_own),
+};
+
+CHECK_MAIN("simulator.own_work", cases)
