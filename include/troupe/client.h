@@ -108,7 +108,7 @@ TROUPE_API const char *troupe_connector_state_name(troupe_connector_state_t stat
 
 /* Spawns a connector as a child of `self`, without waiting for a connection. EINVAL: an invalid
  * option or TLS file; EPERM, ENOENT: a TLS file; ENOMEM; the errors of troupe_spawn. The node's log
- * has the details. Reads the TLS files, which may block briefly. */
+ * has the details. Reads the TLS files, which may block briefly. `ret_connector` may be NULL. */
 TROUPE_API troupe_err_t troupe_connect(troupe_actor_t *self,
                                        const troupe_connect_options_t *options,
                                        troupe_ref_t *ret_connector);

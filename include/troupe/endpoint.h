@@ -96,7 +96,7 @@ typedef struct troupe_endpoint_options {
     }
 
 /* Listens below /user. EINVAL: the log names a wrong entry of `services`; the errors of troupe_node_listen.
- * From any thread but a dispatcher's. */
+ * `ret_listener` may be NULL. From any thread but a dispatcher's. */
 TROUPE_API troupe_err_t troupe_endpoint_open(troupe_node_t *node,
                                              const troupe_endpoint_options_t *options,
                                              troupe_ref_t *ret_listener);

@@ -46,7 +46,7 @@ TROUPE_BEGIN_DECLS
     X(TROUPE_EFAILED, 25, "the user's code reported a failure")                                    \
     X(TROUPE_EADDRINUSE, 26, "the address is in use")                                              \
     X(TROUPE_ENOTREADY, 27, "the node or the member is not ready yet")                             \
-    X(TROUPE_EPERM, 28, "not permitted by the configuration")                                      \
+    X(TROUPE_EPERM, 28, "not permitted")                                                           \
     X(TROUPE_ERAISED, 29, "the service has raised an error that its contract declares")            \
     X(TROUPE_EMETHOD, 30, "the service has no such method")                                        \
     X(TROUPE_EEND, 31, "the stream has ended well: there are no more replies")                     \

@@ -120,7 +120,7 @@ typedef struct troupe_listener_info {
 
 /* Spawns a listener as a child of `self`. EINVAL (an invalid option, address or TLS file),
  * EADDRINUSE, EPERM, ENOENT (a TLS file), ENOMEM, ESYSTEM, and the errors of troupe_spawn. The
- * node's log has the details. Reads the TLS files, which may block briefly. */
+ * node's log has the details. Reads the TLS files, which may block briefly. `ret_listener` may be NULL. */
 TROUPE_API troupe_err_t troupe_listen(troupe_actor_t *self,
                                       const troupe_listener_options_t *options,
                                       troupe_ref_t *ret_listener);

@@ -170,7 +170,7 @@ TROUPE_API troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_op
  * `session.websocket` the subprotocols; its routes say on which paths the hub is, and have no
  * behaviors (EINVAL). Without a `heartbeat` a client is pinged after 30 s of silence, and has 30 s
  * to answer. `send_size_max` is by default `actions_max` + 2 of the largest messages, and at least
- * 12 MiB. EPERM: `is_send_only`. */
+ * 12 MiB. `ret_listener` may be NULL. EPERM: `is_send_only`. */
 TROUPE_API troupe_err_t troupe_hub_listen(troupe_hub_t *hub,
                                           const troupe_listener_options_t *options,
                                           troupe_ref_t *ret_listener);

@@ -155,8 +155,8 @@ typedef struct troupe_serve_options {
     }
 
 /* Spawns a servant, and tells the cluster of it once its init has run. It serves until it ends: stop it as any actor.
- * The same service may be served several times, under different names. `options` may be NULL. Any thread but a
- * dispatcher's. EINVAL; the errors of troupe_node_spawn and troupe_kind_offer. */
+ * The same service may be served several times, under different names. `options` and `ret_ref` may be NULL. Any
+ * thread but a dispatcher's. EINVAL; the errors of troupe_node_spawn and troupe_kind_offer. */
 TROUPE_API troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
                                      const troupe_serve_options_t *options, troupe_ref_t *ret_ref);
 

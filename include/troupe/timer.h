@@ -29,6 +29,10 @@ TROUPE_API bool troupe_timer_is_active(const troupe_actor_t *self, uint64_t key)
 /* Raises TROUPE_SIGNAL_RECEIVE_TIMEOUT each time no message came for `timeout_ms`; 0 ends it. */
 TROUPE_API troupe_err_t troupe_receive_timeout(troupe_actor_t *self, uint64_t timeout_ms);
 
+/* Milliseconds since 1970, by the wall clock that durable timers follow. In the test kit, it follows virtual time. Any
+ * thread. Since 0.5. */
+TROUPE_API uint64_t troupe_wall_ms(void);
+
 TROUPE_END_DECLS
 
 #endif

@@ -174,6 +174,14 @@ void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, c
     pthread_mutex_unlock(&hub->mutex);
 }
 
+static void events_count_incident(trp_runtime_t *runtime, trp_incident_kind_t kind)
+{
+    trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
+    pthread_mutex_lock(&hub->mutex);
+    hub->incidents.totals[kind]++;
+    pthread_mutex_unlock(&hub->mutex);
+}
+
 void trp_events_copy_incidents(trp_runtime_t *runtime, trp_incidents_t *ret_incidents)
 {
     trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
@@ -194,7 +202,12 @@ void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, t
     bool is_raised = false;
     trp_event_set_path(&event, cell);
     if ((cell->flags & TRP_CELL_ATTACHED) == 0) {
-        trp_events_add_incident(runtime, kind, event.text, error);
+        /* An entity whose handler lets a timeout pass is replaced, and would push real faults out of the list. */
+        if (trp_cell_is_stateful(cell) && error == TROUPE_ETIMEOUT) {
+            events_count_incident(runtime, kind);
+        } else {
+            trp_events_add_incident(runtime, kind, event.text, error);
+        }
         is_raised = trp_log_limit_pass(&trp_runtime_core(runtime)->events->incident_limits[kind],
                                        cell->dispatcher->now, TRP_LOG_LIMIT_NS, &(uint64_t){0});
     }

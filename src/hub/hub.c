@@ -8,6 +8,7 @@
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 
+#include "actor/api/threads.h"
 #include "base/cancel.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -106,7 +107,7 @@ static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_
     hub_init(hub, runtime, options, seed);
     trp_runtime_add_cleanup(runtime, &hub->cleanup);
     *ret_hub = hub;
-    return troupe_port_open(runtime->node, &hub->port);
+    return trp_port_open_own(runtime, &hub->port);
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */

@@ -225,6 +225,9 @@ ssize_t trp_fake_read(int fd, void *out, size_t capacity)
 TRP_FAKE(write);
 ssize_t trp_fake_write(int fd, const void *data, size_t size)
 {
+    if (fd == STDERR_FILENO) { /* For troupe_log_to_stderr. */
+        return write(fd, data, size);
+    }
     const trp_descriptor_t *descriptor = trp_descriptor_find(fd);
     if (descriptor == NULL) {
         return -1;

@@ -3,6 +3,8 @@
 
 /* Work that an entity begins by itself, from timers, subscriptions and consumers: after a failure, and in a move. */
 
+#include "actor/api/runtime.h"
+#include "actor/api/stats.h"
 #include "simulator/counter.h"
 
 #define TOPIC "news"
@@ -193,6 +195,22 @@ static void entities_that_wait_for_their_replacement_hold_up_no_other(void)
     scene_end();
 }
 
+static void a_timeout_is_counted_but_not_listed_as_an_incident(void)
+{
+    static trp_incidents_t incidents;
+    prepare(1, true, EVERY);
+    scene_begin();
+    seen.failures = 1;
+    (void)scene_do(0, "a", "get?");
+    scene_tell(0, "b", "fail");
+    troupe_sim_sleep(scene.sim, 1000);
+    trp_events_copy_incidents(trp_node_runtime(troupe_sim_node(scene.sim, 0)), &incidents);
+    CHECK_EQ_U64(incidents.totals[TRP_INCIDENT_ACTOR_FAILED], 2);
+    CHECK_ERR(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][0].error, TROUPE_EPERM);
+    CHECK_EQ_U64(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][1].count, 0);
+    scene_end();
+}
+
 /* ---- moves ----------------------------------------------------------------------------------- */
 
 /* The new node takes about half of the keys. */
@@ -236,6 +254,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entity_that_always_fails_still_stops_when_idle),
     CHECK_CASE(an_entity_that_has_stopped_itself_is_not_replaced),
     CHECK_CASE(entities_that_wait_for_their_replacement_hold_up_no_other),
+    CHECK_CASE(a_timeout_is_counted_but_not_listed_as_an_incident),
     CHECK_CASE(an_entity_that_is_being_moved_begins_no_work_of_its_own),
 };
 

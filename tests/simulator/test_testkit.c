@@ -4,7 +4,9 @@
 /* The test kit, as a user sees it: each fault has the effect that its documentation states. */
 
 #include <pthread.h>
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <troupe/testkit.h>
 #include <troupe/troupe.h>
@@ -527,6 +529,31 @@ static void switches_leave_no_frames_in_thread_sanitizer(void)
 }
 #endif
 
+static void the_log_reaches_standard_error(void)
+{
+    const troupe_log_record_t record = {.level = TROUPE_LOG_WARN, .event = "look.here"};
+    char line[256] = "";
+    create((troupe_sim_options_t){.nodes = 1});
+    FILE *file = tmpfile();
+    const int kept = dup(STDERR_FILENO);
+    REQUIRE(file != NULL && kept >= 0 && dup2(fileno(file), STDERR_FILENO) >= 0);
+    troupe_log_to_stderr(&record, NULL);
+    REQUIRE(dup2(kept, STDERR_FILENO) >= 0);
+    CHECK(pread(fileno(file), line, sizeof(line) - 1, 0) > 0 && strstr(line, "look.here") != NULL);
+    (void)close(kept);
+    (void)fclose(file);
+    troupe_sim_destroy(&scene.sim);
+}
+
+static void the_wall_clock_follows_virtual_time(void)
+{
+    create((troupe_sim_options_t){.nodes = 1});
+    const uint64_t before_ms = troupe_wall_ms();
+    troupe_sim_sleep(scene.sim, 3600000);
+    CHECK_EQ_U64((troupe_wall_ms() - before_ms + 500) / 1000, 3600);
+    troupe_sim_destroy(&scene.sim);
+}
+
 static const check_case_t cases[] = {
 #ifdef TRP_TSAN
     CHECK_CASE(switches_leave_no_frames_in_thread_sanitizer),
@@ -543,6 +570,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(names_need_the_name_service),
     CHECK_CASE(files_outlive_a_restart),
     CHECK_CASE(the_seed_decides_the_run),
+    CHECK_CASE(the_log_reaches_standard_error),
+    CHECK_CASE(the_wall_clock_follows_virtual_time),
     CHECK_CASE(misuse_is_refused),
     CHECK_CASE(a_plan_is_played_and_leaves_no_fault_behind),
     CHECK_CASE(a_drawn_plan_shrinks_to_the_fault_that_matters),

@@ -284,6 +284,11 @@ void trp_timers_cancel_all(trp_dispatcher_t *d, troupe_actor_t *cell)
     cell->flags &= ~(uint32_t)TRP_CELL_IDLE_TIMER;
 }
 
+uint64_t troupe_wall_ms(void)
+{
+    return trp_clock_wall_ms();
+}
+
 /* ---- receive timeout ------------------------------------------------------------------------- */
 
 static void idle_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)

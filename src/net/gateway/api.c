@@ -70,9 +70,6 @@ troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t
     }
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
-    if (self == NULL || ret_listener == NULL) {
-        return TROUPE_EINVAL;
-    }
     troupe_err_t err = listen_prepare(self->dispatcher->runtime, options, &args, &spawn);
     return err == TROUPE_OK
                ? troupe_spawn(self, &trp_gateway_listener_behavior, &spawn, ret_listener)
@@ -86,7 +83,7 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
     TRP_DEFER_CANCEL();
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
-    if (!trp_node_is_usable(node) || ret_listener == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -382,9 +379,6 @@ troupe_err_t troupe_connect(troupe_actor_t *self, const troupe_connect_options_t
     }
     trp_connector_args_t args;
     troupe_spawn_options_t spawn;
-    if (self == NULL || ret_connector == NULL) {
-        return TROUPE_EINVAL;
-    }
     troupe_err_t err = connect_prepare(self->dispatcher->runtime, options, &args, &spawn);
     return err == TROUPE_OK ? troupe_spawn(self, &trp_connector_behavior, &spawn, ret_connector)
                             : err;
@@ -395,7 +389,7 @@ troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_optio
 {
     trp_connector_args_t args;
     troupe_spawn_options_t spawn;
-    if (!trp_node_is_usable(node) || ret_connector == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);

@@ -372,8 +372,7 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
                                   troupe_ref_t *ret_listener)
 {
     options = TRP_SIZED_READ(options);
-    if (!trp_node_is_usable(node) || options == NULL || ret_listener == NULL ||
-        !options_are_good(options)) {
+    if (!trp_node_is_usable(node) || options == NULL || !options_are_good(options)) {
         return TROUPE_EINVAL;
     }
     size_t size_max = options->listener.session.framing.frame_size_max;

@@ -339,7 +339,7 @@ troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
 {
     troupe_serve_options_t own;
     trp_rpc_t *rpc = trp_rpc_of(node);
-    if (!trp_node_is_usable(node) || ret_ref == NULL || !servant_is_good(servant) ||
+    if (!trp_node_is_usable(node) || !servant_is_good(servant) ||
         !options_take(TRP_SIZED_READ_OPTIONAL(options), &own)) {
         return TROUPE_EINVAL;
     }
@@ -365,6 +365,8 @@ troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
         (void)pthread_mutex_lock(&rpc->mutex);
         served->ref = ref;
         (void)pthread_mutex_unlock(&rpc->mutex);
+    }
+    if (err == TROUPE_OK && ret_ref != NULL) {
         *ret_ref = ref;
     }
     return err;

@@ -1,0 +1,55 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A hub and the other listeners in a program on troupe_main. */
+
+#include <dirent.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include <troupe/troupe.h>
+
+#include "support/check.h"
+
+static size_t count_descriptors(void)
+{
+    size_t len = 0;
+    DIR *folder = opendir("/proc/self/fd");
+    REQUIRE(folder != NULL);
+    while (readdir(folder) != NULL) {
+        len++;
+    }
+    (void)closedir(folder);
+    return len;
+}
+
+/* Like most programs, it has no use for the references of its listeners. */
+static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config TRP_UNUSED,
+                          void *user TRP_UNUSED)
+{
+    const troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
+    troupe_endpoint_options_t endpoint = TROUPE_ENDPOINT_OPTIONS_INIT;
+    troupe_hub_t *hub = NULL;
+    endpoint.listener.address = "127.0.0.1:0";
+    CHECK_OK(troupe_hub_open(node, &options, &hub));
+    CHECK_OK(troupe_hub_listen(hub, &endpoint.listener, NULL));
+    CHECK_OK(troupe_endpoint_open(node, &endpoint, NULL));
+    return kill(getpid(), SIGTERM) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+}
+
+static void a_hub_does_not_keep_its_stopped_node(void)
+{
+    char name[] = "program";
+    char quiet[] = "--log.level=error";
+    char no_socket[] = "--admin.socket=none";
+    char *arguments[] = {name, quiet, no_socket, NULL};
+    const size_t before = count_descriptors();
+    CHECK(troupe_main(3, arguments, setup, NULL) == 0);
+    CHECK_EQ_U64(count_descriptors(), before);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_hub_does_not_keep_its_stopped_node),
+};
+
+CHECK_MAIN("unit.hub.program", cases)
