@@ -66,6 +66,13 @@ static void compare_rollback(const trp_comparison_t *comparison, trp_rollback_t 
     }
 }
 
+static void compare_order(const trp_comparison_t *comparison, trp_order_t order)
+{
+    if (comparison->on_order != NULL) {
+        comparison->on_order(comparison->context, order);
+    }
+}
+
 /* Compares two limits in the unit `what`. 0 means unlimited. */
 static void compare_limit(trp_comparison_t *comparison, const compare_place_t *place,
                           const char *what, uint32_t before, uint32_t after)
@@ -88,6 +95,7 @@ static void compare_limit(trp_comparison_t *comparison, const compare_place_t *p
                        before);
     }
     compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
+    compare_order(comparison, TRP_ORDER_VALUE);
 }
 
 /* Reports a new item whose number was reserved. */
@@ -214,6 +222,7 @@ static void compare_type(trp_comparison_t *comparison, const compare_place_t *pl
             is);
         if (widens) {
             compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
+            compare_order(comparison, TRP_ORDER_VALUE);
         }
         return;
     }
@@ -241,6 +250,7 @@ static void compare_only(trp_comparison_t *comparison, const compare_place_t *pl
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
                        is_new ? "is new; old peers pass it over"
                               : "is gone; its number should be reserved");
+        compare_order(comparison, is_new ? TRP_ORDER_FIELD : TRP_ORDER_RETIRE);
     }
 }
 
@@ -268,6 +278,9 @@ static void compare_form(trp_comparison_t *comparison, const compare_place_t *pl
                        is_needed            ? "needed"
                        : after->has_default ? "a value with a default"
                                             : "optional");
+        if (is_needed) {
+            compare_order(comparison, TRP_ORDER_PREPARE);
+        }
     }
     if (before->form >= TROUPE_FORM_LIST) {
         compare_limit(comparison, place, "elements", before->len_max, after->len_max);
@@ -280,6 +293,7 @@ static void compare_name(trp_comparison_t *comparison, const compare_place_t *pl
     if (strcmp(before, place->name) != 0) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
                        "was called %s; JSON of old peers is not understood", before);
+        compare_order(comparison, TRP_ORDER_JSON);
     }
 }
 
@@ -345,12 +359,14 @@ static void compare_choice(trp_comparison_t *comparison, const troupe_layout_enu
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
                        "is new; old peers read it as none");
         compare_rollback(comparison, TRP_ROLLBACK_CHOICE);
+        compare_order(comparison, TRP_ORDER_VALUE);
     } else if (is == NULL) {
         compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
                        "is gone, and old peers send it");
     } else if (strcmp(was->name, is->name) != 0) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
                        "was called %s; JSON of old peers is not understood", was->name);
+        compare_order(comparison, TRP_ORDER_JSON);
     }
 }
 
@@ -404,6 +420,7 @@ static void compare_errors(trp_comparison_t *comparison, const compare_place_t *
         } else {
             compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
                            "raises %s; old callers see a failure without its data", error->name);
+            compare_order(comparison, TRP_ORDER_VALUE);
         }
     }
     for (uint32_t i = 0; i < before->error_len; i++) {
@@ -439,6 +456,9 @@ static void compare_method(trp_comparison_t *comparison, const compare_place_t *
     if (strcmp(was, is) != 0) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
                        "needed the permission %s, and needs %s", was, is);
+        if (after->permission != NULL) {
+            compare_order(comparison, TRP_ORDER_PREPARE);
+        }
     }
     compare_body(comparison, place, "request", before->request, after->request);
     compare_body(comparison, place, "reply", before->reply, after->reply);
@@ -462,6 +482,7 @@ static void compare_services(trp_comparison_t *comparison, const troupe_service_
         } else if (has_new) {
             compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
                            "is new; old servants don't know it");
+            compare_order(comparison, TRP_ORDER_CALL);
             compare_reserved(comparison, &place, before->reserved, before->reserved_len);
         } else {
             compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
@@ -517,6 +538,7 @@ static void compare_all_services(trp_comparison_t *comparison, const troupe_cont
         compare_place_t place = {after->services[i]->name, NULL, 0, NULL};
         if (compare_find_service(before, place.owner) == NULL) {
             compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
+            compare_order(comparison, TRP_ORDER_CALL);
         }
     }
 }
@@ -533,6 +555,7 @@ static void compare_all_messages(trp_comparison_t *comparison, const troupe_cont
         } else {
             compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
                            "is gone; where old peers send it by itself nobody reads it");
+            compare_order(comparison, TRP_ORDER_RETIRE);
         }
     }
     for (uint32_t i = 0; i < after->message_len; i++) {
@@ -540,6 +563,7 @@ static void compare_all_messages(trp_comparison_t *comparison, const troupe_cont
         if (compare_find_message(before, place.owner) == NULL) {
             compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
             compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
+            compare_order(comparison, TRP_ORDER_VALUE);
         }
     }
 }

@@ -27,10 +27,22 @@ typedef enum trp_rollback {
     TRP_ROLLBACK_LEN,
 } trp_rollback_t;
 
+/* What must come first, so that a compatible change fails no call and loses no data in a deploy. */
+typedef enum trp_order {
+    TRP_ORDER_PREPARE, /* Callers must bring a field or a permission before the deploy. */
+    TRP_ORDER_RETIRE,  /* Old programs must stop relying on what is gone. */
+    TRP_ORDER_CALL,    /* Servants must have a method before it is called. */
+    TRP_ORDER_VALUE,   /* Readers must know a value before it is sent. */
+    TRP_ORDER_FIELD,   /* Programs must know a field, or they drop it. */
+    TRP_ORDER_JSON,    /* A name has changed, and no order helps the users of JSON. */
+    TRP_ORDER_LEN,
+} trp_order_t;
+
 typedef struct trp_comparison {
     troupe_change_fn on_change; /* May be NULL. */
     /* Follows `on_change` for such a change. May be NULL. */
     void (*on_rollback)(void *context, trp_rollback_t rollback);
+    void (*on_order)(void *context, trp_order_t order); /* The same. */
     /* Whether a message of the old contract occurs within such an element. May be NULL. */
     bool (*lacks_id)(void *context, const troupe_layout_t *layout);
     void *context;

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "contract/error_path.h"
 #include "contract/float_text.h"
+#include "contract/pack.h"
 #include "contract/value.h"
 
 /* Limits of the short form. */
@@ -252,7 +253,7 @@ troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *
         trp_problem_clear(problem);
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = troupe_layout_check(layout, message, problem);
+    troupe_err_t err = trp_pack_answer(layout, message, NULL, 0, &(size_t){0}, problem);
     if (err != TROUPE_OK) {
         return err;
     }

@@ -6,6 +6,8 @@
  *
  * Functions take the cursor and return the new one, or NULL for an invalid message. */
 
+#include "contract/pack.h"
+
 #include <troupe/contract.h>
 #include <troupe/ref.h>
 
@@ -18,6 +20,7 @@
 typedef struct packer {
     trp_msgpack_writer_t writer;
     uint32_t depth;
+    bool allows_none;
     troupe_problem_t *problem;
 } packer_t;
 
@@ -115,7 +118,8 @@ static uint8_t *pack_enum(packer_t *packer, uint8_t *at, const troupe_layout_typ
                           const char *from)
 {
     uint32_t number = trp_value_u32(from);
-    if (TRP_UNLIKELY(trp_enum_find(type->choices, number) == NULL)) {
+    if (TRP_UNLIKELY(trp_enum_find(type->choices, number) == NULL) &&
+        (number != 0 || !packer->allows_none)) {
         (void)trp_problem_set(packer->problem, "%" PRIu32 " is no %s", number, type->choices->name);
         return NULL;
     }
@@ -263,30 +267,47 @@ static const pack_fn pack_values[TROUPE_VALUE_MESSAGE + 1] = {
     [TROUPE_VALUE_ENUM] = pack_enum,   [TROUPE_VALUE_MESSAGE] = pack_nested,
 };
 
-troupe_err_t troupe_layout_pack(const troupe_layout_t *layout, const void *message, void *out,
-                                size_t capacity, size_t *ret_size, troupe_problem_t *problem)
+/* `packer` has its problem and `allows_none`. */
+static TRP_ALWAYS_INLINE troupe_err_t pack_whole(packer_t *packer, const troupe_layout_t *layout,
+                                                 const void *message, void *out, size_t capacity,
+                                                 size_t *ret_size)
 {
+    troupe_problem_t *problem = packer->problem;
     trp_problem_clear(problem);
     if (layout == NULL || message == NULL || (out == NULL && capacity > 0) || ret_size == NULL) {
         return TROUPE_EINVAL;
     }
-    packer_t packer;
-    uint8_t *from = capacity > 0 ? out : packer.writer.spare;
-    packer.writer.end = from + capacity;
-    packer.writer.over = 0;
-    packer.depth = 0;
-    packer.problem = problem;
-    const uint8_t *at = pack_message(&packer, from, layout, message);
+    uint8_t *from = capacity > 0 ? out : packer->writer.spare;
+    packer->writer.end = from + capacity;
+    packer->writer.over = 0;
+    packer->depth = 0;
+    const uint8_t *at = pack_message(packer, from, layout, message);
     if (TRP_UNLIKELY(at == NULL)) {
         trp_problem_end(problem);
         return TROUPE_EBODY;
     }
-    size_t size = (size_t)(at - from) + packer.writer.over;
+    size_t size = (size_t)(at - from) + packer->writer.over;
     if (!trp_layout_check_size(layout, size, problem)) {
         return TROUPE_ETOOBIG;
     }
     *ret_size = size;
     return TROUPE_OK;
+}
+
+troupe_err_t troupe_layout_pack(const troupe_layout_t *layout, const void *message, void *out,
+                                size_t capacity, size_t *ret_size, troupe_problem_t *problem)
+{
+    packer_t packer;
+    packer.allows_none = false;
+    packer.problem = problem;
+    return pack_whole(&packer, layout, message, out, capacity, ret_size);
+}
+
+troupe_err_t trp_pack_answer(const troupe_layout_t *layout, const void *message, void *out,
+                             size_t capacity, size_t *ret_size, troupe_problem_t *problem)
+{
+    packer_t packer = {.allows_none = true, .problem = problem};
+    return pack_whole(&packer, layout, message, out, capacity, ret_size);
 }
 
 troupe_err_t troupe_layout_check(const troupe_layout_t *layout, const void *message,

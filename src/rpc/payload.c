@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/text.h"
 #include "contract/flat_copy.h"
+#include "contract/pack.h"
 #include "rpc/frame.h"
 
 /* The head holds the struct's address at the time when its pointers were valid. */
@@ -58,6 +59,10 @@ TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_
     troupe_err_t err =
         troupe_layout_pack(payload->layout, payload->message, buffer->frame + buffer->size,
                            buffer->capacity - buffer->size, &size, payload->problem);
+    if (TRP_UNLIKELY(err == TROUPE_EBODY) && payload->is_answer) {
+        err = trp_pack_answer(payload->layout, payload->message, buffer->frame + buffer->size,
+                              buffer->capacity - buffer->size, &size, payload->problem);
+    }
     if (err == TROUPE_OK && size > TROUPE_BULK_SIZE_MAX - buffer->size) {
         if (payload->problem != NULL) {
             trp_text_format(payload->problem->text, sizeof(payload->problem->text),

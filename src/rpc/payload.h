@@ -33,6 +33,7 @@ typedef struct trp_payload {
     const void *message;
     bool is_object;            /* In: an object is allowed. Out: an object was written. */
     troupe_problem_t *problem; /* Receives the reason for an error; may be NULL. */
+    bool is_answer;            /* See trp_pack_answer. */
 } trp_payload_t;
 
 /* The frame that a payload is appended to. */

@@ -156,6 +156,28 @@ run 1 "$T" check old.troupe new.troupe
 has OUT "can be rolled over: no, because"
 has OUT "a.b, field 1 c"
 has OUT "what else changed breaks nothing:"
+printf 'contract a;\nenum e { 1 x; }\nmessage b { 1 c: u8 = 1; 2 t: text(8); 3 o: u8?; 9 e: e; }\nerror 1 f {}\n%s\n' \
+    'service s { 1 m(b); }' >base.troupe
+while IFS='|' read -r edit verdict step place; do
+    sed "$edit" base.troupe >next.troupe
+    run 0 "$T" check base.troupe next.troupe
+    has OUT "can be rolled over: yes, $verdict"
+    sed -n '/^order of deploys:/,/^can be rolled back/p' out >order
+    run 0 grep -F "$step" order
+    run 0 grep -Fx "        $place" order
+done <<'EOF'
+s/1 m(b);/& 2 n();/|in the order below:|and then call them|a.s, method 2 n
+$a service z { 1 m(); }|in the order below:|and then call them|a.z
+s/1 x;/& 2 y;/|in the order below:|then send or store the new values|a.e, value 2 y
+s/text(8)/text(9)/|in the order below:|then send or store the new values|a.b, field 2 t
+s/c: u8/c: u16/|in the order below:|then send or store the new values|a.b, field 1 c
+s/m(b)/& raises f/|in the order below:|then send or store the new values|a.s, method 1 m
+s/m(b)/& permit "p"/|in the order below:|give every caller these permissions|a.s, method 1 m
+s/ = 1//|in the order below:|put these fields into all|a.b, field 1 c
+s/3 o: u8?;/& 4 p: u8?;/|these changes break nothing:|an old program drops them|a.b, field 4 p
+s/3 o: u8?;//|these changes break nothing:|do without these|a.b, field 3 o
+s/2 t:/2 u:/|in the order below, unless JSON|keep the old name|a.b, field 2 u
+EOF
 run 3 "$T" check old.troupe b.troupe
 run 1 "$T" check <(cat old.troupe) new.troupe
 printf 'contract a revision 2;\nmessage b { 1 c: u16; }\n' >old.troupe

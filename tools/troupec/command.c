@@ -135,6 +135,7 @@ typedef struct command_changes {
     trc_out_t breaking;
     trc_out_t compatible;
     trc_out_t rollback[TRP_ROLLBACK_LEN];
+    trc_out_t order[TRP_ORDER_LEN];
     char place[TROUPE_PROBLEM_SIZE]; /* The last change is there. */
 } command_changes_t;
 
@@ -153,10 +154,51 @@ static void command_add_rollback(void *context, trp_rollback_t rollback)
     trc_out_format(&changes->rollback[rollback], "        %s\n", changes->place);
 }
 
+static void command_add_order(void *context, trp_order_t order)
+{
+    command_changes_t *changes = context;
+    trc_out_format(&changes->order[order], "        %s\n", changes->place);
+}
+
 static bool command_lacks_id(void *context, const troupe_layout_t *layout)
 {
     command_changes_t *changes = context;
     return trp_map_find(&changes->uses.seen, (uintptr_t)layout + 1) != NULL;
+}
+
+/* Whether a call can fail if the deploy ignores the order. A field that is dropped fails no call. */
+static bool command_needs_order(const command_changes_t *changes)
+{
+    return changes->order[TRP_ORDER_PREPARE].buf.size > 0 ||
+           changes->order[TRP_ORDER_CALL].buf.size > 0 ||
+           changes->order[TRP_ORDER_VALUE].buf.size > 0;
+}
+
+static void command_tell_order(const command_changes_t *changes)
+{
+    static const char *const steps[TRP_ORDER_LEN] = {
+        [TRP_ORDER_PREPARE] = "before the deploy, give every caller these permissions, and put "
+                              "these fields into all\n"
+                              "    JSON and stored data",
+        [TRP_ORDER_RETIRE] = "before the deploy, make the old programs do without these",
+        [TRP_ORDER_CALL] = "first deploy every node that serves these, and then call them",
+        [TRP_ORDER_VALUE] =
+            "first deploy every program that reads these, and then send or store the new values",
+        [TRP_ORDER_FIELD] =
+            "first deploy every program that reads or passes on these fields, and then set them;\n"
+            "    an old program drops them",
+        [TRP_ORDER_JSON] =
+            "no order helps a client that uses these names in JSON, as a browser does; for such\n"
+            "    clients, keep the old name, and add the new one with a new number",
+    };
+    const char *title = "order of deploys:\n";
+    for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
+        const trp_buf_t *places = &changes->order[i].buf;
+        if (places->size > 0) {
+            (void)printf("%s    %s:\n%.*s", title, steps[i], (int)places->size, places->data);
+            title = "";
+        }
+    }
 }
 
 /* A contract does not say which messages are stored, so each limit has its condition. */
@@ -202,6 +244,10 @@ static void command_tell_changes(const command_changes_t *changes)
     if (breaking->size > 0) {
         (void)printf("can be rolled over: no, because\n%.*s", (int)breaking->size, breaking->data);
         (void)printf("%s", compatible->size > 0 ? "what else changed breaks nothing:\n" : "");
+    } else if (changes->order[TRP_ORDER_JSON].buf.size > 0) {
+        (void)puts("can be rolled over: yes, in the order below, unless JSON has the old names:");
+    } else if (command_needs_order(changes)) {
+        (void)puts("can be rolled over: yes, in the order below:");
     } else {
         (void)printf("can be rolled over: yes%s\n",
                      compatible->size > 0 ? ", these changes break nothing:" : ", nothing changed");
@@ -210,6 +256,7 @@ static void command_tell_changes(const command_changes_t *changes)
         (void)fwrite(compatible->data, 1, compatible->size, stdout);
     }
     if (compatible->size > 0 && breaking->size == 0) {
+        command_tell_order(changes);
         command_tell_rollback(changes);
     }
 }
@@ -224,8 +271,12 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
         trc_out_init(&changes.rollback[i]);
     }
+    for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
+        trc_out_init(&changes.order[i]);
+    }
     trp_comparison_t comparison = {.on_change = command_add_change,
                                    .on_rollback = command_add_rollback,
+                                   .on_order = command_add_order,
                                    .lacks_id = command_lacks_id,
                                    .context = &changes};
     troupe_err_t err =
@@ -243,6 +294,9 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
     trc_out_fini(&changes.compatible);
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
         trc_out_fini(&changes.rollback[i]);
+    }
+    for (size_t i = 0; i < TRP_ORDER_LEN; i++) {
+        trc_out_fini(&changes.order[i]);
     }
     return change == TROUPE_CHANGE_BREAKING ? TRC_EXIT_NO : TRC_EXIT_OK;
 }

@@ -387,7 +387,7 @@ static troupe_err_t rpc_request_write_headers(const trp_rpc_request_t *outgoing,
 /* Appends the message, moving to an allocated block if the inline buffer is too small. */
 static troupe_err_t rpc_request_write_body(trp_rpc_request_t *outgoing, const void *message)
 {
-    trp_payload_t payload = {outgoing->method->request, message, outgoing->is_local, NULL};
+    trp_payload_t payload = {outgoing->method->request, message, outgoing->is_local, NULL, false};
     trp_payload_buffer_t buffer = {outgoing->data, outgoing->size, TRP_RPC_REQUEST_INLINE_SIZE};
     if (payload.layout == NULL) {
         return TROUPE_OK;

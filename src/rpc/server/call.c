@@ -138,7 +138,7 @@ troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
     };
     size_t headers_end = TRP_ANSWER_SIZE + call->out.size;
     trp_payload_t payload = {reply->layout, reply->message, call->is_local && reply->layout != NULL,
-                             &shard->problem};
+                             &shard->problem, true};
     trp_buf_clear(&shard->out);
     troupe_err_t err = reply->layout != NULL
                            ? answer_write_body(&shard->out, headers_end, &payload)

@@ -211,7 +211,7 @@ troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply)
     struct trp_reply_stream_out *stream = due->stream;
     trp_rpc_buffer_t *items = &stream->items;
     trp_payload_t payload = {due->call.method->reply, reply, due->call.is_local,
-                             &trp_rpc_shard_of(due->call.self->dispatcher)->problem};
+                             &trp_rpc_shard_of(due->call.self->dispatcher)->problem, true};
     size_t end = 0;
     if (stream->has_ended) {
         return TROUPE_EBUSY;

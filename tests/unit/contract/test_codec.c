@@ -264,6 +264,18 @@ static void nothing_leaves_that_would_be_refused(void)
     check_refused(&animal, "children[0].tags[1]: 5 bytes, at most 4");
 }
 
+/* An old program reads a new value of an enum as 0. */
+static void an_unknown_choice_has_a_form_in_json(void)
+{
+    zoo_animal_t animal = zoo_animal_full();
+    char json[4096] = "";
+    size_t size = 0;
+    animal.color = (zoo_color_t)0;
+    CHECK_OK(
+        troupe_layout_pack_json(&zoo_animal_layout, &animal, json, sizeof(json) - 1, &size, NULL));
+    CHECK(strstr(json, "\"color\":\"?0\"") != NULL);
+}
+
 static void levels_are_bounded(void)
 {
     zoo_animal_t line[TROUPE_LAYOUT_DEPTH_MAX + 1];
@@ -334,6 +346,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(memory_is_bounded),
     CHECK_CASE(lack_of_memory_is_an_error),
     CHECK_CASE(nothing_leaves_that_would_be_refused),
+    CHECK_CASE(an_unknown_choice_has_a_form_in_json),
     CHECK_CASE(levels_are_bounded),
     CHECK_CASE(a_whole_message_has_a_limit),
     CHECK_CASE(misuse_is_an_error),
