@@ -4,6 +4,7 @@
 /* The actors of the README, the tutorial and the C++ guides in the test kit. test_header.sh extracts them. */
 
 #include <numeric>
+#include <troupe/hub_kit.h>
 #include <troupe/troupe.hpp>
 
 #include "expect.hpp"
@@ -430,6 +431,161 @@ void c_can_register_the_struct_later(troupe::node &here, troupe::node &there)
     EXPECT(there.ask(basket, tea, 30s).all.size() == 2);
 }
 
+/* Gives the outcome of each call, and lets a test have several in flight. */
+struct Caller {
+    using protocol = troupe::takes<string(string)>;
+    troupe::proxy<taxi::rides> rides;
+    troupe::proxy<taxi::drivers> drivers;
+
+    task<string> on(context &self, string key)
+    {
+        auto cancel = self.call(rides[key], taxi::rides::cancel{});
+        co_await self.sleep(troupe::duration(key.size() - 1));
+        auto accept = self.call(drivers[key], taxi::drivers::accept{});
+        const bool is_cancelled = (co_await cancel).is_cancelled;
+        try {
+            co_await accept;
+        } catch (const troupe::raised<taxi::too_late> &) {
+            co_return is_cancelled ? "cancelled" : "neither";
+        }
+        co_return "accepted";
+    }
+};
+
+void two_durable_services_call_each_other(troupe_sim_t *sim, troupe::node &here,
+                                          troupe::node &there)
+{
+    const auto rides = here.connect<taxi::rides>();
+    const auto drivers = here.connect<taxi::drivers>();
+    here.serve<Ride>(drivers);
+    there.serve<Driver>(there.connect<taxi::rides>());
+    troupe_sim_sleep(sim, 10000);
+    const auto caller = here.spawn<Caller>(rides, drivers);
+    for (string key = "7"; key.size() < 6; key += '7') {
+        EXPECT(here.ask(caller, key, 1s) == "cancelled");
+    }
+    drivers["8"].call(taxi::drivers::accept{});
+    EXPECT_ERROR(TROUPE_ERAISED, rides["8"].call(taxi::rides::cancel{}));
+}
+
+/* Answers each `ask` after a second, as its text says. */
+struct Echo {
+    using service = relay::echo;
+    troupe::ref<> last{};
+
+    troupe::later on(context &self, service::ask call)
+    {
+        if (call.request.text == "throw") {
+            throw troupe::refusal(TROUPE_EREFUSED);
+        }
+        last = self.sender();
+        self.sleep(1s).then([&self, caller = last, word = call.request](troupe::result<void>) {
+            if (word.text == "raise") {
+                self.fail(caller, troupe::raised(relay::hoarse{"ahem"}));
+            } else if (word.text == "fail") {
+                self.fail(caller, TROUPE_EBUSY, "not now");
+            } else if (word.text == "type") {
+                EXPECT_ERROR(TROUPE_ETYPE, self.reply(caller, stock::item{}));
+            } else if (word.text == "empty") {
+                EXPECT_ERROR(TROUPE_ETYPE, self.reply(caller));
+            } else if (word.text == "long") {
+                EXPECT_ERROR(TROUPE_EBODY, self.reply(caller, relay::word{"far too long"}));
+            } else if (word.text != "never") {
+                self.reply(caller, word);
+                self.fail(caller, TROUPE_EFAILED); /* The call has ended. */
+            }
+        });
+        return {};
+    }
+    troupe::later on(context &self, service::flush call)
+    {
+        self.reply(last, call.request);
+        self.reply(self.sender());
+        return {};
+    }
+    troupe::later on(context &self, service::tell)
+    {
+        self.reply(self.sender());
+        return {};
+    }
+    void on(context &, service::guarded) {}
+    relay::note on(context &, service::hum) { return {relay::pitch::none}; }
+};
+
+void a_method_answers_later(troupe::node &here, troupe::node &there)
+{
+    there.serve<Echo>(troupe::permit(
+        [](auto who, auto permission) { return who == "ann" && permission == "shout"; }));
+    const auto echo = here.connect<relay::echo>();
+    const auto ask = [&](const char *text) { return echo.call(relay::echo::ask{{text}}).text; };
+    echo.wait(10s);
+    echo.send(relay::echo::tell{});
+    EXPECT(ask("hello") == "hello");
+    EXPECT(error_of([&] { ask("fail"); }) == "not now");
+    EXPECT_ERROR(TROUPE_ERAISED, ask("raise"));
+    EXPECT_ERROR(TROUPE_EREFUSED, ask("throw"));
+    EXPECT_ERROR(TROUPE_ETYPE, ask("type"));
+    EXPECT_ERROR(TROUPE_ETYPE, ask("empty"));
+    EXPECT_ERROR(TROUPE_EBODY, ask("long"));
+    EXPECT_ERROR(TROUPE_ETIMEOUT, ask("never"));
+    echo.call(relay::echo::flush{{"late"}});
+    EXPECT_ERROR(TROUPE_EPERM, echo.call(relay::echo::guarded{}));
+    troupe_proxy_options_t ann = TROUPE_PROXY_OPTIONS_INIT;
+    ann.principal = "ann";
+    here.connect<relay::echo>(ann).call(relay::echo::guarded{});
+}
+
+/* An old program has read a new value as none. */
+void only_an_answer_may_have_an_unknown_value(troupe::node &node)
+{
+    const auto echo = node.connect<relay::echo>();
+    EXPECT(echo.call(relay::echo::hum{{relay::pitch::low}}).pitch == relay::pitch::none);
+    EXPECT_ERROR(TROUPE_EBODY, echo.call(relay::echo::hum{{relay::pitch::none}}));
+}
+
+void lambdas_with_captures_decide_who_may_call()
+{
+    troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
+    options.has_store = true;
+    troupe_sim_t *sim = nullptr;
+    const auto secret = std::make_shared<string>("open");
+    troupe::check(troupe_sim_create(&options, &sim));
+    troupe::check(troupe_sim_start_all(sim));
+    {
+        troupe::node node(troupe_sim_node(sim, 0));
+        const auto take = [&](const char *user) {
+            troupe_proxy_options_t as = TROUPE_PROXY_OPTIONS_INIT;
+            as.principal = user;
+            return node.connect<stock::shelves>(as)["ann"]
+                .call(stock::shelves::take{{"tea"}})
+                .count;
+        };
+        serve_own_shelves(node, "the manager of all shelves");
+        EXPECT(take("ann") == 1 && take("the manager of all shelves") == 2);
+        EXPECT_ERROR(TROUPE_EPERM, take("bob"));
+
+        const troupe::hub hub(node, [secret](std::string_view token) {
+            return token == *secret ? std::optional(troupe::user{"ann"}) : std::nullopt;
+        });
+        troupe_hub_probe_t *client = nullptr;
+        troupe_hub_heard_t heard;
+        troupe::check(troupe_hub_probe_open(hub.raw(), nullptr, &client));
+        const auto log_in = [&](const char *text) {
+            troupe::check(troupe_hub_probe_send(client, text));
+            troupe::check(troupe_hub_probe_next(client, 1000, &heard));
+            return string(heard.text);
+        };
+        EXPECT(log_in("auth:shut") == "auth:failed" && log_in("auth:open") == "auth:success");
+        troupe_hub_probe_close(&client);
+
+        const auto before = troupe::wall_time();
+        troupe_sim_sleep(sim, 60000);
+        EXPECT(std::chrono::round<std::chrono::seconds>(troupe::wall_time() - before) == 60s);
+    }
+    troupe_sim_destroy(&sim);
+    EXPECT(secret.use_count() == 1);
+}
+
 } // namespace
 
 /* The second simulation has nodes with the same uids, but with other type numbers. */
@@ -461,8 +617,13 @@ int main()
             }
             the_outbox_feeds_consumers(sim, here, there, notes);
             an_entity_with_options_stores_only_good_states(here, there);
+            two_durable_services_call_each_other(sim, here, there);
+            a_method_answers_later(here, there);
+            only_an_answer_may_have_an_unknown_value(here);
+            only_an_answer_may_have_an_unknown_value(there);
             jobs_and_carts_survive_a_crash(sim, here, there);
         }
         troupe_sim_destroy(&sim);
     }
+    lambdas_with_captures_decide_who_may_call();
 }

@@ -26,8 +26,8 @@ extract() {
 prepare() {
     local name
     # shellcheck disable=SC2094 # The argument names a mark.
-    extract stock.troupe >stock.troupe
-    run 0 "${TROUPEC:?}" --cpp --out . stock.troupe "$here"/*.troupe "$source"/tests/contracts/*.troupe
+    for name in stock.troupe taxi.troupe; do extract "$name" >"$name"; done
+    run 0 "${TROUPEC:?}" --cpp --out . stock.troupe taxi.troupe "$here"/*.troupe "$source"/tests/contracts/*.troupe
     run 0 cc -c "-I$source/include" ./*.troupe.c
     [ "$(extract first.cpp | wc -l)" -le 12 ] || fail "the first program has more than 12 lines"
     for name in shop.cpp counter.cpp worker.cpp guide.inc readme.inc; do

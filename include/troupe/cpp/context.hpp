@@ -18,9 +18,16 @@ template <class A, class... Args> class recipe;
 template <class A, class... Es> void expect_handlers(takes<Es...>);
 } // namespace detail::inline v0_4
 
-/* A handler returns this in place of its reply, and answers with context::reply or context::fail. */
+/* A handler returns this in place of its reply, keeps context::sender, and answers with context::reply or context::fail.
+ * A method can do so since 0.5. */
 struct later {
 };
+
+/* The wall clock of durable timers, which follows virtual time in the test kit. Any thread. Since 0.5. */
+inline std::chrono::system_clock::time_point wall_time()
+{
+    return std::chrono::system_clock::time_point(duration(troupe_wall_ms()));
+}
 
 class context : public detail::handler_context
 {
@@ -91,21 +98,42 @@ public:
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_entity_ask, to.raw());
     }
     /* These answer an earlier `sender()`. They do nothing if nobody waits for an answer. */
-    template <class M> TROUPE_ABI void reply(ref<> to, const M &message)
+    template <class M> [[gnu::abi_tag("v0_4", "later")]] void reply(ref<> to, const M &message)
     {
-        if (to) {
+        if (to.raw().node == detail::deferred_node) {
+            answer_call(to, message, false);
+        } else if (to) {
             core_.types.expect_reach<M>(to.raw());
             send(message, troupe_tell, to.raw());
         }
     }
-    template <detail::local M> TROUPE_ABI void reply(ref<> to, M &&message)
+    template <detail::local M> [[gnu::abi_tag("v0_4", "later")]] void reply(ref<> to, M &&message)
     {
         reply(to, moved(message));
     }
-    TROUPE_ABI void fail(ref<> asker, troupe_err_t err, const char *text = nullptr)
+    [[gnu::abi_tag("v0_4", "later")]] void fail(ref<> asker, troupe_err_t err,
+                                                const char *text = nullptr)
     {
-        if (troupe_ref_is_ask(asker.raw())) {
-            check(troupe_ask_refuse(raw(), asker.raw(), err, text));
+        if (asker.raw().node != detail::deferred_node) {
+            check(troupe_ref_is_ask(asker.raw()) ? troupe_ask_refuse(raw(), asker.raw(), err, text)
+                                                 : TROUPE_OK);
+        } else if (deferred_call(asker) != nullptr) {
+            core_.refuse({}, {asker.raw().id}, err == TROUPE_OK ? TROUPE_EFAILED : err, text);
+        }
+    }
+    /* These two answer a method: one that has no reply, and with an error that it declares. Since 0.5. */
+    TROUPE_ABI void reply(ref<> caller)
+    {
+        if (caller.raw().node == detail::deferred_node) {
+            answer_call(caller, nullptr, false);
+        }
+    }
+    template <class E> TROUPE_ABI void fail(ref<> caller, const raised<E> &declared)
+    {
+        if (caller.raw().node == detail::deferred_node) {
+            answer_call(caller, declared.data, true);
+        } else {
+            fail(caller, TROUPE_EFAILED, declared.what());
         }
     }
 

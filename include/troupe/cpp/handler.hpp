@@ -49,10 +49,14 @@ public:
 
     /* ---- the message, call or entry being handled, also after a co_await ---- */
 
-    ref<> sender() const
+    [[gnu::abi_tag("later")]] ref<> sender() const
     {
         if (core_.handler) {
             return ref<>(core_.asker);
+        }
+        if (core_.call != nullptr && core_.due.id != 0 &&
+            core_.calls->due(raw(), core_.due) == core_.call) {
+            return ref<>(troupe_ref_t{deferred_node, core_.due.id});
         }
         return core_.entry != nullptr ? ref<>() : ref<>(troupe_sender(raw()));
     }
@@ -173,6 +177,44 @@ protected:
         const bool is_new =
             chain.size() < chain_size_max && chain.find(' ' + type + ' ') == chain.npos;
         return is_new ? chain + type + ' ' : "";
+    }
+
+    /* The call that a `sender()` stands for, or null if it has ended. While it is open, `calls` is the larger table. */
+    troupe_call_t *deferred_call(ref<> asker) const
+    {
+        if (core_.calls == nullptr) {
+            detail::fail(TROUPE_EINVAL, "only the servant of a call can answer it");
+        }
+        return core_.calls->due(raw(), {asker.raw().id});
+    }
+    const answer_functions &answers() const
+    {
+        return static_cast<const answer_functions &>(*core_.calls);
+    }
+
+    /* An answer that breaks the contract also fails its call, which would otherwise wait for its deadline. */
+    template <class M> void answer_call(ref<> asker, const M &message, bool is_error)
+    {
+        troupe_call_t *call = deferred_call(asker);
+        troupe_err_t err = TROUPE_ETYPE;
+        if (call == nullptr) {
+            return;
+        }
+        const troupe_layout_t *reply = answers().method(call)->reply;
+        if constexpr (std::is_null_pointer_v<M>) {
+            err = reply == nullptr ? answers().reply(call, nullptr) : err;
+        } else if constexpr (generated<M>) {
+            if (is_error) {
+                err = answers().raise(call, message_of<M>::layout, to_c().view(message));
+            } else if (reply == message_of<M>::layout) {
+                err = answers().reply(call, to_c().view(message));
+            }
+        }
+        if (err != TROUPE_OK) {
+            const char *text = "the servant's answer does not fit its method";
+            core_.refuse({}, {asker.raw().id}, err, text);
+            detail::fail(err, text);
+        }
     }
 
     template <class R, class F> future<R> open(F begin)

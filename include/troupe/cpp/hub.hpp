@@ -56,6 +56,24 @@ public:
     /* A client without a token is anonymous. */
     hub(node &host, authenticator authenticate) : hub(host, with(authenticate)) {}
     hub(node &host, expiring_authenticator authenticate) : hub(host, with(authenticate)) {}
+    /* Either of these as a function object, such as a lambda with captures. It is kept until the node stops. */
+    template <class F>
+    requires(std::is_invocable_v<const F &, std::string_view> &&
+             !std::is_convertible_v<F, authenticator> &&
+             !std::is_convertible_v<F, expiring_authenticator>) hub(node &host, F authenticate)
+        : node_(host.raw())
+    {
+        detail::kept_function<F> kept(std::move(authenticate));
+        troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
+        options.context = kept.context;
+        options.authenticate = [](troupe_hub_request_t *request) noexcept {
+            return log_in(request, [&](std::string_view token) {
+                return detail::kept_function<F>::call(request->context, token);
+            });
+        };
+        host.keep_arguments(kept, troupe_ref_none());
+        check(troupe_hub_open(node_, &options, &raw_));
+    }
 
     troupe_hub_t *raw() const { return raw_; }
 
@@ -104,17 +122,23 @@ private:
         troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
         options.context = reinterpret_cast<void *>(authenticate);
         options.authenticate = [](troupe_hub_request_t *request) noexcept {
-            if (request->data.size == 0) {
-                return TROUPE_OK;
-            }
-            return detail::guard(troupe_actor_node(request->self), [&] {
-                const auto found = reinterpret_cast<decltype(authenticate)>(request->context)(
-                    {request->data.data, request->data.size});
-                check(found ? admit(request, *found)
-                            : troupe_hub_reject(request, "refused", troupe_hub_no_data()));
-            });
+            return log_in(request, reinterpret_cast<decltype(authenticate)>(request->context));
         };
         return options;
+    }
+
+    template <class F>
+    static troupe_err_t log_in(troupe_hub_request_t *request, F authenticate) noexcept
+    {
+        if (request->data.size == 0) {
+            return TROUPE_OK;
+        }
+        return detail::guard(troupe_actor_node(request->self), [&] {
+            const auto found =
+                authenticate(std::string_view(request->data.data, request->data.size));
+            check(found ? admit(request, *found)
+                        : troupe_hub_reject(request, "refused", troupe_hub_no_data()));
+        });
     }
 
     static troupe_err_t admit(troupe_hub_request_t *request, const user &found,

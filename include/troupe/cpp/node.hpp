@@ -20,6 +20,14 @@ struct setting {
     std::string_view value;
 };
 
+/* The first argument of node::serve. `function(principal, permission)` says whether a method with a permission may run.
+ * With a third parameter for the key, it is asked for every call. All are string views. It runs on any dispatcher, and
+ * must not block. Since 0.5. */
+template <class F> struct permit {
+    explicit permit(F given) : function(std::move(given)) {}
+    F function;
+};
+
 /* A node has a port and an inbox of its own, so a thread can send through it. */
 class node : port, inbox, detail::pinned
 {
@@ -157,6 +165,22 @@ public:
         keep_arguments(recipe, made);
         return ref<detail::protocol_t<A>>(made);
     }
+    template <class A, class F, class... Args>
+    [[gnu::abi_tag("v0_4", "permit_key")]] ref<detail::protocol_t<A>>
+    serve_with(troupe_serve_options_t options, permit<F> rights, Args... args)
+    {
+        using text = std::string_view;
+        detail::kept_function<F> kept(std::move(rights.function));
+        options.permit_context = kept.context;
+        if constexpr (std::is_invocable_v<const F &, text, text, text>) {
+            options.permit_key = detail::run_permit<F, troupe_text_t>;
+        } else {
+            options.permit = detail::run_permit<F>;
+        }
+        const auto made = serve_with<A>(options, std::move(args)...);
+        keep_arguments(kept, made.raw());
+        return made;
+    }
     template <class Service>
     TROUPE_ABI proxy<Service>
     connect(const troupe_proxy_options_t &options = TROUPE_PROXY_OPTIONS_INIT)
@@ -165,6 +189,8 @@ public:
     }
 
 private:
+    friend class hub;
+
     /* Nobody reads the inbox, so it discards the replies to tells, and never holds up their senders. */
     TROUPE_ABI node(const detail::shared_node &handle, bool is_owner)
         : port(handle), inbox(handle, {sizeof(troupe_inbox_options_t), nullptr, 1, 0}),

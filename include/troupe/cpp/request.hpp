@@ -50,6 +50,16 @@ struct call_functions {
     decltype(&troupe_call_as) as;
 };
 
+/* The table of a servant that can answer `later`. */
+struct answer_functions : call_functions {
+    decltype(&troupe_call_method) method;
+    decltype(&troupe_call_reply) reply;
+    decltype(&troupe_call_raise) raise;
+};
+
+/* The sender of a method that answers `later` has this node, and the deferred call as its id. */
+inline constexpr uint64_t deferred_node = UINT64_MAX;
+
 inline std::string topic_of(troupe_actor_t *self)
 {
     troupe_topic_t handle{};

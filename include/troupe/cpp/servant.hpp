@@ -85,6 +85,15 @@ void run_method(instance<A> &it, [[maybe_unused]] troupe_call_t *call,
             it.core().call = troupe_call_due(it.self.raw(), due);
         }
         it.begin(await_method(it, std::move(method), due), troupe_ref_none(), due);
+    } else if constexpr (answers<A, M, later>) {
+        if (method_of<M>::form != TROUPE_METHOD_ONEWAY) {
+            if (auto err = troupe_call_defer(call, &due)) {
+                fail_expected(err);
+            }
+            it.core().call = troupe_call_due(it.self.raw(), due);
+            it.core().due = due;
+        }
+        it.actor.on(it.self, std::move(method));
     } else if constexpr (answers<A, M, void>) {
         it.actor.on(it.self, std::move(method));
     } else if constexpr (answers<A, M, call_reply<M>>) {
@@ -92,15 +101,19 @@ void run_method(instance<A> &it, [[maybe_unused]] troupe_call_t *call,
     }
 }
 
+inline constexpr answer_functions servant_functions{{troupe_call_due, troupe_call_fail,
+                                                     troupe_call_header, troupe_call_principal,
+                                                     troupe_call_left_ms, troupe_call_as},
+                                                    troupe_call_method,
+                                                    troupe_call_reply,
+                                                    troupe_call_raise};
+
 template <class A, class M>
 troupe_err_t serve_method(troupe_actor_t *self, void *state, troupe_call_t *call,
                           const void *request) noexcept
 {
-    static constexpr call_functions functions{troupe_call_due,     troupe_call_fail,
-                                              troupe_call_header,  troupe_call_principal,
-                                              troupe_call_left_ms, troupe_call_as};
     actor_core &core = instance<A>::at(state).core();
-    core.calls = &functions;
+    core.calls = &servant_functions;
     core.call = call;
     troupe_due_t due{};
     auto thrown = attempt([&] {
@@ -126,6 +139,47 @@ template <class A, class... Ms> const troupe_method_fn *method_table(list<Ms...>
 {
     static constexpr troupe_method_fn functions[] = {serve_method<A, Ms>..., nullptr};
     return functions;
+}
+
+/* A function object that a C callback finds by its context. It is destroyed with its owner, an `arguments_owner`. */
+template <class F> struct kept_function {
+    scoped<arguments_id> owner;
+    void *context = nullptr;
+
+    explicit kept_function(F function)
+    {
+        const arguments_id id = arguments_id::add(std::make_shared<F>(std::move(function)));
+        owner = id;
+        context = reinterpret_cast<void *>(
+            static_cast<uintptr_t>(id.number)); // NOLINT(performance-no-int-to-ptr)
+    }
+    /* EAGAIN: the node stops, and the owner has ended first. */
+    template <class... Args> static auto call(void *context, Args... args)
+    {
+        if constexpr (is_bytes) {
+            return F()(args...);
+        } else {
+            const auto found =
+                arguments_id{&arguments_id::all(), reinterpret_cast<uintptr_t>(context)}.find();
+            check(found ? TROUPE_OK : TROUPE_EAGAIN);
+            return (*static_cast<const F *>(found.get()))(args...);
+        }
+    }
+    /* A lambda without captures needs no owner, and no lock. */
+    static constexpr bool is_bytes = std::is_empty_v<F> && std::is_default_constructible_v<F>;
+};
+
+/* An exception refuses the call. `Key` is one text, or none. */
+template <class F, class... Key>
+bool run_permit(void *context, troupe_text_t principal, const char *permission, Key... key) noexcept
+{
+    bool is_permitted = false;
+    attempt([&] {
+        is_permitted = kept_function<F>::call(
+            context, std::string_view(principal.data, principal.size), std::string_view(permission),
+            std::string_view(key.data, key.size)...);
+    });
+    return is_permitted;
 }
 
 } // namespace troupe::detail::inline v0_4

@@ -15,8 +15,7 @@ template <class A, class M, class R> void expect_handler()
 {
     constexpr bool exists = handles<A, M>; /* Asserting a concept gives long errors. */
     static_assert(exists, "troupe: the actor lacks on(troupe::context &, M)");
-    constexpr bool fits = answers<A, M, R> || answers<A, M, task<R>> ||
-                          (answers<A, M, later> && std::is_void_v<typename method_of<M>::service>);
+    constexpr bool fits = answers<A, M, R> || answers<A, M, task<R>> || answers<A, M, later>;
     static_assert(!exists || fits, "troupe: the handler must return the reply R, or a task of it");
 }
 
