@@ -8,6 +8,7 @@
 #include "rpc_calls.h"
 #include "rpc_chaos.h"
 #include "rpc_codec.h"
+#include "rpc_traced.h"
 
 const bench_case_t bench_rpc_cases[] = {
     {"oneway", "one-way calls, one after the other", bench_rpc_oneway, "oneway,oneway-sent"},
@@ -16,6 +17,7 @@ const bench_case_t bench_rpc_cases[] = {
     {"twoway-parallel", "two-way calls of several threads, each with many under way",
      bench_rpc_twoway_parallel, NULL},
     {"twoway", "two-way calls, one after the other", bench_rpc_twoway, NULL},
+    {"traced", "two-way calls with one trace in 100 sampled, beside none", bench_rpc_traced, NULL},
     {"chaos", "calls to a server that is killed and started again: each must end once",
      bench_rpc_chaos, "chaos,chaos-failed,chaos-refused"},
     {"codec", "ten fields to MessagePack and back, ns", bench_rpc_codec, NULL},

@@ -52,6 +52,7 @@ troupe_contract(troupe-judge "${folder}/judge/journal.troupe")
 
 # The program of `scripts/bench instructions`.
 troupe_add_sim_program(troupe-bench-paths "${PROJECT_SOURCE_DIR}/bench/instructions/paths.c")
+troupe_contract(troupe-bench-paths "${PROJECT_SOURCE_DIR}/bench/load.troupe")
 
 # The program of `scripts/bench system-calls`. Its nodes are real.
 add_executable(troupe-bench-system-calls EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/bench/instructions/system_calls.c")

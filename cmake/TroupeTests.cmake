@@ -55,7 +55,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|docs|edges|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|docs|edges|examples|install|gateway|hub|interop|monitor|nats|store|trace|fuzz)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -76,7 +76,7 @@ set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|st
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|guide|jetstream)"
-                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns")
+                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "trace.node")
 
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)
@@ -306,6 +306,10 @@ troupe_add_driven_program(troupe-watched "${PROJECT_SOURCE_DIR}/tests/monitor/wa
 troupe_contract(troupe-watched "${PROJECT_SOURCE_DIR}/examples/bank/bank.troupe")
 troupe_add_driven_program(troupe-waiting "${PROJECT_SOURCE_DIR}/tests/monitor/waiting.c")
 troupe_contract(troupe-waiting "${PROJECT_SOURCE_DIR}/tests/simulator/load.troupe")
+
+# A service that calls itself, for tests/trace.
+troupe_add_driven_program(troupe-trace-relay "${PROJECT_SOURCE_DIR}/tests/trace/programs/relay.c")
+troupe_contract(troupe-trace-relay "${PROJECT_SOURCE_DIR}/tests/trace/programs/relay.troupe")
 
 # Servers for the command line, and for a browser.
 foreach(example "bank bank" "orders shop" "quotes market" "webchat chat" "dashboard stress")

@@ -23,6 +23,9 @@ RECORDED = pathlib.Path(__file__).with_name("recorded.tsv")
 RISE_MAX = 1.03
 # A cluster's own traffic goes on beside the messages, and allocates now and then.
 ALLOCATIONS_MAX = 0.001
+# With tracing on, a call keeps 0.9 of its rate. Each sampled span is an allocation.
+CALL, CALL_TRACED = "call", "call-traced"
+TRACED_RATIO_MAX = 1.11
 # The library allocates through these alone. So does the simulator, whose calls do not count.
 ALLOCATORS = {"trp_alloc", "trp_calloc", "trp_realloc", "trp_alloc_aligned", "trp_calloc_aligned", "trp_alloc_large",
               "trp_memdup"}
@@ -124,7 +127,7 @@ def report(counts: dict[str, Count], recorded: dict[str, str], is_comparable: bo
     print(f"{'path':28}{'instructions':>14}{'recorded':>10}{'mallocs':>9}{'locks':>8}")
     for path, count in counts.items():
         verdict = ""
-        is_flood = path not in (SINGLE_FEW, SINGLE_MANY)
+        is_flood = path not in (SINGLE_FEW, SINGLE_MANY, CALL_TRACED)
         if is_flood and count.allocations > ALLOCATIONS_MAX:
             verdict = "  FAILED: it allocates"
         elif is_flood and count.locks() > LOCKS_MAX:
@@ -134,11 +137,15 @@ def report(counts: dict[str, Count], recorded: dict[str, str], is_comparable: bo
         print(f"{path:28}{count.total():14.1f}{recorded.get(path, '-'):>10}{count.allocations:9.3f}"
               f"{count.locks():8.3f}{verdict}")
         holds = holds and not verdict
-    if SINGLE_FEW in counts and SINGLE_MANY in counts:
-        ratio = counts[SINGLE_MANY].total() / counts[SINGLE_FEW].total()
-        verdict = f"  FAILED: more than {SINGLE_RATIO_MAX}" if ratio > SINGLE_RATIO_MAX else ""
-        print(f"A single message among 64 dispatchers over 2: {ratio:.2f}{verdict}")
-        holds = holds and not verdict
+    ratios = [("A single message among 64 dispatchers over 2", SINGLE_MANY, SINGLE_FEW, SINGLE_RATIO_MAX),
+              ("A call with one trace in 100 sampled over one without tracing", CALL_TRACED, CALL, TRACED_RATIO_MAX)]
+    for title, more, less, ratio_max in ratios:
+        if more in counts and less in counts:
+            ratio = counts[more].total() / counts[less].total()
+            is_judged = is_comparable or less != CALL  # Another compiler may not vectorize the header's check.
+            verdict = f"  FAILED: more than {ratio_max}" if is_judged and ratio > ratio_max else ""
+            print(f"{title}: {ratio:.2f}{verdict}")
+            holds = holds and not verdict
     return holds
 
 

@@ -11,6 +11,8 @@
 #include <troupe/testkit.h>
 #include <troupe/troupe.h>
 
+#include "load.troupe.h"
+
 #define PATHS_BURST 1000u /* Messages in each millisecond. */
 #define PATHS_BURSTS 40u
 #define PATHS_SIZE 32u
@@ -28,6 +30,8 @@ typedef enum path_way {
     WAY_PUBLISH,
     WAY_JOB,
     WAY_ENTITY,
+    WAY_CALL,
+    WAY_ONEWAY,
     WAY_PORT, /* By name, to an inbox. From here on, the main thread sends. */
     WAY_PORT_NAMES,
     WAY_PORT_HANDLES,
@@ -47,6 +51,8 @@ typedef struct path {
     uint32_t size;
     uint32_t node_dispatchers;
     bool has_slow_neighbour; /* An unrelated subscriber of many topics limits its publisher. */
+    bool
+        is_traced; /* One trace in 100 is sampled. The simulator has no collector to take the spans. */
 } path_t;
 
 static const path_t paths[] = {
@@ -69,6 +75,9 @@ static const path_t paths[] = {
     {"publish-4-kib", WAY_PUBLISH, 0, 1, 1, 1, .bursts = 5, .size = 4096},
     {"publish-16-kib", WAY_PUBLISH, 0, 1, 1, 1, .bursts = 2, .size = PATHS_SIZE_MAX},
     {"remote-job", WAY_JOB, 1, 0, 1, 1, .bursts = 40, .burst = 500},
+    {"call", WAY_CALL, 0, 0, 0, 1, .bursts = 5},
+    {"call-traced", WAY_CALL, 0, 0, 0, 1, .bursts = 5, .is_traced = true},
+    {"one-way-call", WAY_ONEWAY, 0, 0, 0, 1, .bursts = 5},
     {"single-among-2", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1},
     {"single-among-64", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1, .node_dispatchers = 64},
 };
@@ -84,12 +93,15 @@ static struct {
     troupe_kind_t *kind;
     char keys[PATHS_ENTITIES][8];
     troupe_port_t *port;
+    troupe_proxy_t *proxy;
     troupe_inbox_t *inbox;
     troupe_inbox_t *slow_inbox;
     uint64_t received;
 } run;
 
 static const uint8_t body[PATHS_SIZE_MAX];
+static const load_entry_t entry = {.id = 1, .owner = TROUPE_TEXT("ann")};
+static const load_batch_t batch = {.entries = &entry, .entries_len = 1};
 
 static void paths_must(troupe_err_t err, const char *call)
 {
@@ -144,7 +156,31 @@ static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const tro
                             PATHS_PATIENCE_MS, sender_on_reply, NULL);
 }
 
-/* Each message makes it send a burst. Asks follow one another. */
+static troupe_err_t servant_take(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                 const load_batch_t *request)
+{
+    (void)self;
+    (void)state;
+    run.received += run.path->way == WAY_ONEWAY;
+    return run.path->way == WAY_ONEWAY ? TROUPE_OK : troupe_call_reply(call, request);
+}
+
+static troupe_err_t sender_on_result(troupe_actor_t *self, void *state,
+                                     const troupe_result_t *result, void *context)
+{
+    const troupe_request_t request = {run.proxy, &load_counter_service.methods[3], &batch, NULL};
+    (void)state;
+    (void)context;
+    if (result != NULL) {
+        MUST(result->error);
+        if (++run.received % run.burst == 0) {
+            return TROUPE_OK;
+        }
+    }
+    return troupe_proxy_ask(self, &request, sender_on_result, NULL);
+}
+
+/* Each message makes it send a burst. Asks and calls follow one another. */
 static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
@@ -156,8 +192,14 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
         return troupe_ask(self, run.receivers[0], TROUPE_TYPE_BYTES, body, run.size,
                           PATHS_PATIENCE_MS, sender_on_reply, NULL);
     }
+    if (path->way == WAY_CALL) {
+        return sender_on_result(self, state, NULL, NULL);
+    }
     for (uint32_t i = 0; i < run.burst; i++) {
-        if (path->way == WAY_ENTITY) {
+        if (path->way == WAY_ONEWAY) {
+            MUST(troupe_proxy_send(
+                &(troupe_request_t){run.proxy, &load_counter_service.methods[2], &batch, NULL}));
+        } else if (path->way == WAY_ENTITY) {
             MUST(troupe_entity_tell(self, troupe_entity(run.kind, run.keys[i % PATHS_ENTITIES]),
                                     TROUPE_TYPE_BYTES, body, run.size));
         } else if (path->way == WAY_TELL) {
@@ -189,6 +231,10 @@ static void paths_configure(uint32_t index, troupe_node_options_t *options, void
     }
     if (run.path->has_slow_neighbour) {
         options->memory_size_max = PATHS_SLOW_MEMORY; /* So that its inbox is soon full. */
+    }
+    if (run.path->is_traced) {
+        options->trace_endpoint = "http://127.0.0.1:4318";
+        options->trace_sample_one_in = 100;
     }
     options->log_level = TROUPE_LOG_ERROR;
 }
@@ -223,6 +269,18 @@ static void paths_fill_slow_inbox(void)
     MUST(err == TROUPE_EFULL ? TROUPE_OK : err);
 }
 
+static void paths_serve(void)
+{
+    static const load_counter_methods_t methods = {.take1 = servant_take, .take2 = servant_take};
+    const troupe_servant_t servant = load_counter_servant(&methods, NULL);
+    const troupe_proxy_options_t proxy = {sizeof(proxy), .service = &load_counter_service};
+    troupe_serve_options_t options = TROUPE_SERVE_OPTIONS_INIT;
+    const troupe_spawn_options_t spawn = {sizeof(spawn), .place = TROUPE_PLACE(0)};
+    options.spawn = &spawn;
+    MUST(troupe_serve(troupe_sim_node(run.sim, 0), &servant, &options, &run.receivers[0]));
+    MUST(troupe_proxy_open(troupe_sim_node(run.sim, 0), &proxy, &run.proxy));
+}
+
 static void paths_set_up(void)
 {
     troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
@@ -247,6 +305,9 @@ static void paths_set_up(void)
         for (uint32_t i = 0; i < PATHS_ENTITIES; i++) {
             (void)snprintf(run.keys[i], sizeof(run.keys[i]), "k%u", i);
         }
+    }
+    if (run.path->way == WAY_CALL || run.path->way == WAY_ONEWAY) {
+        paths_serve();
     }
     troupe_sim_sleep(run.sim, 3000);
     if (run.path->has_slow_neighbour) {
@@ -344,6 +405,7 @@ int main(int argc, char **argv)
     }
     troupe_inbox_close(&run.slow_inbox);
     troupe_inbox_close(&run.inbox);
+    troupe_proxy_close(&run.proxy);
     troupe_port_close(&run.port);
     troupe_sim_destroy(&run.sim);
     return 0;

@@ -23,6 +23,8 @@ export interface RequestPolicy {
 export interface RequestOptions extends RequestPolicy {
     /** Ends the waiting, and cancels the request at the hub. The request may have run. */
     signal?: AbortSignal;
+    /** A W3C trace context. If the hub's node has tracing on, the request continues that trace. */
+    traceparent?: string;
 }
 
 /** MessagePack, by a library of the program's choice. Maps are plain objects. */

@@ -208,6 +208,10 @@ typedef void (*troupe_slot_fn)(void *context, const troupe_result_t *result);
 /* Takes the slot over. */
 TROUPE_API void troupe_slot_then(troupe_slot_t **slot, troupe_slot_fn fn, void *context);
 
+/* The W3C `traceparent` of the request that the calling code works for, to pass on to other systems. It is valid until
+ * the callback returns. NULL: tracing is off, or there is no such request. Any thread. Since 0.5. */
+TROUPE_API const char *troupe_trace_parent(void);
+
 TROUPE_END_DECLS
 
 #endif

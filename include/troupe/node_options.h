@@ -215,6 +215,15 @@ typedef struct troupe_node_options {
     uint8_t flow_reserved[1];
 
     troupe_string_list_t endpoint_services; /* Names; empty: all services. Since 0.5. */
+
+    const char *trace_endpoint; /* These are the options trace.*. Since 0.5. */
+    const char *trace_headers;
+    const char *trace_ca_file;
+    const char *trace_service_name;
+    uint32_t trace_sample_one_in;
+    uint32_t trace_spans_per_second_max;
+    bool trace_enabled;
+    uint8_t trace_reserved[7];
 } troupe_node_options_t;
 
 #ifdef __cplusplus

@@ -9,21 +9,22 @@ BELOW: dict[str, list[str]] = {
     "contract": ["base"],
     "store": ["base"],
     "actor": ["base"],
+    "trace": ["base", "actor"],
     "net/link": ["base", "contract", "actor"],
     "net/gateway": ["base", "actor"],
     "net/protocol": ["base", "contract", "actor", "net/gateway"],
     "cluster": ["base", "actor", "net/link"],
     "pubsub": ["base", "actor", "net/link", "cluster"],
-    "entity": ["base", "contract", "actor", "net/link", "cluster", "store"],
-    "durable": ["base", "actor", "store", "entity"],
-    "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
+    "entity": ["base", "contract", "actor", "net/link", "cluster", "store", "trace"],
+    "durable": ["base", "actor", "store", "entity", "trace"],
+    "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity", "trace"],
     "nats": ["base", "contract", "actor", "net/link", "net/gateway", "pubsub", "durable", "rpc"],
-    "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub", "rpc"],
+    "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub", "rpc", "trace"],
 }
 # Only the node's modules use the optional layers. Keep this entry before that of "node": the first match counts.
 BELOW["node/modules"] = [*BELOW, "node"]
 BELOW["node"] = ["base", "contract", "actor", "net/link", "cluster", "pubsub"]
-BELOW["testkit"] = ["base", "store", "actor", "rpc"]
+BELOW["testkit"] = ["base", "store", "actor", "rpc", "trace"]
 # The list of descriptors is the node's only way to its modules.
 MODULE_TABLE = ("node/modules/table.c", "node/modules/table.h")
 

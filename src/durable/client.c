@@ -202,6 +202,37 @@ typedef struct client_entry {
     trp_durable_delivery_t *delivery;
 } client_entry_t;
 
+static troupe_err_t client_run(const client_entry_t *given, trp_durable_delivery_t *delivery)
+{
+    const troupe_entry_t *entry = &given->entry;
+    trp_trace_context_t context;
+    trp_view_t in = given->extras.headers;
+    trp_view_t name;
+    trp_view_t value;
+    if (delivery->tracer == NULL) {
+        return delivery->fn(entry, delivery->context);
+    }
+    trp_trace_clear(&context);
+    while (!trp_trace_is_set(&context) && trp_view_take_block(&in, in.size, &name) == TROUPE_OK &&
+           trp_view_take_block(&in, in.size, &value) == TROUPE_OK) {
+        if (trp_trace_is_header(name.data, name.size)) {
+            (void)trp_trace_parse(value.data, value.size, &context);
+        }
+    }
+    delivery->span = trp_span_begin(delivery->tracer, TRP_SPAN_CONSUMER, &context);
+    if (delivery->span != NULL) {
+        trp_span_name(delivery->span, troupe_text_from(delivery->topic),
+                      troupe_text_from(delivery->consumer));
+        delivery->span->seq = entry->seq;
+        delivery->span->attempts = entry->failures + 1;
+    }
+    trp_trace_enter(&delivery->scope, &context);
+    const troupe_err_t result = delivery->fn(entry, delivery->context);
+    trp_trace_leave(&delivery->scope);
+    trp_span_end(&delivery->span, result == TROUPE_EEND ? TROUPE_OK : result);
+    return result;
+}
+
 troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *stored,
                                  trp_durable_delivery_t *delivery, troupe_err_t *ret_result)
 {
@@ -229,13 +260,13 @@ troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t 
         return err;
     }
     if (err != TROUPE_OK || body == NULL) {
-        *ret_result = delivery->fn(out, delivery->context);
+        *ret_result = client_run(&given, delivery);
         return TROUPE_OK;
     }
     const trp_type_t *type = trp_types_at(types, id.id);
     out->message = (troupe_message_t){
         .body = body, .size = type->decode != NULL ? 0 : entry.body.size, .type = id};
-    *ret_result = delivery->fn(out, delivery->context);
+    *ret_result = client_run(&given, delivery);
     (type->decode != NULL ? type->free_object : trp_free)(body);
     return TROUPE_OK;
 }

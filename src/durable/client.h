@@ -11,6 +11,7 @@
 #include <troupe/entity.h>
 
 #include "durable/wire.h"
+#include "trace/trace.h"
 
 #define TRP_DURABLE_PAUSE_MS 100u /* Before a request that has failed is sent again. */
 
@@ -79,6 +80,12 @@ typedef struct trp_durable_delivery {
     const trp_durable_frame_t *batch; /* NULL unless the callback belongs to a consumer. */
     bool is_kept;
     bool lacks_lease; /* The callback has tried to keep an entry of an older topic. */
+    /* Only for a consumer on a node that has tracing on. The span is NULL unless a recorded one is open. */
+    trp_tracer_t *tracer;
+    const char *topic; /* These two may be NULL. */
+    const char *consumer;
+    trp_span_t *span;
+    trp_trace_scope_t scope;
 } trp_durable_delivery_t;
 
 /* Decodes the entry's body, and gives what `fn` returns. ENOMEM: `fn` was not called. */

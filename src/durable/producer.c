@@ -15,6 +15,8 @@
 
 #include "durable/producer.h"
 
+#include <troupe/call.h>
+
 #include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -23,6 +25,7 @@
 #include "durable/durable.h"
 #include "entity/mail/envelope.h"
 #include "entity/state/journal.h"
+#include "trace/trace.h"
 
 #define PRODUCER_WINDOW 1000u
 #define PRODUCER_FRAMING_SIZE_MAX 64u /* The overhead of an entry or a wrapper. */
@@ -214,7 +217,9 @@ static const troupe_behavior_t producer_behavior = {
 
 /* ---- encoding -------------------------------------------------------------------------------- */
 
-static troupe_err_t producer_put_headers(const troupe_entry_options_t *options, trp_buf_t *out)
+/* Adds the trace, if it fits and the program has not passed its own. */
+static troupe_err_t producer_put_headers(const troupe_entry_options_t *options,
+                                         const char *traceparent, trp_buf_t *out)
 {
     size_t size = 0;
     troupe_err_t err = TROUPE_OK;
@@ -230,13 +235,22 @@ static troupe_err_t producer_put_headers(const troupe_entry_options_t *options, 
                   : TROUPE_ETOOBIG;
         err = err == TROUPE_OK ? trp_buf_append_block(out, header->value.data, header->value.size)
                                : err;
+        if (trp_trace_is_header(header->name.data, header->name.size)) {
+            traceparent = NULL;
+        }
+    }
+    if (err == TROUPE_OK && traceparent != NULL &&
+        size + 3 + TRP_TRACE_HEADER_SIZE + TRP_TRACE_TEXT_SIZE <= TROUPE_ENTRY_HEADERS_SIZE_MAX) {
+        (void)!trp_buf_append_block(out, TRP_TRACE_HEADER, TRP_TRACE_HEADER_SIZE);
+        (void)!trp_buf_append_block(out, traceparent, TRP_TRACE_TEXT_SIZE);
     }
     return err;
 }
 
 /* Appends the entry inside a wrapper. */
 static troupe_err_t producer_put_wrapped(const troupe_entry_options_t *options,
-                                         trp_durable_entry_t *entry, trp_buf_t *out)
+                                         const char *traceparent, trp_durable_entry_t *entry,
+                                         trp_buf_t *out)
 {
     uint8_t bytes[TROUPE_ENTRY_HEADERS_SIZE_MAX + TROUPE_ENTRY_HEADERS_SIZE_MAX / 128];
     trp_buf_t headers = trp_buf_fixed(bytes, sizeof(bytes));
@@ -246,7 +260,7 @@ static troupe_err_t producer_put_wrapped(const troupe_entry_options_t *options,
         return TROUPE_EINVAL;
     }
     troupe_err_t err = options->id.size <= TROUPE_ENTRY_ID_SIZE_MAX
-                           ? producer_put_headers(options, &headers)
+                           ? producer_put_headers(options, traceparent, &headers)
                            : TROUPE_ETOOBIG;
     const trp_durable_extras_t extras = {trp_durable_view(options->id), trp_buf_view(&headers)};
     /* The wrapper is written behind the place of its entry, so that one buffer is enough. */
@@ -277,8 +291,12 @@ static troupe_err_t producer_encode(troupe_node_t *node, const troupe_entry_opti
     const trp_type_t *type = trp_types_at(types, body->type.id);
     entry.type = trp_view_from_string(type->name);
     entry.version = type->version;
-    return options->id.size > 0 || options->headers_len > 0
-               ? producer_put_wrapped(options, &entry, out)
+    /* A topic of release 0.2 would give the wrapper itself to its workers. */
+    const bool is_traced = trp_node_runtime(node)->tracer != NULL &&
+                           !atomic_load(&trp_entities_of(node)->has_old_topics);
+    const char *traceparent = is_traced ? troupe_trace_parent() : NULL;
+    return options->id.size > 0 || options->headers_len > 0 || traceparent != NULL
+               ? producer_put_wrapped(options, traceparent, &entry, out)
                : trp_durable_put_entry(out, &entry);
 }
 

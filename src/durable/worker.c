@@ -142,6 +142,7 @@ static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t
     trp_durable_entry_t entry;
     troupe_err_t result = TROUPE_OK;
     delivery->batch = batch;
+    delivery->tracer = trp_node_runtime(node)->tracer;
     for (uint32_t len = 0; trp_durable_take_entry(&items, &entry);) {
         troupe_err_t err = trp_durable_deliver(node, &entry, delivery, &result);
         if (err != TROUPE_OK || result == TROUPE_ECANCELED) {
@@ -201,12 +202,15 @@ static void worker_pause(const worker_t *worker)
 typedef struct worker_thread {
     worker_t *worker;
     trp_durable_answer_t *answer;
+    trp_durable_delivery_t *delivery;
 } worker_thread_t;
 
 /* The thread was cancelled, or its callback threw. The topic gets the verdicts so far, and the other entries back. */
 static void worker_on_cancel(void *context)
 {
     const worker_thread_t *thread = context;
+    trp_trace_leave(&thread->delivery->scope);
+    trp_span_end(&thread->delivery->span, TROUPE_ECANCELED);
     worker_give_back(thread->worker, thread->worker->inbox);
     troupe_letter_free(&thread->answer->letter);
     trp_buf_fini(&thread->worker->verdicts);
@@ -217,9 +221,13 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
                                troupe_entry_fn fn, void *context)
 {
     trp_durable_answer_t answer = {0};
-    worker_thread_t thread = {worker, &answer};
-    trp_durable_delivery_t delivery = {
-        .progress = worker_progress, .worker = worker, .fn = fn, .context = context};
+    trp_durable_delivery_t delivery = {.progress = worker_progress,
+                                       .worker = worker,
+                                       .fn = fn,
+                                       .context = context,
+                                       .topic = worker->client.topic,
+                                       .consumer = worker->name};
+    worker_thread_t thread = {worker, &answer, &delivery};
     uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t handled = TROUPE_OK;
     troupe_err_t err = TROUPE_OK;
@@ -521,9 +529,10 @@ typedef struct worker_parent {
     troupe_entry_fn fn;
     void *context;
     trp_durable_delivery_t delivery;
-    uint64_t open_seq; /* The entry whose handler goes on; 0: none. */
-    bool is_last;      /* That entry ends the worker. */
-    bool has_failed;   /* The actor fails, and may have discarded the work for earlier entries. */
+    uint64_t open_seq;     /* The entry whose handler goes on; 0: none. */
+    trp_span_t *open_span; /* Its span, or NULL. */
+    bool is_last;          /* That entry ends the worker. */
+    bool has_failed; /* The actor fails, and may have discarded the work for earlier entries. */
 } worker_parent_t;
 
 /* The reply to the child, which lacks the verdict on the open entry. */
@@ -531,6 +540,7 @@ typedef struct worker_reply {
     troupe_ref_t to;
     troupe_type_t type;
     uint64_t seq;
+    trp_span_t *span;
     trp_buf_t buf;
     uint8_t bytes[];
 } worker_reply_t;
@@ -632,6 +642,8 @@ static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *contex
         return result;
     }
     parent->open_seq = entry->seq;
+    parent->open_span = parent->delivery.span;
+    parent->delivery.span = NULL;
     parent->is_last = result == TROUPE_EEND;
     return TROUPE_ECANCELED;
 }
@@ -639,6 +651,7 @@ static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *contex
 static void worker_on_handled(troupe_actor_t *self, void *context, troupe_err_t error)
 {
     worker_reply_t *reply = context;
+    trp_span_end(&reply->span, error);
     (void)!trp_buf_append_varint(&reply->buf, reply->seq << 1 | (error == TROUPE_OK));
     if (error != TROUPE_OK) { /* The actor may be ending, so the rest goes back to the topic. */
         reply->bytes[0] = TROUPE_OK;
@@ -661,7 +674,7 @@ static bool worker_reply_later(const worker_parent_t *parent, const troupe_messa
     if (reply == NULL) {
         return false;
     }
-    *reply = (worker_reply_t){message->sender, message->type, parent->open_seq,
+    *reply = (worker_reply_t){message->sender, message->type, parent->open_seq, parent->open_span,
                               trp_buf_fixed(reply->bytes, capacity)};
     (void)!trp_buf_append(&reply->buf, &handled, sizeof(handled));
     (void)!trp_buf_append(&reply->buf, verdicts.data, verdicts.size);
@@ -699,6 +712,8 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     const trp_handler_t handler = {.subject = worker != NULL ? worker->client.topic : NULL,
                                    .action = worker != NULL ? worker->name : "entry",
                                    .is_serving = true};
+    parent.delivery.topic = handler.subject;
+    parent.delivery.consumer = handler.action;
     self->dispatcher->handler = &handler;
     const troupe_err_t err = worker_handle(node, &frame, &parent.delivery, &verdicts);
     self->dispatcher->handler = handler_before;
@@ -706,6 +721,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         (void)!troupe_reply_error(self, TROUPE_EFAILED);
     } else if (parent.open_seq == 0 ||
                !worker_reply_later(&parent, message, trp_buf_view(&verdicts))) {
+        trp_span_end(&parent.open_span, TROUPE_ENOMEM);
         bytes[0] = (uint8_t)(parent.open_seq == 0 ? err : TROUPE_ENOMEM);
         worker_record(self, message->sender, trp_buf_view(&verdicts));
         (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);

@@ -21,6 +21,7 @@
 #include "base/memory.h"
 #include "rpc/pending/table.h"
 #include "testkit/alarm.h"
+#include "trace/trace.h"
 
 #define FIBER_STACK_SIZE ((size_t)1 << 20)
 #define FIBER_GUARD_SIZE ((size_t)64 << 10) /* A multiple of every page size. */
@@ -181,6 +182,7 @@ static void fiber_switch(void)
     const uint32_t telling = trp_slot_callback_depth;
     const trp_inbox_reader_t reader = trp_inbox_reader;
     const trp_send_batch_t batch = trp_send_batch;
+    const trp_handler_t *handler = trp_trace_thread_handler;
 
     fiber_t *self = fiber_scheduler.running;
     fiber_t *next = fiber_pick();
@@ -195,6 +197,7 @@ static void fiber_switch(void)
     trp_slot_callback_depth = telling;
     trp_inbox_reader = reader;
     trp_send_batch = batch;
+    trp_trace_thread_handler = handler;
     trp_here = here;
     errno = error;
 }
@@ -207,6 +210,7 @@ static void fiber_main(void)
     trp_slot_callback_depth = 0;
     trp_inbox_reader = (trp_inbox_reader_t){0};
     trp_send_batch = (trp_send_batch_t){0};
+    trp_trace_thread_handler = NULL;
     (void)self->run(self->argument);
     self->has_ended = true;
     trp_fiber_wake(self);

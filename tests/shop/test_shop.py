@@ -18,6 +18,7 @@ from pathlib import Path
 SOURCE = Path(os.environ["TROUPE_SOURCE_DIR"])
 sys.path.insert(0, str(SOURCE / "tests" / "support"))
 from browser import chromium  # noqa: E402
+from collector import Collector  # noqa: E402
 from fleet import free_ports, run, wait  # noqa: E402
 from skips import Skip, need  # noqa: E402
 
@@ -148,13 +149,13 @@ def one_command_runs_a_shop_that_a_browser_buys_from():
 
 
 class Cluster:
-    def __init__(self, stage):
+    def __init__(self, stage, *flags):
         script = SOURCE / "examples" / "orders" / "postgres.sh"
         if not any(Path("/usr/lib/postgresql").glob("*/bin/initdb")):
             raise Skip("postgresql is not installed")
         self.url = output(script, "start", stage.folder / "db").strip()
         stage.callback(output, script, "stop", stage.folder / "db")
-        self.stage = stage
+        self.stage, self.flags = stage, flags
         self.links, self.webs, self.nats = ([str(port) for port in free_ports(3)] for _ in range(3))
         self.nodes = [self.start(index, "1.0") for index in range(3)]
 
@@ -165,7 +166,8 @@ class Cluster:
             name, PROGRAMS[version], f"--node.bind=127.0.0.1:{self.links[index]}", "--cluster.split_brain=lease",
             "--cluster.seeds=" + ",".join(f"127.0.0.1:{port}" for port in self.links),
             f"--shop.web=127.0.0.1:{self.webs[index]}", f"--nats.address=127.0.0.1:{self.nats[index]}",
-            f"--admin.socket={self.stage.folder}/{index}.sock", TROUPE_STORE_URL=self.url)
+            f"--admin.socket={self.stage.folder}/{index}.sock", f"--node.name={name}", *self.flags,
+            TROUPE_STORE_URL=self.url)
         wait(60, f"{name} opens", lambda: self.stage.log(name).count("shop.open") > before)
         self.stage.tool(index, "ping", "--up")
         return node
@@ -215,10 +217,77 @@ def a_deploy_and_its_roll_back_fail_no_request():
         print(f"        {len(orders)} orders")
 
 
+CHECKOUT = ["client shop.carts/checkout",
+            " server shop.carts/checkout",
+            "  consumer orders/books",
+            "   client shop.books/record",
+            "    server shop.books/record",
+            "  client shop.carts/ship",  # The worker in Node.js has passed the entry's header on.
+            "   server shop.carts/ship",
+            "  client shop.payments/charge",
+            "   server shop.payments/charge"]
+ADD = ["client shop.carts/add", " server shop.carts/add", "  client shop.catalog/quote", "   server shop.catalog/quote"]
+BROWSER_SPAN = "b7ad6b7169203331"
+
+
+def traced_request(port, method, data, digit):
+    """The command that makes a request in the trace whose id repeats that digit."""
+    return ("node", SOURCE / "tests" / "shop" / "traced.mjs", str(port), "ann", method, json.dumps(data),
+            f"00-{digit * 32}-{BROWSER_SPAN}-01")
+
+
+def await_spans(collector, digit, tree):
+    collector.await_tree(tree, digit * 32, BROWSER_SPAN)
+    return [span | {"depth": depth} for depth, span in collector.walk(digit * 32, BROWSER_SPAN)]
+
+
+def a_checkout_is_one_trace_also_if_its_cart_moves():
+    """The spans of the first checkout are left in the build folder, as checkout.json, for draw_trace.py."""
+    with Collector() as collector, Stage() as stage:
+        cluster = Cluster(stage, f"--trace.endpoint={collector.url}")
+        stage.start("warehouse", "node", EXAMPLE / "warehouse.js", *(f"127.0.0.1:{port}" for port in cluster.nats))
+        output(*traced_request(cluster.webs[0], "add", {"sku": "mint"}, "1"), env=ENVIRONMENT)
+        output(*traced_request(cluster.webs[1], "checkout", {"number": "good"}, "2"), env=ENVIRONMENT)
+        (BUILD / "checkout.json").write_text(json.dumps(await_spans(collector, "2", CHECKOUT)))
+        assert re.search(f"shop.charged .* trace_id={'2' * 32}", stage.log("node?"))  # It follows a sleep.
+
+        # The cart's node stops while the cart awaits the bank. So the worker's call has to follow the cart.
+        output(*traced_request(cluster.webs[0], "add", {"sku": "mint"}, "3"), env=ENVIRONMENT)
+        owner = int(await_spans(collector, "3", ADD)[1]["service.instance.id"].removeprefix("node"))
+        slow = traced_request(cluster.webs[owner - 1], "checkout", {"number": "slow"}, "4")
+        checkout = stage.start("checkout", *slow)
+        wait(60, "the cart waits", lambda: "(charge)" in stage.tool(owner, "tree", "--json")
+             or checkout.poll() is not None)
+        cluster.nodes[owner].terminate()
+        assert checkout.wait(60) == 0
+        await_spans(collector, "4", CHECKOUT)
+
+
+def a_durable_timer_keeps_its_trace_across_a_restart():
+    def start(name):
+        shop = stage.start(name, PROGRAMS["1.0"], f"--shop.web=127.0.0.1:{web}", f"--store.url={stage.folder}/shop.db",
+                           f"--admin.socket={stage.folder}/0.sock", f"--trace.endpoint={collector.url}",
+                           "--shop.abandon_ms=2s")
+        wait(60, "the shop opens", lambda: "shop.open" in stage.log(name))
+        return shop
+
+    web, = free_ports(1)
+    with Collector() as collector, Stage() as stage:
+        shop = start("first")
+        output(*traced_request(web, "add", {"sku": "mint"}, "1"), env=ENVIRONMENT)
+        shop.terminate()
+        assert shop.wait(60) == 0
+        start("second")
+        await_spans(collector, "1", [*ADD[:2], "  timer shop.carts/shop.abandon", *ADD[2:]])
+        wait(60, "no row is left", lambda: "timer" not in stage.tool(0, "entities", "shop.carts", "ann", "--show"))
+
+
 if __name__ == "__main__":
     sys.exit(run([
         the_program_describes_and_checks_its_settings,
         tsc_accepts_the_page_and_finds_each_mistake,
         one_command_runs_a_shop_that_a_browser_buys_from,
         a_deploy_and_its_roll_back_fail_no_request,
+        a_checkout_is_one_trace_also_if_its_cart_moves,
+        a_durable_timer_keeps_its_trace_across_a_restart,
     ]))

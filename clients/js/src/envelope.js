@@ -16,8 +16,11 @@ function exceeds(message, size) {
 }
 
 // What is too big is refused here: the hub would close, and so fail all other requests as well.
-export function encode({ codec, messageSizeMax }, id, action, data) {
+export function encode({ codec, messageSizeMax }, id, action, data, traceparent) {
     const envelope = data === undefined ? { id, action } : { id, action, data };
+    if (typeof traceparent === "string") {
+        Object.assign(envelope, { traceparent });
+    }
     const message = codec ? codec.encode(envelope) : JSON.stringify(envelope);
     if (exceeds(message, messageSizeMax)) {
         throw new HubError("limit", `more than ${messageSizeMax} bytes`);

@@ -38,7 +38,7 @@ export class Outbox {
     }
 
     request(action, data, options, done) {
-        const call = this.#createCall(action, options, { data, done });
+        const call = this.#createCall(action, options, { data, done, traceparent: options?.traceparent });
         if (call.signal?.aborted) {
             call.abort();
         } else if (this.pending >= this.#options.pendingMax) {
@@ -171,7 +171,7 @@ export class Outbox {
     #encode(call) {
         try {
             call.id = String(++this.#lastId);
-            call.message = encode(this.#options, call.id, call.action, call.data);
+            call.message = encode(this.#options, call.id, call.action, call.data, call.traceparent);
             return true;
         } catch (cause) {
             const error = new HubError("encoding", "the data can't be encoded", { cause });

@@ -19,6 +19,11 @@
 
 #define TRP_HANDLER_TEXT_SIZE 160u /* Longer names and keys are cut. */
 
+/* A W3C traceparent with its zero: see trace/trace.h. */
+typedef struct trp_trace_context {
+    char text[56];
+} trp_trace_context_t;
+
 /* The request that a callback works for. Its pointers are borrowed for the callback. */
 struct trp_handler {
     /* While a service's method runs. The call then has its names, deadline and principal (`fill` in hooks.h). */
@@ -28,8 +33,9 @@ struct trp_handler {
     troupe_ref_t asker;   /* Waits for the answer; none if nobody does. */
     uint64_t deadline_ns; /* 0: none. */
     trp_view_t principal; /* Empty: anonymous. */
-    bool is_serving;      /* For a call or a consumer's entry, which others can make fail. */
-    bool is_inherited;    /* Calls that the callback makes get its principal and deadline. */
+    const trp_trace_context_t *trace; /* NULL: that of the open handler, or none. */
+    bool is_serving;   /* For a call or a consumer's entry, which others can make fail. */
+    bool is_inherited; /* Calls that the callback makes get its principal and deadline. */
 };
 
 /* With OK, it runs as part of the handler's last callback. With an error, it may run outside callbacks. */
@@ -43,6 +49,9 @@ void trp_handler_on_end(troupe_actor_t *cell, trp_handler_end_fn on_end, void *c
 void trp_handler_end(troupe_actor_t *cell, troupe_err_t error);
 /* When the open handler first held the actor; TRP_CLOCK_NEVER if none is open. */
 uint64_t trp_handler_since(const troupe_actor_t *cell);
+
+/* The trace that the actor's running callback works for, or NULL. */
+const trp_trace_context_t *trp_handler_trace(const troupe_actor_t *cell);
 
 typedef enum trp_aborted {
     TRP_ABORTED_NO = 0,

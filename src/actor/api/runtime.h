@@ -83,6 +83,7 @@ typedef struct trp_runtime {
     trp_attach_port_t attach;
     trp_entity_hooks_t entities;
     trp_caller_port_t callers;
+    struct trp_tracer *tracer; /* NULL: tracing is off. */
     trp_types_t types;
 } trp_runtime_t;
 

@@ -38,14 +38,16 @@ static trp_open_handler_t *hold_open_handler(trp_dispatcher_t *d)
     request.asker = is_asked ? trp_message_sender(d, d->message) : troupe_ref_none();
     const size_t subject_size = request.subject != NULL ? strlen(request.subject) + 1 : 0;
     const size_t action_size = request.action != NULL ? strlen(request.action) + 1 : 0;
-    trp_open_handler_t *handler =
-        trp_alloc(sizeof(*handler) + subject_size + action_size + request.principal.size);
+    const size_t trace_size = request.trace != NULL ? sizeof(*request.trace) : 0;
+    trp_open_handler_t *handler = trp_alloc(sizeof(*handler) + subject_size + action_size +
+                                            trace_size + request.principal.size);
     if (handler == NULL) {
         return NULL;
     }
     char *at = handler->texts;
     request.subject = hold_keep_text(&at, request.subject, subject_size);
     request.action = hold_keep_text(&at, request.action, action_size);
+    request.trace = (const void *)hold_keep_text(&at, request.trace, trace_size);
     request.principal.data =
         (const uint8_t *)hold_keep_text(&at, request.principal.data, request.principal.size);
     *handler = (trp_open_handler_t){.request = request, .since_ns = trp_dispatcher_now_exact(d)};
@@ -147,6 +149,15 @@ void trp_handler_end(troupe_actor_t *cell, troupe_err_t error)
 uint64_t trp_handler_since(const troupe_actor_t *cell)
 {
     return trp_handler_is_open(cell) ? cell->extra->handler->since_ns : TRP_CLOCK_NEVER;
+}
+
+const trp_trace_context_t *trp_handler_trace(const troupe_actor_t *cell)
+{
+    const trp_handler_t *running = cell->dispatcher->handler;
+    if (running != NULL && running->trace != NULL) {
+        return running->trace;
+    }
+    return trp_handler_is_open(cell) ? cell->extra->handler->request.trace : NULL;
 }
 
 void trp_handler_keep_target(trp_dispatcher_t *d, troupe_actor_t *cell)

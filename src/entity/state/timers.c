@@ -11,6 +11,7 @@
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
+#include "trace/trace.h"
 
 #define TIMERS_MAX 1024u
 #define TIMERS_WAIT_MAX_MS 60000u
@@ -19,12 +20,15 @@
 #define TIMERS_DOUBLINGS_MAX 6u
 #define TIMERS_STEP_MS 120000u     /* More than the longest delay of a retry. */
 #define TIMERS_FAILURES_MAX 65536u /* A dispatcher remembers this many failed timers. */
+#define TIMERS_TRACE_TYPE "troupe.traceparent"
+#define TIMERS_TRACE_KEY UINT64_C(0x9c5b1e74a3d26f08) /* Stored; flips bits of the timer's key. */
 
 typedef struct entity_timer {
     trp_multimap_link_t link;
     uint32_t at;            /* In the heap. */
     uint64_t number;        /* Orders timers that are due together. */
     uint64_t due_ms;        /* After a failure, this is later than the row's time. */
+    trp_span_t *span;       /* While its handler runs; may be NULL. */
     troupe_store_row_t row; /* Its texts lie in `bytes`. */
     char bytes[];
 } entity_timer_t;
@@ -225,6 +229,7 @@ uint64_t trp_entity_timers_fini(trp_entity_t *entity)
     }
     if (entity->extra != NULL && entity->extra->firing != NULL) { /* It is still stored. */
         due_ms = trp_clock_wall_ms();
+        trp_span_end(&entity->extra->firing->span, TROUPE_ESTOPPED);
         trp_free(entity->extra->firing);
         entity->extra->firing = NULL;
     }
@@ -264,11 +269,27 @@ static bool timers_keeps_time(const trp_entity_t *entity, const troupe_store_row
            troupe_text_equal(stored->type, row->type) && troupe_text_equal(stored->body, row->body);
 }
 
+static bool timers_is_trace(const troupe_store_row_t *row)
+{
+    return troupe_text_equal(row->type, (troupe_text_t)TROUPE_TEXT(TIMERS_TRACE_TYPE));
+}
+
+/* Trace contexts do not count. */
+static bool timers_are_full(const trp_entity_extra_t *extra)
+{
+    const uint32_t all = extra != NULL ? extra->timers_len : 0;
+    uint32_t len = all;
+    for (uint32_t i = 0; i < all && len >= TIMERS_MAX; i++) {
+        len -= timers_is_trace(&extra->timers[i]->row);
+    }
+    return len >= TIMERS_MAX;
+}
+
 /* Writes the timer's cell, and replaces the one of that key. */
 static troupe_err_t timers_put(trp_entity_t *entity, const troupe_store_row_t *row)
 {
     entity_timer_t *before = timers_find(entity, trp_load_be64(row->name.data + 1));
-    if (before == NULL && entity->extra != NULL && entity->extra->timers_len >= TIMERS_MAX) {
+    if (before == NULL && !timers_is_trace(row) && timers_are_full(entity->extra)) {
         return TROUPE_EFULL;
     }
     entity_timer_t *timer = timers_make(entity, row);
@@ -315,6 +336,40 @@ troupe_err_t trp_entity_timers_cancel_all(trp_entity_t *entity)
     return err;
 }
 
+/* Removes the context that is stored for a timer, and gives it if it belongs to that time. */
+static void timers_take_trace(trp_entity_t *entity, uint64_t key, uint64_t time_ms,
+                              trp_trace_context_t *ret_context)
+{
+    entity_timer_t *stored = timers_find(entity, key ^ TIMERS_TRACE_KEY);
+    trp_trace_clear(ret_context);
+    if (stored != NULL && timers_is_trace(&stored->row)) {
+        if (stored->row.version == time_ms) {
+            (void)trp_trace_parse(stored->row.body.data, stored->row.body.size, ret_context);
+        }
+        (void)!timers_cancel(entity, stored);
+    }
+}
+
+/* A timer's own handler passes no trace on, or a timer that sets itself would be one endless trace. After an error, the
+ * timer begins a new trace. */
+static void timers_put_trace(trp_entity_t *entity, uint64_t key, uint64_t time_ms)
+{
+    const trp_trace_context_t *current = trp_trace_current();
+    char name[TRP_TIMER_NAME_SIZE] = "t";
+    trp_trace_context_t before;
+    timers_take_trace(entity, key, 0, &before);
+    if (trp_trace_is_set(current) && trp_trace_is_sampled(current) &&
+        entity->extra->firing == NULL && timers_find(entity, key ^ TIMERS_TRACE_KEY) == NULL) {
+        trp_store_be64(name + 1, key ^ TIMERS_TRACE_KEY);
+        (void)!timers_put(entity,
+                          &(troupe_store_row_t){.name = {name, sizeof(name)},
+                                                .time_ms = time_ms + TIMERS_DELAY_MAX_MS,
+                                                .type = TROUPE_TEXT(TIMERS_TRACE_TYPE),
+                                                .version = time_ms,
+                                                .body = {current->text, TRP_TRACE_TEXT_SIZE}});
+    }
+}
+
 static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
                                  uint64_t period_ms, const trp_typed_body_t *body)
 {
@@ -334,7 +389,11 @@ static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t de
     row.seq = period_ms;
     row.time_ms = trp_clock_wall_ms() + delay_ms +
                   1; /* The clock is rounded down, and no timer fires early. */
-    return timers_put(entity, &row);
+    err = timers_put(entity, &row);
+    if (err == TROUPE_OK && timers_find(entity, key)->row.time_ms == row.time_ms) {
+        timers_put_trace(entity, key, row.time_ms);
+    }
+    return err;
 }
 
 troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
@@ -358,6 +417,8 @@ troupe_err_t troupe_entity_timer_cancel(troupe_actor_t *self, uint64_t key)
     if (err != TROUPE_OK) {
         return err;
     }
+    trp_trace_context_t unused;
+    timers_take_trace(entity, key, 0, &unused);
     entity_timer_t *timer = timers_find(entity, key);
     return timer != NULL ? timers_cancel(entity, timer) : TROUPE_ENOENT;
 }
@@ -385,6 +446,7 @@ static void timers_on_handled(troupe_actor_t *self, void *context, troupe_err_t 
     trp_entity_t *entity = trp_entity_of(self);
     entity_timer_t *timer = context;
     TRP_ASSERT(entity->extra->firing == timer);
+    trp_span_end(&timer->span, error);
     if (error == TROUPE_OK && !entity->has_failed) {
         entity_timer_t *next = timers_find(entity, trp_load_be64(timer->row.name.data + 1));
         entity->extra->firing = NULL;
@@ -399,6 +461,23 @@ static void timers_on_handled(troupe_actor_t *self, void *context, troupe_err_t 
         trp_free(timer);
     }
     trp_entity_timers_release_guard(entity);
+}
+
+/* Returns the context for the timer's handler, or NULL. */
+static const trp_trace_context_t *timers_begin_span(trp_entity_t *entity, entity_timer_t *timer,
+                                                    trp_trace_context_t *context)
+{
+    trp_tracer_t *tracer = entity->cell->dispatcher->runtime->tracer;
+    timers_take_trace(entity, trp_load_be64(timer->row.name.data + 1), timer->row.time_ms, context);
+    if (tracer == NULL) {
+        return NULL;
+    }
+    timer->span = trp_span_begin(tracer, TRP_SPAN_TIMER, context);
+    if (timer->span != NULL) {
+        trp_span_name(timer->span, troupe_text_from(trp_entity_config(entity)->kind->name),
+                      timer->row.type);
+    }
+    return context;
 }
 
 static void timers_fire(troupe_actor_t *self, void *context)
@@ -417,7 +496,10 @@ static void timers_fire(troupe_actor_t *self, void *context)
     TRP_ASSERT(entity->extra->firing == NULL);
     entity->extra->firing = timer;
     troupe_err_t err = period_ms != 0 ? timers_put(entity, &next) : TROUPE_OK;
-    self->dispatcher->handler = &(const trp_handler_t){.action = "timer"};
+    trp_trace_context_t trace;
+    const trp_handler_t handler = {.action = "timer",
+                                   .trace = timers_begin_span(entity, timer, &trace)};
+    self->dispatcher->handler = &handler;
     err = err == TROUPE_OK ? trp_stored_deliver(self, self->receive, &timer->row) : err;
     self->dispatcher->handler = NULL;
     err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;

@@ -7,6 +7,7 @@
 
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"
+#include "trace/trace.h"
 
 #define BODY_STACK_SIZE 2048u /* Most bodies fit on the stack. */
 #define BODY_GROWTH_MAX 16u   /* The memory limit, as a multiple of `message_size_max`. */
@@ -259,14 +260,34 @@ static void request_route(trp_hub_call_t *call)
     }
 }
 
+/* The request's calls and log records continue the client's trace, if the envelope names one. */
+static TRP_NOINLINE void request_route_traced(trp_hub_call_t *call, troupe_text_t text)
+{
+    const troupe_text_t name = TROUPE_TEXT(TRP_TRACE_HEADER);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    troupe_text_t value;
+    trp_trace_context_t context;
+    trp_trace_scope_t scope;
+    (void)trp_hub_json_members(text, &name, 1, &value);
+    value = trp_hub_json_name(value, buffer);
+    if (!trp_trace_parse(value.data, value.size, &context)) {
+        trp_trace_clear(&context);
+    }
+    trp_trace_enter(&scope, &context);
+    request_route(call);
+    trp_trace_leave(&scope);
+}
+
 TRP_FLATTEN void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_text_t text)
 {
     char buffer[TRP_HUB_QUOTED_SIZE];
     trp_hub_call_t call = trp_hub_call_make(connection, request_finish);
-    if (request_read(&call, text, buffer)) {
-        request_route(&call);
-    } else {
+    if (!request_read(&call, text, buffer)) {
         request_refuse(&call, TROUPE_HUB_INVALID_REQUEST);
+    } else if (TRP_UNLIKELY(connection->hub->runtime->tracer != NULL)) {
+        request_route_traced(&call, text);
+    } else {
+        request_route(&call);
     }
 }
 

@@ -399,6 +399,19 @@ troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_optio
                             : err;
 }
 
+troupe_err_t trp_gateway_connect_system(trp_runtime_t *runtime,
+                                        const troupe_connect_options_t *options,
+                                        trp_drain_gate_t *drain_gate, troupe_ref_t *ret_connector)
+{
+    trp_connector_args_t args;
+    troupe_spawn_options_t spawn;
+    const troupe_err_t err = connect_prepare(runtime, options, &args, &spawn);
+    args.config.drain_gate = drain_gate;
+    return err == TROUPE_OK
+               ? trp_runtime_spawn_system(runtime, &trp_connector_behavior, &spawn, ret_connector)
+               : err;
+}
+
 troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
                                   troupe_connector_info_t *ret_info)
 {

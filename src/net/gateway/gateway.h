@@ -8,6 +8,7 @@
 
 #include <pthread.h>
 
+#include <troupe/client.h>
 #include <troupe/gateway.h>
 
 #include "base/list.h"
@@ -58,6 +59,10 @@ troupe_err_t trp_gateway_drain(trp_gateway_t *gateway, uint64_t deadline_ns);
 troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
                                        const troupe_listener_options_t *options,
                                        trp_drain_gate_t *drain_gate, troupe_ref_t *ret_listener);
+/* The same for a connector. */
+troupe_err_t trp_gateway_connect_system(trp_runtime_t *runtime,
+                                        const troupe_connect_options_t *options,
+                                        trp_drain_gate_t *drain_gate, troupe_ref_t *ret_connector);
 
 /* Registers and unregisters a listener. Any thread. */
 void trp_gateway_enter(trp_gateway_t *gateway, trp_gateway_listener_t *listener);

@@ -25,6 +25,7 @@
     TRP_OPTION_TABLE_STORE(X)                                                                      \
     TRP_OPTION_TABLE_NATS(X)                                                                       \
     TRP_OPTION_TABLE_MONITOR(X)                                                                    \
+    TRP_OPTION_TABLE_TRACE(X)                                                                      \
     TRP_OPTION_TABLE_PROGRAM(X)
 
 #define TRP_OPTION_TABLE_STORE(X)                                                                  \

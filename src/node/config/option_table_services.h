@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The lines of option_table.h that are about services, endpoints and NATS clients. */
+/* The lines of option_table.h that are about services, endpoints, NATS clients and tracing. */
 
 #ifndef TROUPE_NODE_CONFIG_OPTION_TABLE_SERVICES_H
 #define TROUPE_NODE_CONFIG_OPTION_TABLE_SERVICES_H
@@ -82,5 +82,25 @@
       "For trusted clients: a slow one slows its publishers for as long as it reads at all.")      \
     X("nats.lame_duck_ms", U32, node.nats_lame_duck_ms, "500", 1, TRP_OPTION_MS_MAX, "",           \
       "How long a stopping node waits for its clients to leave, before it moves them.")
+
+#define TRP_OPTION_TABLE_TRACE(X)                                                                  \
+    X("trace.enabled", BOOL, node.trace_enabled, "false", 0, 1, "",                                \
+      "Requests carry a W3C traceparent, and log records have the trace's id. The variables "      \
+      "OTEL_* count only with this or trace.endpoint.")                                            \
+    X("trace.endpoint", TEXT, node.trace_endpoint, "", 0, 0, "",                                   \
+      "Collector of spans (OTLP over HTTP), such as http://127.0.0.1:4318. It turns tracing on. "  \
+      "Without it: OTEL_EXPORTER_OTLP_ENDPOINT.")                                                  \
+    X("trace.headers", SECRET, node.trace_headers, "", 0, 0, "",                                   \
+      "HTTP headers for the collector: name=value,name=value. Without it: "                        \
+      "OTEL_EXPORTER_OTLP_HEADERS.")                                                               \
+    X("trace.ca_file", PATH, node.trace_ca_file, "", 0, 0, "",                                     \
+      "Authorities in PEM for an https collector. Without it: the system's.")                      \
+    X("trace.service_name", TEXT, node.trace_service_name, "", 0, 0, "",                           \
+      "The name under which viewers list the spans. Without it: OTEL_SERVICE_NAME, or the "        \
+      "cluster's name.")                                                                           \
+    X("trace.sample_one_in", U32, node.trace_sample_one_in, "1", 1, 4294967295, "",                \
+      "Of so many traces that begin on this node, one is exported.")                               \
+    X("trace.spans_per_second_max", U32, node.trace_spans_per_second_max, "1000", 1, 100000, "",   \
+      "Further spans are dropped and counted, also if a client asks for them.")
 
 #endif

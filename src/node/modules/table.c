@@ -7,6 +7,7 @@
 
 static const struct trp_module *const modules[] = {
 #ifndef TRP_CORE_ONLY
+    &trp_trace_module,
     &trp_gateway_module,
     &trp_http_module,
     &trp_entity_module,
@@ -22,7 +23,8 @@ static const struct trp_module *const modules[] = {
 
 #if defined(TRP_CORE_ONLY)
 #define MISSING                                                                                    \
-    "gateway.", "limits.output", "monitor.", "store.", "endpoint.", "services.", "nats.", NULL
+    "gateway.", "limits.output", "monitor.", "store.", "endpoint.", "services.", "nats.",          \
+        "trace.", NULL
 #define BUILT_WITH "TROUPE_CORE_ONLY=ON"
 #elif defined(TRP_WITHOUT_NATS)
 #define MISSING "nats.address", "nats.websocket_address", NULL

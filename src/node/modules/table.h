@@ -19,8 +19,8 @@ typedef struct trp_modules {
 } trp_modules_t;
 
 extern const trp_modules_t trp_modules;
-extern const struct trp_module trp_gateway_module, trp_http_module, trp_entity_module,
-    trp_durable_module, trp_rpc_module, trp_nats_module, trp_hub_module;
+extern const struct trp_module trp_trace_module, trp_gateway_module, trp_http_module,
+    trp_entity_module, trp_durable_module, trp_rpc_module, trp_nats_module, trp_hub_module;
 
 typedef struct trp_clients {
     struct trp_client *items; /* In the arena; they point into the option's list, too. */
@@ -28,11 +28,13 @@ typedef struct trp_clients {
 } trp_clients_t;
 
 typedef struct trp_module_settings {
-    trp_clients_t clients;     /* How services are called. */
-    const char *monitor_token; /* From the option or the file; NULL: none. */
+    trp_clients_t clients;                 /* How services are called. */
+    const char *monitor_token;             /* From the option or the file; NULL: none. */
+    const struct trp_collector *collector; /* NULL: no spans are exported. */
 } trp_module_settings_t;
 
 typedef struct trp_module_states {
+    struct trp_tracing *tracing; /* NULL: tracing is off. */
     struct trp_gateway *gateway;
     struct trp_drain_gate *http_gate; /* Never closed: the probes answer while the node drains. */
     struct trp_entities *entities;

@@ -164,7 +164,7 @@ static troupe_err_t call_run_callback(troupe_actor_t *self, void *state,
                                       const trp_actor_call_t *call, const troupe_result_t *result)
 {
     trp_rpc_shard_t *shard = call->shard;
-    shard->d->handler = call->outer.is_inherited ? &call->outer : NULL;
+    shard->d->handler = call->handler;
     troupe_err_t err = call->fn(self, state, result, call->context);
     shard->d->handler = NULL;
     return err;
@@ -294,10 +294,16 @@ static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troup
 /* False without memory. */
 static bool call_set_outer(trp_actor_call_t *call, const trp_rpc_request_t *outgoing)
 {
-    call->outer.is_inherited = outgoing->is_within;
+    call->handler = NULL;
+    if (TRP_UNLIKELY(call->inflight.tally.is_traced)) {
+        call->outer = (trp_handler_t){.trace = &call->inflight.trace};
+        call->handler = &call->outer;
+    }
     if (!outgoing->is_within) {
         return true;
     }
+    call->handler = &call->outer;
+    call->outer.is_inherited = true;
     if (!trp_rpc_buffer_set(&call->principal, outgoing->principal.data, outgoing->principal.size)) {
         return false;
     }

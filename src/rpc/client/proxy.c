@@ -144,6 +144,7 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
     proxy->client_stats =
         rpc != NULL ? trp_client_stats_open(&rpc->client_stats_table, options->service) : NULL;
     proxy->log = rpc != NULL ? rpc->log : NULL;
+    proxy->tracer = rpc != NULL ? rpc->runtime->tracer : NULL;
     proxy->slow_ns = rpc != NULL ? rpc->slow_ns : 0;
     if (proxy->dispatch_timeout_ms == 0) {
         proxy->dispatch_timeout_ms = rpc != NULL ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;

@@ -36,6 +36,7 @@ struct troupe_proxy {
     const troupe_service_t *service;
     trp_client_stats_t *client_stats; /* NULL: calls are not counted. */
     trp_log_t *log;                   /* The node's log, for dumped and slow calls. */
+    trp_tracer_t *tracer;             /* NULL: tracing is off. */
     uint64_t slow_ns;
     trp_entry_t *entry; /* NULL: all calls go to `fixed`. */
     trp_balancer_choice_t fixed;

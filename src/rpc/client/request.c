@@ -13,6 +13,7 @@
 #include "rpc/discovery/version_check.h"
 #include "rpc/payload.h"
 #include "rpc/server/servant.h"
+#include "rpc/stats/trace_header.h"
 
 _Static_assert(TRP_RPC_REQUEST_INLINE_SIZE >= TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX,
                "a draft always has room for its headers");
@@ -384,6 +385,44 @@ static troupe_err_t rpc_request_write_headers(const trp_rpc_request_t *outgoing,
                             : err;
 }
 
+/* Puts the span's context into the finished headers. A valid header of the program's own is the span's parent. */
+static TRP_NOINLINE void rpc_request_begin_span(trp_inflight_t *inflight,
+                                                const troupe_call_t *within, trp_headers_t *headers)
+{
+    const troupe_proxy_t *proxy = inflight->proxy;
+    trp_trace_context_t context;
+    const uint8_t *own =
+        trp_headers_find_trace(trp_view_make(headers->data, headers->size), &context);
+    if (own == NULL) {
+        const trp_trace_context_t *outer =
+            within != NULL && within->is_traced ? &within->trace : trp_trace_current();
+        trp_trace_clear(&context);
+        if (trp_trace_is_set(outer)) {
+            context = *outer;
+        }
+    }
+    const bool is_root = !trp_trace_is_set(&context);
+    if (!is_root) {
+        inflight->trace = context;
+    }
+    inflight->tally.is_traced = true;
+    inflight->span = trp_span_begin(proxy->tracer, TRP_SPAN_CLIENT, &context);
+    if (inflight->span != NULL) {
+        trp_span_name(inflight->span, troupe_text_from(proxy->service->name),
+                      troupe_text_from(inflight->method->name));
+    }
+    if (is_root) { /* Or a loop of calls from result callbacks would be one endless trace. */
+        inflight->trace = context;
+        trp_trace_keep_for_log(&inflight->trace);
+    }
+    if (own != NULL) {
+        memcpy(headers->data + (own - headers->data) + TRP_SPAN_ID_AT,
+               context.text + TRP_SPAN_ID_AT, TRP_TRACE_TEXT_SIZE - TRP_SPAN_ID_AT);
+    } else {
+        trp_headers_add_trace(headers, &context);
+    }
+}
+
 /* Appends the message, moving to an allocated block if the inline buffer is too small. */
 static troupe_err_t rpc_request_write_body(trp_rpc_request_t *outgoing, const void *message)
 {
@@ -442,6 +481,9 @@ troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_req
     err = rpc_request_write_headers(outgoing, request, key, &headers, &inflight->memos);
     if (err != TROUPE_OK) {
         return err;
+    }
+    if (TRP_UNLIKELY(outgoing->proxy->tracer != NULL)) {
+        rpc_request_begin_span(inflight, request->options->within, &headers);
     }
     const trp_request_t head = {
         .kind = TRP_REQUEST_CALL,

@@ -301,6 +301,10 @@ static void inflight_end(trp_inflight_t *inflight, troupe_err_t error,
         trp_inflight_log_result(inflight, error, result);
         inflight->tally.dump = 0;
     }
+    if (TRP_UNLIKELY(inflight->tally.is_traced) && inflight->span != NULL) {
+        inflight->span->attempts = inflight->tally.retries + 1;
+        trp_span_end(&inflight->span, error == TROUPE_EEND ? TROUPE_OK : error);
+    }
     if (inflight->memos.len > 0) {
         inflight_end_interceptors(inflight, error, result);
     }

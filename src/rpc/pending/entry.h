@@ -23,6 +23,7 @@
 #include "rpc/interceptors.h"
 #include "rpc/retry.h"
 #include "rpc/stats/client_stats.h"
+#include "trace/trace.h"
 
 #define TRP_PENDING_TABLE_SHARD_BITS 3u
 #define TRP_PENDING_TABLE_SHARDS (1u << TRP_PENDING_TABLE_SHARD_BITS)
@@ -61,6 +62,8 @@ typedef struct trp_inflight {
     uint64_t begun_ns;
     trp_service_stats_t tally;
     trp_memos_t memos;
+    trp_span_t *span;          /* NULL: not recorded, or ended. */
+    trp_trace_context_t trace; /* For its result callback and its log records. */
 } trp_inflight_t;
 
 struct troupe_slot {

@@ -122,6 +122,10 @@ static bool slot_set(troupe_slot_t *slot, const trp_inflight_t *inflight,
     for (uint32_t i = 0; i < inflight->memos.len; i++) {
         slot->inflight.memos.items[i] = inflight->memos.items[i];
     }
+    if (TRP_UNLIKELY(inflight->tally.is_traced)) {
+        slot->inflight.span = inflight->span;
+        slot->inflight.trace = inflight->trace;
+    }
     return trp_attempt_set(&slot->attempt, attempt);
 }
 

@@ -187,6 +187,9 @@ void trp_call_close(troupe_call_t *call, const trp_reply_t *reply)
             trp_histogram_add(&call->counts->times, trp_clock_now() - call->begun_ns);
         }
     }
+    if (TRP_UNLIKELY(call->is_traced) && call->span != NULL) {
+        trp_span_end(&call->span, reply->status);
+    }
     if (call->memos.len > 0) {
         call_end_interceptors(call, reply);
     }

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "net/link/limits.h"
 #include "rpc/payload.h"
+#include "rpc/stats/trace_header.h"
 
 #define FAULT_FIRST 100 /* Errors from this number up also fail the actor. */
 
@@ -141,9 +142,13 @@ static bool call_is_awaited(const troupe_call_t *call)
 
 /* A call that has expired during its instance's start was not refused. The instance stays, or one that starts slowly
  * would never serve. If interceptors may set the principal, the permission is not known here. */
-static TRP_NOINLINE void call_note_dropped(const troupe_call_t *call)
+static TRP_NOINLINE void call_note_dropped(troupe_call_t *call)
 {
     trp_instance_t *instance = call->instance;
+    if (call->is_traced) {
+        trp_span_end(&call->span,
+                     call->deadline_ns <= call->taken_ns ? TROUPE_ETIMEOUT : TROUPE_ECANCELED);
+    }
     instance->is_used =
         instance->is_used || instance->served->interceptor_len > 0 || call_is_permitted(call);
 }
@@ -352,6 +357,21 @@ TRP_NOINLINE bool trp_served_takes_forward(const trp_served_t *served, uint8_t f
                                          text) == TROUPE_OK;
 }
 
+/* trp_call_close ends it. */
+static TRP_NOINLINE void call_begin_span(troupe_call_t *call, trp_tracer_t *tracer)
+{
+    if (trp_headers_find_trace(call->headers, &call->trace) == NULL) {
+        trp_trace_clear(&call->trace);
+    }
+    call->is_traced = true;
+    call->span = trp_span_begin(tracer, TRP_SPAN_SERVER, &call->trace);
+    trp_rpc_shard_of(call->self->dispatcher)->method.trace = &call->trace;
+    if (call->span != NULL) {
+        trp_span_name(call->span, troupe_text_from(call->instance->served->service->name),
+                      troupe_text_from(call->method->name));
+    }
+}
+
 static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_request_t *request,
                                  trp_view_t body)
 {
@@ -369,6 +389,10 @@ static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_req
     if (call->method == NULL) {
         call_refuse_method(call, request->method);
         return TROUPE_OK;
+    }
+    trp_tracer_t *tracer = call->instance->served->rpc->runtime->tracer;
+    if (TRP_UNLIKELY(tracer != NULL)) {
+        call_begin_span(call, tracer);
     }
     if (call->deadline_ns != 0 && !call_is_awaited(call)) {
         call_note_dropped(call);
@@ -392,6 +416,7 @@ static void call_init(troupe_call_t *call, troupe_actor_t *self, const troupe_me
     call->is_answered = false;
     call->is_logged = false;
     call->is_local = false;
+    call->is_traced = false;
     call->due = NULL;
     call->taken_ns = trp_dispatcher_now(self->dispatcher);
     call->begun_ns = 0;

@@ -84,11 +84,14 @@ struct troupe_call {
     bool is_answered;
     bool is_logged;               /* The request is in the log. */
     bool is_local;                /* The caller has the same tables, and accepts objects. */
+    bool is_traced;               /* It has `span` and `trace`. */
     trp_due_t *due;               /* Set if the call is deferred. */
     uint64_t taken_ns;            /* When the servant took the call, by the coarse clock. */
     uint64_t begun_ns;            /* 0: the call is not timed. */
     trp_method_figures_t *counts; /* The method's counters; may be NULL. */
     trp_memos_t memos;
+    trp_span_t *span;          /* NULL: not recorded, or ended. */
+    trp_trace_context_t trace; /* For the work that the call causes. */
 };
 
 /* A deferred call. It lives in a chunk of its shard, and is found by index and generation. */

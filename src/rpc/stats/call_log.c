@@ -143,6 +143,10 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
     if (!has_failed && (is_stream || duration_ns < served->rpc->slow_ns)) {
         return;
     }
+    trp_trace_scope_t scope = {0};
+    if (call->is_traced) {
+        trp_trace_enter(&scope, &call->trace);
+    }
     /* The key of a per-caller session may be a secret. */
     const bool shows_key = served->instances != TROUPE_INSTANCE_CALLER;
     TRP_LOG_LIMITED(served->rpc->log,
@@ -154,6 +158,7 @@ TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_repl
                     call_log_escape(troupe_call_principal(call), principal),
                     (unsigned long long)(duration_ns / TRP_NS_PER_MS), troupe_err_name(error),
                     has_failed ? call_log_escape(reply->text, text) : "");
+    trp_trace_leave(&scope);
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */
@@ -191,6 +196,10 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
     if ((inflight->method->flags & TROUPE_METHOD_STREAM) != 0 || error == TROUPE_ECANCELED) {
         return;
     }
+    trp_trace_scope_t scope = {0};
+    if (inflight->tally.is_traced) {
+        trp_trace_enter(&scope, &inflight->trace);
+    }
     TRP_LOG_LIMITED(
         proxy->log, trp_client_stats_slow_limit(proxy->client_stats), now, TROUPE_LOG_RPC,
         TROUPE_LOG_WARN, "call.slow",
@@ -199,6 +208,7 @@ TRP_NOINLINE void trp_inflight_log_slow(const trp_inflight_t *inflight, troupe_e
         troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
         (unsigned long long)((now - inflight->begun_ns) / TRP_NS_PER_MS), troupe_err_name(error),
         call_log_escape(trp_attempt_public_key(inflight->attempt), key));
+    trp_trace_leave(&scope);
 }
 
 static const troupe_layout_t *result_layout(const troupe_method_t *method,

@@ -28,8 +28,9 @@ typedef struct trp_service_stats {
     uint64_t bytes_out;
     uint64_t bytes_in;
     uint32_t retries;
-    bool is_open;  /* The call has not been counted yet. */
-    uint32_t dump; /* The call's number in the log; 0: not logged. */
+    bool is_open;   /* The call has not been counted yet. */
+    bool is_traced; /* Its trp_inflight_t has `span` and `trace`. */
+    uint32_t dump;  /* The call's number in the log; 0: not logged. */
 } trp_service_stats_t;
 
 typedef struct trp_client_stats_table {

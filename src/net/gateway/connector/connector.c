@@ -133,7 +133,7 @@ troupe_err_t trp_connector_create(const trp_connector_args_t *args,
         return TROUPE_ENOMEM;
     }
     connector->config = args->config;
-    trp_session_origin_init(&connector->source, &args->config.gateway->drain_gate, ops,
+    trp_session_origin_init(&connector->source, trp_connector_gate(&args->config), ops,
                             &args->config.rules);
     (void)trp_text_copy(connector->source.address, sizeof(connector->source.address),
                         args->config.address);

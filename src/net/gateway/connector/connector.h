@@ -19,6 +19,7 @@
 /* The options, copied and checked. */
 typedef struct trp_connector_config {
     trp_gateway_t *gateway;
+    trp_drain_gate_t *drain_gate; /* NULL: the gateway's. */
     char address[TROUPE_CONNECT_ADDRESS_SIZE];
     trp_session_rules_t rules;
     trp_resolve_t target; /* The parsed address. */
@@ -28,6 +29,11 @@ typedef struct trp_connector_config {
     uint32_t attempts_max;
     bool is_once;
 } trp_connector_config_t;
+
+static inline trp_drain_gate_t *trp_connector_gate(const trp_connector_config_t *config)
+{
+    return config->drain_gate != NULL ? config->drain_gate : &config->gateway->drain_gate;
+}
 
 /* The args of the connector's actor. */
 typedef struct trp_connector_args {

@@ -409,7 +409,7 @@ static troupe_err_t connector_init(troupe_actor_t *self, void *state, const void
     const trp_connector_args_t *options = args;
     const trp_connector_config_t *config = &options->config;
     trp_gateway_t *gateway = config->gateway;
-    if (atomic_load_explicit(&gateway->drain_gate.is_closed, memory_order_relaxed)) {
+    if (atomic_load_explicit(&trp_connector_gate(config)->is_closed, memory_order_relaxed)) {
         return TROUPE_ESTOPPED;
     }
     troupe_err_t err = trp_connector_create(options, &connector_ops, &own->shared);

@@ -1,0 +1,291 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "trace/trace.h"
+
+#include <troupe/call.h>
+
+#include "base/copy.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "base/number.h"
+#include "base/spin_lock.h"
+#include "base/text.h"
+
+#define TRACE_HELD_SECONDS 4u /* A tracer holds the spans of this long at the highest rate. */
+#define TRACE_ZEROS "00000000000000000000000000000000"
+#define TRACE_EACH_BYTE(byte) (UINT64_C(0x0101010101010101) * (byte))
+
+TRP_THREAD_LOCAL const trp_handler_t *trp_trace_thread_handler;
+
+/* ---- contexts -------------------------------------------------------------------------------- */
+
+static uint8_t trace_is_hex(uint8_t c)
+{
+    return ((uint8_t)(c - '0') < 10) | ((uint8_t)(c - 'a') < 6);
+}
+
+/* Every traced call passes here, so the loop has no branch and compilers vectorize it. */
+static bool trace_has_ids(const uint8_t *text)
+{
+    uint8_t are_hex[TRP_SPAN_ID_SIZE];
+    uint64_t halves[2];
+    for (size_t i = 0; i < TRP_SPAN_ID_SIZE; i++) {
+        are_hex[i] = trace_is_hex(text[TRP_TRACE_ID_AT + i]) &
+                     trace_is_hex(text[TRP_TRACE_ID_AT + TRP_SPAN_ID_SIZE + i]) &
+                     trace_is_hex(text[TRP_SPAN_ID_AT + i]);
+    }
+    memcpy(halves, are_hex, sizeof(halves));
+    return (halves[0] & halves[1]) == TRACE_EACH_BYTE(1) &&
+           memcmp(text + TRP_TRACE_ID_AT, TRACE_ZEROS, TRP_TRACE_ID_SIZE) != 0 &&
+           memcmp(text + TRP_SPAN_ID_AT, TRACE_ZEROS, TRP_SPAN_ID_SIZE) != 0;
+}
+
+static bool trace_is_later_version(const uint8_t *text, size_t size)
+{
+    return trace_is_hex(text[0]) && trace_is_hex(text[1]) && text[2] == '-' &&
+           memcmp(text, "ff", 2) != 0 &&
+           (size == TRP_TRACE_TEXT_SIZE || text[TRP_TRACE_TEXT_SIZE] == '-');
+}
+
+bool trp_trace_parse(const void *value, size_t size, trp_trace_context_t *ret_context)
+{
+    const uint8_t *text = value;
+    const size_t flags_at = TRP_TRACE_TEXT_SIZE - 2;
+    if (size < TRP_TRACE_TEXT_SIZE || text[TRP_SPAN_ID_AT - 1] != '-' || !trace_has_ids(text)) {
+        return false;
+    }
+    if (memcmp(text, "00-", 3) == 0 ? size != TRP_TRACE_TEXT_SIZE
+                                    : !trace_is_later_version(text, size)) {
+        return false;
+    }
+    bool is_sampled = false;
+    if (memcmp(text + flags_at - 1, "-00", 3) != 0) {
+        if (text[flags_at - 1] != '-' || !trace_is_hex(text[flags_at]) ||
+            !trace_is_hex(text[flags_at + 1])) {
+            return false;
+        }
+        is_sampled = (trp_text_hex_digit((char)text[flags_at + 1]) & 1) != 0;
+    }
+    memcpy(ret_context->text, text, flags_at);
+    memcpy(ret_context->text, "00", 2);
+    memcpy(ret_context->text + flags_at, is_sampled ? "01" : "00", 3);
+    return true;
+}
+
+const trp_trace_context_t *trp_trace_current(void)
+{
+    const troupe_actor_t *self = *trp_here;
+    if (self != NULL) {
+        return trp_handler_trace(self);
+    }
+    return trp_trace_thread_handler != NULL ? trp_trace_thread_handler->trace : NULL;
+}
+
+const char *troupe_trace_parent(void)
+{
+    const trp_trace_context_t *context = trp_trace_current();
+    return trp_trace_is_set(context) ? context->text : NULL;
+}
+
+void trp_trace_enter(trp_trace_scope_t *scope, const trp_trace_context_t *context)
+{
+    const troupe_actor_t *self = *trp_here;
+    scope->place = self != NULL ? &self->dispatcher->handler : &trp_trace_thread_handler;
+    scope->before = *scope->place;
+    scope->handler = scope->before != NULL ? *scope->before : (trp_handler_t){0};
+    scope->handler.trace = context;
+    *scope->place = &scope->handler;
+}
+
+void trp_trace_leave(trp_trace_scope_t *scope)
+{
+    if (scope->place != NULL) {
+        *scope->place = scope->before;
+        scope->place = NULL;
+    }
+}
+
+static TRP_ALWAYS_INLINE uint64_t trace_draw(trp_tracer_t *tracer)
+{
+    const troupe_actor_t *self = *trp_here;
+    if (self != NULL) {
+        return trp_random_next(&self->dispatcher->random);
+    }
+    /* Relaxed: the numbers only have to differ. */
+    return trp_hash_u64(tracer->seed +
+                        atomic_fetch_add_explicit(&tracer->draws, 1, memory_order_relaxed));
+}
+
+/* Writes 16 digits, eight at a time, and never all zeros. A random id may have them in any order. */
+static TRP_ALWAYS_INLINE void trace_put_id(char *out, uint64_t random)
+{
+    const uint64_t low = (random & TRACE_EACH_BYTE(0x0f)) | 1u;
+    const uint64_t high = random >> 4 & TRACE_EACH_BYTE(0x0f);
+    uint8_t digits[TRP_SPAN_ID_SIZE];
+    memcpy(digits, &low, sizeof(low));
+    memcpy(digits + sizeof(low), &high, sizeof(high));
+    for (size_t i = 0; i < sizeof(digits); i++) {
+        out[i] = (char)(digits[i] + (digits[i] < 10 ? '0' : 'a' - 10));
+    }
+}
+
+/* The id of the span is a placeholder, unless the span is recorded. */
+void trp_trace_start(trp_tracer_t *tracer, trp_trace_context_t *context)
+{
+    const uint64_t random = trace_draw(tracer);
+    char *text = context->text;
+    memcpy(text, "00-", 4);
+    trace_put_id(text + TRP_TRACE_ID_AT, (random ^ tracer->seed) * (tracer->seed | 1u));
+    trace_put_id(text + TRP_TRACE_ID_AT + TRP_SPAN_ID_SIZE, random);
+    text[TRP_SPAN_ID_AT - 1] = '-';
+    memcpy(text + TRP_SPAN_ID_AT, text + TRP_TRACE_ID_AT, TRP_SPAN_ID_SIZE);
+    memcpy(text + TRP_SPAN_ID_AT + TRP_SPAN_ID_SIZE, "-00", 4);
+    if (random <= tracer->sample_max && tracer->rate.per_s != 0) {
+        text[TRP_TRACE_TEXT_SIZE - 1] = '1';
+    }
+}
+
+/* ---- spans ----------------------------------------------------------------------------------- */
+
+/* NULL: the span is lost, and counted. */
+static trp_span_t *trace_admit(trp_tracer_t *tracer, uint64_t now_ns)
+{
+    trp_trace_counts_t *counts = &tracer->counts;
+    trp_span_t *span = NULL;
+    (void)pthread_mutex_lock(&tracer->mutex);
+    /* Another thread may have read a later time, and taken the lock first. */
+    if (!trp_token_bucket_take(&tracer->rate, &tracer->fill, 1,
+                               trp_max(now_ns, tracer->fill.at_ns))) {
+        counts->lost[TRP_SPAN_LOSS_RATE]++;
+    } else if (counts->open + counts->queued >= (uint64_t)TRACE_HELD_SECONDS * tracer->rate.per_s ||
+               (span = trp_calloc(1, sizeof(*span))) == NULL) {
+        counts->lost[TRP_SPAN_LOSS_QUEUE]++;
+    } else {
+        counts->open++;
+    }
+    (void)pthread_mutex_unlock(&tracer->mutex);
+    return span;
+}
+
+trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind,
+                            trp_trace_context_t *context, bool is_root)
+{
+    const uint64_t now_ns = trp_clock_now();
+    trp_span_t *span = trace_admit(tracer, now_ns);
+    if (span == NULL) {
+        context->text[TRP_TRACE_TEXT_SIZE - 1] = '0'; /* Its children would lack their parent. */
+        return NULL;
+    }
+    if (!is_root) {
+        memcpy(span->parent, context->text + TRP_SPAN_ID_AT, TRP_SPAN_ID_SIZE);
+    }
+    trace_put_id(context->text + TRP_SPAN_ID_AT, trace_draw(tracer));
+    span->tracer = tracer;
+    span->kind = kind;
+    span->context = *context;
+    span->start_ns = trp_clock_wall_ns();
+    span->begun_ns = now_ns;
+    return span;
+}
+
+static void trace_copy_name(char out[TRP_SPAN_NAME_SIZE], troupe_text_t name)
+{
+    trp_copy(out, name.data, trp_min(name.size, TRP_SPAN_NAME_SIZE - 1));
+}
+
+void trp_span_name(trp_span_t *span, troupe_text_t subject, troupe_text_t member)
+{
+    trace_copy_name(span->subject, subject);
+    trace_copy_name(span->member, member);
+}
+
+void trp_span_end(trp_span_t **span_p, troupe_err_t error)
+{
+    trp_span_t *span = *span_p;
+    if (span == NULL) {
+        return;
+    }
+    trp_tracer_t *tracer = span->tracer;
+    *span_p = NULL;
+    span->error = error;
+    span->ended_ns = trp_clock_now();
+    (void)pthread_mutex_lock(&tracer->mutex);
+    *tracer->end = span;
+    tracer->end = &span->next;
+    tracer->counts.open--;
+    tracer->counts.queued++;
+    (void)pthread_mutex_unlock(&tracer->mutex);
+}
+
+/* ---- the tracer ------------------------------------------------------------------------------ */
+
+troupe_err_t trp_tracer_create(uint32_t sample_one_in, uint32_t spans_per_second_max,
+                               trp_tracer_t **ret_tracer)
+{
+    uint64_t seed = 0;
+    const troupe_err_t err = trp_random_system(&seed, sizeof(seed));
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_tracer_t *tracer = trp_calloc_aligned(sizeof(*tracer));
+    if (tracer == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    tracer->seed = seed;
+    tracer->sample_max = UINT64_MAX / sample_one_in;
+    tracer->rate = (trp_token_bucket_t){spans_per_second_max, spans_per_second_max};
+    tracer->end = &tracer->first;
+    trp_mutex_init_brief(&tracer->mutex);
+    *ret_tracer = tracer;
+    return TROUPE_OK;
+}
+
+void trp_tracer_destroy(trp_tracer_t **tracer_p)
+{
+    trp_tracer_t *tracer = *tracer_p;
+    if (tracer != NULL) {
+        trp_tracer_release(tracer, &tracer->first, false);
+        (void)pthread_mutex_destroy(&tracer->mutex);
+        trp_free(tracer);
+        *tracer_p = NULL;
+    }
+}
+
+trp_span_t *trp_tracer_take(trp_tracer_t *tracer, size_t len_max)
+{
+    (void)pthread_mutex_lock(&tracer->mutex);
+    trp_span_t *taken = tracer->first;
+    trp_span_t **cut = &taken;
+    for (size_t len = 0; len < len_max && *cut != NULL; len++) {
+        cut = &(*cut)->next;
+    }
+    tracer->first = *cut;
+    *cut = NULL;
+    if (tracer->first == NULL) {
+        tracer->end = &tracer->first;
+    }
+    (void)pthread_mutex_unlock(&tracer->mutex);
+    return taken;
+}
+
+void trp_tracer_release(trp_tracer_t *tracer, trp_span_t **spans_p, bool are_exported)
+{
+    uint64_t len = 0;
+    for (trp_span_t *span; (span = *spans_p) != NULL; len++) {
+        *spans_p = span->next;
+        trp_free(span);
+    }
+    (void)pthread_mutex_lock(&tracer->mutex);
+    tracer->counts.queued -= len;
+    *(are_exported ? &tracer->counts.exported : &tracer->counts.lost[TRP_SPAN_LOSS_EXPORT]) += len;
+    (void)pthread_mutex_unlock(&tracer->mutex);
+}
+
+trp_trace_counts_t trp_tracer_counts(trp_tracer_t *tracer)
+{
+    (void)pthread_mutex_lock(&tracer->mutex);
+    const trp_trace_counts_t counts = tracer->counts;
+    (void)pthread_mutex_unlock(&tracer->mutex);
+    return counts;
+}

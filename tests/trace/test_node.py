@@ -1,0 +1,313 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tracing on one node that runs programs/relay.c. A NATS client makes the calls, because it can send any header. The
+shop's test follows a trace through three nodes. TROUPE_TEST_OTEL_TUI names that program, for one more case."""
+
+import contextlib
+import fcntl
+import json
+import os
+import pty
+import re
+import socket
+import ssl
+import struct
+import subprocess
+import sys
+import tempfile
+import termios
+import threading
+import urllib.request
+from pathlib import Path
+
+sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
+from collector import Collector  # noqa: E402
+from fleet import SLOWNESS, TOOL, free_port, free_ports, run, wait  # noqa: E402
+from skips import need  # noqa: E402
+
+PROGRAM = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-trace-relay")
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("OTEL_")}
+TRACE, SPAN = "4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7"
+SAMPLED, UNSAMPLED = f"00-{TRACE}-{SPAN}-01", f"00-{TRACE}-{SPAN}-00"
+CLIENT, SERVER = "client relay.hops/run", "server relay.hops/run"
+
+
+class Relay(contextlib.ExitStack):
+    def __init__(self, *flags, has_store=False, **environment):
+        super().__init__()
+        self.folder = Path(self.enter_context(tempfile.TemporaryDirectory()))
+        nats, self.monitor = free_ports(2)
+        flags += (f"--store.url={self.folder}/db",) if has_store else ()
+        with open(self.folder / "log", "w") as log:
+            self.process = self.enter_context(subprocess.Popen(
+                [PROGRAM, f"--nats.address=127.0.0.1:{nats}", f"--monitor.address=127.0.0.1:{self.monitor}",
+                 f"--admin.socket={self.folder}/sock", *flags], stderr=log, env=ENVIRONMENT | environment))
+        self.push(self.end)
+        wait(30, "the node opens", lambda: "relay.open" in self.log() or self.process.poll() is not None)
+        assert self.process.poll() is None, self.log()
+        connection = self.enter_context(socket.create_connection(("127.0.0.1", nats), timeout=30 * SLOWNESS))
+        self.stream = self.enter_context(connection.makefile("rwb"))
+        self.stream.write(b'CONNECT {"headers":true,"verbose":false}\r\nSUB reply 1\r\n')
+
+    def end(self, error, *_):
+        self.process.terminate()
+        status = self.process.wait(60)
+        self.last_log = self.log()
+        if error or status != 0:
+            print(self.last_log[-3000:])
+        assert status == 0
+
+    def log(self):
+        return (self.folder / "log").read_text()
+
+    def ids(self, event):
+        """The trace's id in each record of that event, or ""."""
+        return ["".join(re.findall(r"trace_id=(\w+)", line)) for line in self.log().splitlines() if event in line]
+
+    def request(self, subject, header, body, name="traceparent"):
+        head = "NATS/1.0\r\n" + (f"{name}: {header}\r\n" if header else "") + "\r\n"
+        size = len(head.encode())
+        self.stream.write(f"HPUB {subject} reply {size} {size + len(body)}\r\n{head}{body}\r\n".encode())
+        self.stream.flush()
+        while not (words := self.stream.readline().split())[0].endswith(b"MSG"):
+            pass
+        return self.stream.read(int(words[-1]) + 2)[int(words[-2]) if words[0] == b"HMSG" else 0:-2]
+
+    def call(self, header=None, **plan):
+        return json.loads(self.request("troupe.call.relay.hops.run", header, json.dumps(plan)) or "null")
+
+    def counts(self):
+        stats = subprocess.run([TOOL, "stats", "--json", "--socket", self.folder / "sock"], stdout=subprocess.PIPE)
+        return json.loads(stats.stdout).get("trace")
+
+
+def nested(*names):
+    return [" " * depth + name for depth, name in enumerate(names)]
+
+
+def await_tree(collector, wanted, trace=TRACE, parent=SPAN):
+    collector.await_tree(wanted, trace, parent)
+
+
+def without_its_own_options_a_node_traces_nothing():
+    with Collector() as collector:
+        with Relay(OTEL_EXPORTER_OTLP_ENDPOINT=collector.url, OTEL_EXPORTER_OTLP_HEADERS="bad") as node:
+            assert node.call(SAMPLED) == {"header": SAMPLED, "current": ""}
+            assert node.call(SAMPLED, hops=1) == {"header": "", "current": ""}
+            for own in SAMPLED, "my own format":
+                assert node.call(hops=2, own=own) == {"header": own, "current": ""}
+            assert node.counts() is None and "trace_id" not in node.log()
+        assert collector.requests == []
+
+
+def log_records_have_the_id_without_a_collector():
+    with Relay("--trace.enabled=true") as node:
+        assert node.call(SAMPLED, hops=1) == {"header": SAMPLED, "current": SAMPLED}
+        node.call(hops=1, fails=True)
+        first, second, third, fourth = node.ids("relay.run")
+        assert first == second == TRACE and third == fourth != TRACE and len(third) == 32
+        assert node.ids("relay.result") == [TRACE, third] and node.ids("call.failed")[0] == third
+        assert node.ids("relay.open") == [""]
+        assert node.counts() == {"queued": 0, "exported": 0, "lost": {"rate": 0, "queue": 0, "export": 0}}
+
+
+def nested_calls_are_one_tree_with_their_errors():
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}", "--node.name=one") as node:
+        node.call(SAMPLED, hops=1, fails=True)
+        await_tree(collector, nested(CLIENT, SERVER, CLIENT, SERVER))
+        for span in collector.spans:
+            assert (span["status"]["code"], span["error.type"]) == (2, "TROUPE_EREFUSED")
+            assert (span["service.name"], span["service.instance.id"], span["rpc.method"]) == ("troupe", "one", "run")
+        _, trace, last, _ = node.call()["current"].split("-")
+        await_tree(collector, nested(CLIENT, SERVER), trace, None)
+        assert list(collector.walk(trace))[-1][1]["spanId"] == last
+        assert collector.requests[0][0] == "/v1/traces"
+
+
+def a_header_of_the_program_is_the_parent_and_full_headers_fail_no_call():
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+        assert TRACE in node.call(hops=1, own=SAMPLED)["header"]
+        await_tree(collector, nested(CLIENT, SERVER))
+        seen = node.call(UNSAMPLED, hops=1, own="my own format")
+        assert seen == {"header": "my own format", "current": UNSAMPLED}
+        assert node.call(UNSAMPLED, hops=1, padding=4096 - 5)["header"] == ""
+
+
+def a_malformed_header_is_ignored():
+    malformed = ["x", SAMPLED[:-1], SAMPLED + "0", SAMPLED + "-more", SAMPLED.upper(), "ff" + SAMPLED[2:],
+                 f"00-{'0' * 32}-{SPAN}-01", f"00-{TRACE}-{'0' * 16}-01", "01" + SAMPLED[2:] + "x", "a" * 900,
+                 *(SAMPLED[:at] + wrong + SAMPLED[at + 1:] for at in range(55) for wrong in "g/:`é")]
+    with Relay("--trace.enabled=true") as node:
+        for header in malformed:
+            current = node.call(header)["current"]
+            assert re.fullmatch("00-[0-9a-f]{32}-[0-9a-f]{16}-00", current) and current[3:35] != header[3:35], header
+        for header, read in (("01" + SAMPLED[2:] + "-more", SAMPLED), (SAMPLED[:-2] + "0b", SAMPLED),
+                             (SAMPLED[:-2] + "0a", UNSAMPLED)):
+            assert node.call(header)["current"] == read
+        assert SAMPLED.encode() in node.request("troupe.call.relay.hops.run", SAMPLED, "{}", name="Traceparent")
+
+
+def a_trace_is_sampled_whole_or_not_at_all():
+    with Collector() as collector:
+        with Relay(f"--trace.endpoint={collector.url}", "--trace.sample_one_in=10") as node:
+            assert node.call(UNSAMPLED, hops=2)["current"] == UNSAMPLED
+            contexts = [node.call(hops=1)["current"] for _ in range(400)]
+        sampled = [context[3:35] for context in contexts if context.endswith("01")]
+        assert len({context[3:35] for context in contexts}) == 400 and 10 <= len(sampled) <= 100
+        assert len(collector.spans) == 4 * len(sampled)  # The stop has sent the rest.
+        assert all(collector.tree(trace) == nested(CLIENT, SERVER, CLIENT, SERVER) for trace in sampled)
+
+
+def a_thread_continues_the_trace_of_an_entry():
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}", has_store=True) as node:
+        node.request("troupe.append.jobs", SAMPLED, "job")
+        await_tree(collector, nested("consumer jobs/relay", CLIENT, SERVER))
+        node.request("troupe.append.jobs", "malformed", "job")
+        wait(30, "the second job", lambda: len(node.ids("relay.job")) == 2)
+        await_tree(collector, nested("consumer jobs/relay", CLIENT, SERVER), node.ids("relay.job")[1], None)
+        assert node.ids("relay.job")[0] == TRACE
+        assert [span["troupe.seq"] for span in collector.spans if span["kind"] == 5] == ["1", "2"]
+
+
+def clients_that_ask_for_sampling_get_a_bounded_number_of_spans():
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}", "--trace.spans_per_second_max=5") as node:
+        for _ in range(500):
+            node.call(SAMPLED)
+        wait(30, "the queue is empty", lambda: node.counts()["queued"] == 0)
+        starts = [int(span["startTimeUnixNano"]) / 1e9 for span in collector.spans]
+        assert 5 <= len(starts) <= 5 + 5 * (max(starts) - min(starts)) + 1
+        assert node.counts()["exported"] == len(starts) and len(starts) + node.counts()["lost"]["rate"] >= 500
+
+
+def fill_the_queue(node):
+    """At 20 spans a second, it holds 80."""
+    wait(60, "the queue is full", lambda: all(node.call(SAMPLED) for _ in range(20)) and node.counts()["lost"]["queue"])
+    assert node.counts()["queued"] == 80
+
+
+def a_dead_collector_costs_only_spans_and_may_come_late():
+    port = free_port()
+    with Relay(f"--trace.endpoint=http://127.0.0.1:{port}", "--trace.spans_per_second_max=20") as node:
+        fill_the_queue(node)
+        with urllib.request.urlopen(f"http://127.0.0.1:{node.monitor}/metrics") as metrics:
+            assert re.search(rb'troupe_trace_lost_spans_total{reason="queue"} [1-9]', metrics.read())
+        with Collector(port) as collector:
+            wait(30, "the spans arrive", lambda: len(collector.spans) == 80)
+
+
+def a_collector_that_never_answers_holds_up_no_call_and_no_stop():
+    with Collector() as collector:
+        collector.may_answer.clear()
+        with Relay(f"--trace.endpoint={collector.url}") as node:
+            node.call(SAMPLED)
+            wait(30, "a request is in flight", lambda: collector.requests)
+            assert all(node.call(SAMPLED) for _ in range(100))
+        assert re.search(r"trace.unsent spans=\d{3}", node.last_log) and collector.spans == []
+
+
+def a_refused_batch_is_counted_and_later_ones_arrive():
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+        collector.status = 503
+        node.call()
+        wait(30, "the batch is lost", lambda: node.counts()["lost"]["export"] == 2)
+        assert "the collector answered 503" in node.log()
+        collector.status, collector.is_chunked = 200, True
+        for total in 2, 4, 6:
+            node.call()
+            wait(30, "the spans are accepted", lambda: node.counts()["exported"] == total)
+
+
+def variables_fill_in_for_missing_options():
+    def export(*flags, **environment):
+        with Relay("--trace.enabled=true", *flags, OTEL_SERVICE_NAME="shop", **environment) as node:
+            node.call()
+        path, headers, _ = collector.requests[-1]
+        return path, headers["key"], headers["more"], collector.spans[-1]["service.name"]
+
+    with Collector() as collector:
+        general = {"OTEL_EXPORTER_OTLP_ENDPOINT": f"{collector.url}/a/",
+                   "OTEL_EXPORTER_OTLP_HEADERS": "key=Basic%20x==, more = 2"}
+        traces = {"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": f"{collector.url}/b?c",
+                  "OTEL_EXPORTER_OTLP_TRACES_HEADERS": "key=3"}
+        assert export(**general) == ("/a/v1/traces", "Basic x==", "2", "shop")
+        assert export(**general, **traces) == ("/b?c", "3", None, "shop")
+        assert export(f"--trace.endpoint={collector.url}/d", "--trace.service_name=own", TROUPE_TRACE_HEADERS="key=4",
+                      **general, **traces) == ("/d/v1/traces", "4", None, "own")
+
+
+def wrong_options_are_named_without_their_values():
+    wrong = [("TROUPE_TRACE_ENDPOINT", url, "trace.endpoint") for url in (
+        "127.0.0.1:4318", "grpc://127.0.0.1", "http://", "http://ann:s3cret@127.0.0.1", "http://127.0.0.1:99999",
+        "http://127.0.0.1/a b", "http://127.0.0.1/?s3cret", "http://" + "a" * 400)]
+    wrong += [("OTEL_EXPORTER_OTLP_HEADERS", text, "OTEL_EXPORTER_OTLP_HEADERS") for text in (
+        "s3cret", "=s3cret", "a=s3cret%0d%0aHost: b", "a=s3cret%", "a b=s3cret", "a=" + "s3cret" * 2000)]
+    for variable, value, name in wrong:
+        done = subprocess.run([PROGRAM, "--check"], stderr=subprocess.PIPE, text=True,
+                              env=ENVIRONMENT | {"TROUPE_TRACE_ENDPOINT": "http://127.0.0.1:1", variable: value})
+        assert done.returncode == 2 and f"{name}: must be" in done.stderr and "s3cret" not in done.stderr, (value, done)
+
+
+def https_verifies_the_collector():
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run([need("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                        "-nodes", "-subj", "/CN=collector", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "key",
+                        "-out", "certificate"], cwd=folder, check=True, stderr=subprocess.DEVNULL)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(f"{folder}/certificate", f"{folder}/key")
+        with Collector(tls=tls) as collector:
+            with Relay(f"--trace.endpoint={collector.url}") as node:
+                node.call(SAMPLED)
+                wait(30, "the handshake fails", lambda: "tls.handshake.failed" in node.log())
+            assert collector.requests == []
+            with Relay(f"--trace.endpoint={collector.url}", f"--trace.ca_file={folder}/certificate") as node:
+                node.call(SAMPLED)
+                await_tree(collector, nested(CLIENT, SERVER))
+
+
+def otel_tui_accepts_and_shows_the_spans():
+    http, grpc = free_ports(2)
+    master, terminal = pty.openpty()
+    fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 50, 220, 0, 0))
+    screen = bytearray()
+
+    def read():
+        with contextlib.suppress(OSError):
+            while data := os.read(master, 65536):
+                screen.extend(data)
+
+    viewer = subprocess.Popen(
+        [os.environ["TROUPE_TEST_OTEL_TUI"], "--host", "127.0.0.1", "--http", str(http), "--grpc", str(grpc),
+         "--disable-internal-metrics"], stdin=terminal, stdout=terminal, stderr=terminal, start_new_session=True,
+        env=ENVIRONMENT | {"TERM": "xterm"}, preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
+    threading.Thread(target=read, daemon=True).start()
+    try:
+        with Relay(f"--trace.endpoint=http://127.0.0.1:{http}", "--trace.service_name=viewed", has_store=True) as node:
+            node.call(hops=1, fails=True)
+            node.request("troupe.append.jobs", None, "job")
+            wait(60, "otel-tui accepts the spans", lambda: node.counts()["exported"] == 7)
+            assert not any(node.counts()["lost"].values())
+            wait(30, "otel-tui shows them", lambda: b"viewed" in screen and b"relay.hops/run" in screen)
+    finally:
+        viewer.kill()
+        viewer.wait()
+
+
+if __name__ == "__main__":
+    sys.exit(run([
+        without_its_own_options_a_node_traces_nothing,
+        log_records_have_the_id_without_a_collector,
+        nested_calls_are_one_tree_with_their_errors,
+        a_header_of_the_program_is_the_parent_and_full_headers_fail_no_call,
+        a_malformed_header_is_ignored,
+        a_trace_is_sampled_whole_or_not_at_all,
+        a_thread_continues_the_trace_of_an_entry,
+        clients_that_ask_for_sampling_get_a_bounded_number_of_spans,
+        a_dead_collector_costs_only_spans_and_may_come_late,
+        a_collector_that_never_answers_holds_up_no_call_and_no_stop,
+        a_refused_batch_is_counted_and_later_ones_arrive,
+        variables_fill_in_for_missing_options,
+        wrong_options_are_named_without_their_values,
+        https_verifies_the_collector,
+    ] + ([otel_tui_accepts_and_shows_the_spans] if "TROUPE_TEST_OTEL_TUI" in os.environ else [])))
