@@ -96,6 +96,10 @@ function(troupe_describe_test name label)
        OR name MATCHES "^fuzz.(link_session|rpc_client|troupec)$")
         set_tests_properties("${name}" PROPERTIES COST 50) # Long, so they start first.
     endif()
+    if(name STREQUAL "cpp.header") # It compiles the most.
+        math(EXPR timeout "${timeout} * 3 / 2")
+        set_tests_properties("${name}" PROPERTIES TIMEOUT ${timeout})
+    endif()
     # Tests with bounds of time run alone at their full counts. Beside other tests, they get more time.
     set(full "$ENV{TROUPE_TEST_FULL}")
     if(name STREQUAL "cluster.busy" OR (name STREQUAL "cluster.links" AND full))

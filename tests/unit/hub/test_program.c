@@ -3,7 +3,7 @@
 
 /* A hub and the other listeners in a program on troupe_main. */
 
-#include <dirent.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -14,12 +14,9 @@
 static size_t count_descriptors(void)
 {
     size_t len = 0;
-    DIR *folder = opendir("/proc/self/fd");
-    REQUIRE(folder != NULL);
-    while (readdir(folder) != NULL) {
-        len++;
+    for (int fd = 0; fd < 1024; fd++) {
+        len += fcntl(fd, F_GETFD) >= 0;
     }
-    (void)closedir(folder);
     return len;
 }
 
