@@ -49,7 +49,8 @@ run 0 cmake --build "$examples"
 run 0 ctest --test-dir "$examples" --output-on-failure --no-tests=error --timeout 240
 rejoin_and_stop nats/greeter --nats.address=127.0.0.1:0
 rejoin_and_stop orders/orders "--store.url=$WORK/orders.db" --endpoint.address=127.0.0.1:0
-rejoin_and_stop shop/shop "--store.url=$WORK/shop.db" --{shop.web,nats.address,monitor.address}=127.0.0.1:0
+rejoin_and_stop shop/shop "--store.url=$WORK/shop.db" --{shop.web,nats.address,monitor.address}=127.0.0.1:0 \
+    --trace.endpoint=http://127.0.0.1:1
 for report in "$WORK"/report.*; do
     ! grep -qs 'ERROR: ' "$report" || fail "$(cat "$report")"
 done
