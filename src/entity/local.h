@@ -14,7 +14,6 @@
 #define TROUPE_ENTITY_LOCAL_H
 
 #include "actor/api/actor.h"
-#include "actor/api/handler.h"
 #include "base/map.h"
 #include "base/multimap.h"
 #include "base/table.h"

@@ -16,7 +16,7 @@
 #include <troupe/node.h>
 #include <troupe/service.h>
 
-#include "actor/api/handler.h"
+#include "actor/api/actor.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "net/link/send/external_outbox.h"

@@ -15,7 +15,7 @@
 
 #include <pthread.h>
 
-#include "actor/api/handler.h"
+#include "actor/api/actor.h"
 #include "base/ascii.h"
 #include "base/token_bucket.h"
 

@@ -73,7 +73,7 @@ struct trp_dispatcher {
     void *ext[TRP_EXT_LEN];
     troupe_actor_t *current;      /* The actor whose callback runs, or NULL. */
     trp_message_t *message;       /* The message that it handles; NULL in other callbacks. */
-    const trp_handler_t *handler; /* See handler.h. */
+    const trp_handler_t *handler; /* See actor.h. */
     bool must_stop;               /* It has called troupe_stop. */
     bool has_stateful;            /* Set by the entity module, to turn on the hook `must_defer`. */
 

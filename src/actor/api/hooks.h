@@ -243,7 +243,7 @@ typedef struct trp_caller_port {
     bool (*undelivered)(trp_dispatcher_t *d, trp_message_t *message);
     /* The inbox that a waiting caller's thread had read last, or no actor. May be NULL. */
     troupe_ref_t (*reader)(void *context, uint64_t id);
-    /* Sets the fields of the record that its `call` stands for (handler.h). */
+    /* Sets the fields of the record that its `call` stands for (actor.h). */
     void (*fill)(struct trp_handler *handler);
     /* If an ask with that callback and context is a call, writes its target, in TRP_HANDLER_TEXT_SIZE bytes. */
     bool (*name_call)(troupe_reply_fn on_reply, const void *context, char *out);

@@ -25,14 +25,6 @@ const char *trp_handler_name_entity(const char *kind, troupe_text_t key,
     return trp_text_printable(out, TRP_HANDLER_TEXT_SIZE, raw);
 }
 
-const char *trp_cell_entity_name(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_SIZE])
-{
-    out[0] = '\0';
-    return (cell->flags & TRP_CELL_ENTITY) != 0
-               ? cell->dispatcher->runtime->entities.name(cell, out)
-               : out;
-}
-
 static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SIZE])
 {
     const trp_caller_port_t *callers = &ask->owner->dispatcher->runtime->callers;

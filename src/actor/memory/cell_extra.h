@@ -14,7 +14,6 @@
 #include <troupe/actor.h>
 
 #include "actor/api/actor.h"
-#include "actor/api/handler.h"
 #include "actor/behavior/shedding.h"
 #include "actor/lifecycle/names.h"
 #include "actor/scheduler/dispatcher.h"

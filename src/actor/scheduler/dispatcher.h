@@ -17,7 +17,7 @@
 #include <troupe/events.h>
 #include <troupe/stats.h>
 
-#include "actor/api/handler.h"
+#include "actor/api/actor.h"
 #include "actor/behavior/ask_table.h"
 #include "actor/behavior/mailbox_depth.h"
 #include "actor/delivery/channel_set.h"

@@ -11,7 +11,7 @@
 
 #include <troupe/stats.h>
 
-#include "actor/api/handler.h"
+#include "actor/api/actor.h"
 #include "base/json_writer.h"
 #include "node/monitor/state.h"
 #include "node/monitor/wait_sampler.h"
