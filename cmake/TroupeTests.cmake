@@ -73,7 +73,8 @@ set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|st
                "cluster.(busy|exit|joining|links|pubsub|seeds)" "edges.rules" "gateway.(hostile|soak)" "nats.cluster"
                "cli.(backup|bench|bench_long|figures|scripts|states|sweep)" "fuzz.(config|link_session|rpc_client|troupec)"
                "compat.leases" "unit[.].*[.].*[.]direct")
-set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random")
+set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random"
+                    "docs.sessions")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|guide|jetstream)"
                     "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "trace.node")

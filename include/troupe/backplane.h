@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Backplanes carry a hub's broadcasts (<troupe/hub.h>) between nodes that do not form a cluster.
- * <troupe/redis.h> provides one. docs/guide/backplanes.md has the guarantees, and shows how to write one.
+ * <troupe/redis.h> provides one. docs/reference/backplanes.md has the guarantees.
  *
  *     hub -- publish --> backplane --> broker --> backplane -- received --> hub
  *

@@ -12,7 +12,7 @@
  *     err = troupe_consumer_run(node, &options, 60000, bill, NULL);
  *
  * At least one node needs the option `store.url`. Any node can publish and consume. A durable topic has nothing to do
- * with a plain topic of the same name. docs/guide/durable-topics.md has the guarantees and the limits.
+ * with a plain topic of the same name. docs/reference/durable-topics.md has the guarantees and the limits.
  *
  * A function that takes `self` is for that actor's callbacks. The others block, and return ETHREAD on a dispatcher.
  * They retry while the topic moves or its store is away, until `timeout_ms` has passed. Errors of all functions: EINVAL,

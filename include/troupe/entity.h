@@ -11,7 +11,7 @@
  *     err = troupe_entity_tell(self, troupe_entity(carts, "ann"), TROUPE_TYPE_TEXT, "tea", 3);
  *
  * An entity starts with its first message, stops when it is idle, and moves when nodes join or leave. An entity of a
- * durable kind keeps its state in the node's store. docs/guide/entities.md has the guarantees and the limits.
+ * durable kind keeps its state in the node's store. docs/reference/entities.md has the guarantees and the limits.
  *
  * Wherever a function takes a type, a body and a size, the type may be an object type, such as a contract's message.
  * `body` then points to the object, which stays the caller's, and `size` is ignored. Since 0.2. */

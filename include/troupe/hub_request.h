@@ -93,7 +93,7 @@ TROUPE_API troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const c
                                           troupe_hub_data_t details);
 
 /* Fails a deferred request, as an error from its handler would. From the authenticator, EAGAIN and the errors of an
- * overload or outage mean "try later", and others reject the client; see "Logins" in docs/guide/hub.md. */
+ * overload or outage mean "try later", and others reject the client; see "Logins" in docs/reference/hub.md. */
 TROUPE_API troupe_err_t troupe_hub_fail(troupe_hub_request_t *request, troupe_err_t failure);
 
 /* The authenticator's answer: the client has this session from now on; copied. Any other success

@@ -48,8 +48,8 @@ TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
 /* Stops in order: ends the sessions of clients, withdraws the node's subscriptions, finishes accepted work, stops /user,
- * leaves the cluster, and joins the threads (docs/guide/threads.md). Accepted work is mail, offloads, holds, stashes, open
- * asks, inbox queues and declared work. After that work, the sends of threads fail with ESTOPPED. What a `stop`
+ * leaves the cluster, and joins the threads (docs/reference/stopping.md). Accepted work is mail, offloads, holds, stashes,
+ * open asks, inbox queues and declared work. After that work, the sends of threads fail with ESTOPPED. What a `stop`
  * callback sends still reaches other nodes.
  *
  * Each step has its share of `timeout_ms` (0: no step waits). ETIMEOUT: a step was cut short, or accepted work made no

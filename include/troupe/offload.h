@@ -13,7 +13,7 @@ TROUPE_BEGIN_DECLS
 
 /* Runs on a pool thread, and must not use the actor. Give every wait a deadline: the node's stop
  * waits for running work, even beyond its timeout. It has the signal mask of the program's own
- * threads, which a child process inherits (docs/guide/threads.md). */
+ * threads, which a child process inherits (docs/reference/process.md). */
 typedef troupe_err_t (*troupe_work_fn)(void *context);
 /* Runs on the actor's dispatcher, exactly once per accepted offload. If the actor has stopped or
  * restarted, `self` and `state` are NULL: only free the context. */
