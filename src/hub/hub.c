@@ -8,10 +8,10 @@
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 
-#include "actor/api/threads.h"
 #include "base/cancel.h"
 #include "base/sized.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "hub/backplane/bridge.h"
 #include "hub/codec/broadcast_message.h"
 #include "hub/codec/envelope.h"
@@ -67,7 +67,10 @@ static void hub_destroy(trp_node_cleanup_t *cleanup)
     trp_presence_destroy(hub);
     trp_hub_routes_fini(&hub->routes);
     troupe_port_close(&hub->port);
-    trp_free(hub);
+    hub->runtime = NULL; /* The next node may get the same address. */
+    if (!hub->is_released) {
+        trp_free(hub);
+    }
 }
 
 static void hub_init(troupe_hub_t *hub, trp_runtime_t *runtime, const troupe_hub_options_t *options,
@@ -79,6 +82,7 @@ static void hub_init(troupe_hub_t *hub, trp_runtime_t *runtime, const troupe_hub
     hub->behavior = trp_hub_connection_behavior(options->state_size);
     hub->shard_actors_len = options->is_send_only ? 0 : runtime->groups[0].len;
     atomic_init(&hub->unready, hub->shard_actors_len);
+    atomic_init(&hub->users, 1);
     trp_latch_init(&hub->ready);
     for (size_t i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
         (void)trp_text_format(hub->errors[i], sizeof(hub->errors[i]), "%s:error:%s",
@@ -107,7 +111,38 @@ static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_
     hub_init(hub, runtime, options, seed);
     trp_runtime_add_cleanup(runtime, &hub->cleanup);
     *ret_hub = hub;
-    return trp_port_open_own(runtime, &hub->port);
+    return troupe_port_open(runtime->node, &hub->port);
+}
+
+troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub)
+{
+    troupe_hub_t *entered = (troupe_hub_t *)(uintptr_t)hub;
+    uint32_t users = atomic_load(&entered->users);
+    while (users != 0 && !atomic_compare_exchange_weak(&entered->users, &users, users + 1)) {
+    }
+    return users != 0 ? entered : NULL;
+}
+
+void trp_hub_leave(troupe_hub_t *const *hub_p)
+{
+    troupe_hub_t *hub = *hub_p;
+    if (hub != NULL && trp_refs_drop(&hub->users)) {
+        troupe_port_close(&hub->port);
+    }
+}
+
+void trp_hubs_release(trp_runtime_t *runtime)
+{
+    /* The list keeps leak checkers from reporting these structs. */
+    static troupe_hub_t *_Atomic released;
+    for (trp_node_cleanup_t *at = atomic_load(&runtime->cleanups); at != NULL; at = at->next) {
+        if (at->destroy == hub_destroy) {
+            troupe_hub_t *hub = TRP_CONTAINER_OF(at, troupe_hub_t, cleanup);
+            hub->is_released = true;
+            hub->released_before = atomic_exchange(&released, hub);
+            trp_hub_leave(&hub);
+        }
+    }
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
@@ -250,9 +285,7 @@ static uint64_t hub_sum(const troupe_hub_t *hub, unsigned counter)
 
 troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info)
 {
-    if (!trp_hub_is_usable(hub)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_HUB_ENTER(hub);
     troupe_hub_info_t info = {0};
     info.connections = hub_sum(hub, TRP_HUB_CONNECTIONS);
     info.requests = hub_sum(hub, TRP_HUB_REQUESTS);
@@ -336,7 +369,8 @@ static const char *listen_validate(const troupe_session_options_t *session)
 troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_t *options,
                                troupe_ref_t *ret_listener)
 {
-    if (!trp_hub_is_usable(hub) || options == NULL || !TRP_SIZED_IS_CURRENT(options)) {
+    TRP_HUB_ENTER(hub);
+    if (options == NULL || !TRP_SIZED_IS_CURRENT(options)) {
         return TROUPE_EINVAL;
     }
     if (hub->options.is_send_only) {

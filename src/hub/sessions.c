@@ -60,8 +60,9 @@ static void hub_search(troupe_hub_t *hub, const troupe_hub_target_t *target, fou
 troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
                              troupe_ref_t *ret_connections, size_t capacity, size_t *ret_len)
 {
-    if (!trp_hub_is_usable(hub) || target == NULL || ret_len == NULL ||
-        (ret_connections == NULL && capacity > 0) || !trp_hub_target_check(target)) {
+    TRP_HUB_ENTER(hub);
+    if (target == NULL || ret_len == NULL || (ret_connections == NULL && capacity > 0) ||
+        !trp_hub_target_check(target)) {
         return TROUPE_EINVAL;
     }
     found_t found = {.refs = ret_connections, .capacity = capacity};
@@ -107,8 +108,8 @@ static void refresh_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
                                 const troupe_text_t *groups, size_t group_len)
 {
-    if (!trp_hub_is_usable(hub) || !trp_hub_is_name(session) ||
-        !trp_hub_groups_check(groups, group_len)) {
+    TRP_HUB_ENTER(hub);
+    if (!trp_hub_is_name(session) || !trp_hub_groups_check(groups, group_len)) {
         return TROUPE_EINVAL;
     }
     const troupe_hub_session_t refresh = {session, session, groups, group_len};
@@ -134,8 +135,8 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
 static troupe_err_t order_post(troupe_hub_t *hub, troupe_text_t action, troupe_text_t session,
                                const troupe_text_t *groups, size_t group_len)
 {
-    if (!trp_hub_is_usable(hub) || !trp_hub_is_name(session) ||
-        !trp_hub_groups_check(groups, group_len)) {
+    TRP_HUB_ENTER(hub);
+    if (!trp_hub_is_name(session) || !trp_hub_groups_check(groups, group_len)) {
         return TROUPE_EINVAL;
     }
     TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};

@@ -102,6 +102,9 @@ struct troupe_hub {
     troupe_topic_t topic;
     struct trp_bridge *bridge; /* NULL: no backplane; casts travel over the cluster. */
     troupe_port_t *port;
+    _Atomic uint32_t users; /* The node, and the calls that run. The last one closes the port. */
+    bool is_released;       /* See trp_hubs_release. */
+    troupe_hub_t *released_before;
     troupe_ref_t root_actor;
     uint32_t shard_actors_len;
     _Atomic uint32_t unready; /* Actors that the opener still waits for. */
@@ -115,14 +118,29 @@ struct troupe_hub {
 /* Iterates over the node's open hubs. Pass NULL for the first; returns NULL after the last. Any thread. */
 const troupe_hub_t *trp_hub_next(trp_runtime_t *runtime, const troupe_hub_t *hub);
 
+/* Under troupe_main, a stopped node is freed when its last port closes. This lets the hubs' ports close. A program
+ * never closes a hub, so its threads may still call one. The hubs' structs therefore stay, and such calls get ESTOPPED. */
+void trp_hubs_release(trp_runtime_t *runtime);
+
+/* Keeps the hub's node until trp_hub_leave. NULL: the hub has been released. */
+troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub);
+void trp_hub_leave(troupe_hub_t *const *hub_p);
+
+/* Begins a public function that any thread may call. It returns from that function if the hub cannot be used. */
+#define TRP_HUB_ENTER(hub)                                                                         \
+    if ((hub) == NULL) {                                                                           \
+        return TROUPE_EINVAL;                                                                      \
+    }                                                                                              \
+    TRP_CLEANUP(trp_hub_leave) troupe_hub_t *const entered = trp_hub_enter(hub);                   \
+    if (entered == NULL) {                                                                         \
+        return TROUPE_ESTOPPED;                                                                    \
+    }                                                                                              \
+    if (trp_runtime_is_inherited(entered->runtime))                                                \
+    return TROUPE_EINVAL
+
 static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_actor_t *self)
 {
     return &hub->shards[self->dispatcher->index];
-}
-
-static inline bool trp_hub_is_usable(const troupe_hub_t *hub)
-{
-    return hub != NULL && !trp_runtime_is_inherited(hub->runtime);
 }
 
 static inline bool trp_hub_is_mail(const troupe_hub_t *hub, const troupe_message_t *message,

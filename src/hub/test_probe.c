@@ -145,7 +145,8 @@ static void probe_destroy(troupe_hub_probe_t *probe)
 troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t *session,
                                    troupe_hub_probe_t **ret_probe)
 {
-    if (!trp_hub_is_usable(hub) || ret_probe == NULL) {
+    TRP_HUB_ENTER(hub);
+    if (ret_probe == NULL) {
         return TROUPE_EINVAL;
     }
     if (hub->options.is_send_only) {
@@ -173,7 +174,7 @@ troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t
 
 void troupe_hub_probe_close(troupe_hub_probe_t **probe)
 {
-    if (probe == NULL || *probe == NULL || !trp_hub_is_usable((*probe)->hub)) {
+    if (probe == NULL || *probe == NULL || trp_runtime_is_inherited((*probe)->hub->runtime)) {
         return;
     }
     troupe_port_poison((*probe)->hub->port, (*probe)->connection);
@@ -211,7 +212,7 @@ troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text)
 troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms,
                                    troupe_hub_heard_t *ret_heard)
 {
-    return probe != NULL && trp_hub_is_usable(probe->hub) && ret_heard != NULL
+    return probe != NULL && !trp_runtime_is_inherited(probe->hub->runtime) && ret_heard != NULL
                ? probe_wait(probe, NULL, timeout_ms, ret_heard)
                : TROUPE_EINVAL;
 }

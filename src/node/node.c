@@ -384,6 +384,9 @@ void troupe_node_destroy(troupe_node_t **public_node)
         for (size_t i = 0; i < TROUPE_LOG_ROOM_COUNT; i++) {
             trp_log_set_level(&node->log, (troupe_log_room_t)i, TROUPE_LOG_OFF);
         }
+        TRP_MODULES_FOREACH (module, node->settings.modules, release) {
+            module->release(node);
+        }
         trp_runtime_when_unused(node->base.runtime, node_free);
     } else {
         node_free(*public_node);

@@ -172,11 +172,7 @@ struct troupe_port {
     /* Created by the pub/sub module on first use. */
     void *_Atomic publisher;
     const trp_port_hooks_t *_Atomic hooks;
-    bool is_own; /* See trp_port_open_own. */
 };
-
-/* Opens a port that the node itself closes when it is freed, so the port does not keep the node. ENOMEM. */
-troupe_err_t trp_port_open_own(trp_runtime_t *runtime, troupe_port_t **ret_port);
 
 struct troupe_letter {
     troupe_message_t view;

@@ -17,30 +17,19 @@ static void port_destroy(trp_handle_t *handle)
     trp_free(port);
 }
 
-static troupe_err_t port_open(trp_runtime_t *runtime, bool is_own, troupe_port_t **ret_port)
-{
-    troupe_port_t *port = trp_calloc(1, sizeof(*port));
-    if (port == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    trp_handle_init(&port->handle, port_destroy);
-    port->is_own = is_own;
-    port->runtime = is_own ? runtime : trp_runtime_ref(runtime);
-    *ret_port = port;
-    return TROUPE_OK;
-}
-
 troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port)
 {
     if (!trp_node_is_usable(node) || ret_port == NULL) {
         return TROUPE_EINVAL;
     }
-    return port_open(trp_node_runtime(node), false, ret_port);
-}
-
-troupe_err_t trp_port_open_own(trp_runtime_t *runtime, troupe_port_t **ret_port)
-{
-    return port_open(runtime, true, ret_port);
+    troupe_port_t *port = trp_calloc(1, sizeof(*port));
+    if (port == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_handle_init(&port->handle, port_destroy);
+    port->runtime = trp_runtime_ref(trp_node_runtime(node));
+    *ret_port = port;
+    return TROUPE_OK;
 }
 
 void troupe_port_close(troupe_port_t **port_p)
@@ -51,7 +40,6 @@ void troupe_port_close(troupe_port_t **port_p)
     }
     *port_p = NULL;
     trp_runtime_t *runtime = port->runtime;
-    const bool is_own = port->is_own;
     if (trp_runtime_is_inherited(runtime)) {
         return;
     }
@@ -61,9 +49,7 @@ void troupe_port_close(troupe_port_t **port_p)
         port->hooks->close(port->publisher);
     }
     trp_handle_unref(&port->handle);
-    if (!is_own) {
-        trp_runtime_unref(runtime);
-    }
+    trp_runtime_unref(runtime);
 }
 
 troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from,

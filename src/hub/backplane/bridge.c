@@ -106,7 +106,8 @@ void trp_bridge_stop(troupe_hub_t *hub)
 
 troupe_err_t troupe_backplane_get(const troupe_hub_t *hub, troupe_backplane_info_t *ret_info)
 {
-    if (!trp_hub_is_usable(hub) || !trp_sized_is_valid(ret_info)) {
+    TRP_HUB_ENTER(hub);
+    if (!trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_bridge_t *bridge = hub->bridge;

@@ -108,7 +108,8 @@ troupe_err_t trp_hub_post(troupe_hub_t *hub, const trp_hub_cast_t *cast, uint32_
 troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
                              uint32_t timeout_ms)
 {
-    if (!trp_hub_is_usable(hub) || broadcast == NULL) {
+    TRP_HUB_ENTER(hub);
+    if (broadcast == NULL) {
         return TROUPE_EINVAL;
     }
     TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};

@@ -233,7 +233,8 @@ troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub, const troupe_service_t
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ_OPTIONAL(options);
-    if (!trp_hub_is_usable(hub) || service == NULL || options == NULL) {
+    TRP_HUB_ENTER(hub);
+    if (service == NULL || options == NULL) {
         return TROUPE_EINVAL;
     }
     const char *name = options->name != NULL ? options->name : service->name;

@@ -130,7 +130,8 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ_OPTIONAL(options);
-    if (!trp_hub_is_usable(hub) || pattern == NULL || options == NULL) {
+    TRP_HUB_ENTER(hub);
+    if (pattern == NULL || options == NULL) {
         return TROUPE_EINVAL;
     }
     const char *action = options->action != NULL ? options->action : pattern;

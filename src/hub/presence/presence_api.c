@@ -27,8 +27,8 @@ troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_t group,
                                       troupe_hub_member_t *ret_members, size_t capacity,
                                       size_t *ret_len)
 {
-    if (!trp_hub_is_usable(hub) || !trp_hub_is_name(group) ||
-        (ret_members == NULL && capacity > 0) || ret_len == NULL) {
+    TRP_HUB_ENTER(hub);
+    if (!trp_hub_is_name(group) || (ret_members == NULL && capacity > 0) || ret_len == NULL) {
         return TROUPE_EINVAL;
     }
     if (!trp_presence_covers(hub, group)) {
@@ -45,8 +45,8 @@ troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_t group,
 static troupe_err_t sync_actor_tell(troupe_hub_t *hub, troupe_ref_t watcher, trp_hub_mail_t mail,
                                     troupe_text_t prefix)
 {
-    if (!trp_hub_is_usable(hub) || watcher.node != hub->runtime->uid ||
-        (prefix.size > 0 && !trp_hub_is_name(prefix))) {
+    TRP_HUB_ENTER(hub);
+    if (watcher.node != hub->runtime->uid || (prefix.size > 0 && !trp_hub_is_name(prefix))) {
         return TROUPE_EINVAL;
     }
     if (hub->presence == NULL) {
@@ -78,7 +78,8 @@ const troupe_hub_presence_event_t *troupe_hub_presence_event(const troupe_hub_t 
 
 troupe_err_t troupe_hub_presence_get(troupe_hub_t *hub, troupe_hub_presence_info_t *ret_info)
 {
-    if (!trp_hub_is_usable(hub) || !trp_sized_is_valid(ret_info)) {
+    TRP_HUB_ENTER(hub);
+    if (!trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     if (hub->presence == NULL) {

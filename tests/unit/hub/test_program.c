@@ -4,12 +4,17 @@
 /* A hub and the other listeners in a program on troupe_main. */
 
 #include <fcntl.h>
+#include <pthread.h>
+#include <sched.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <unistd.h>
 
 #include <troupe/troupe.h>
 
 #include "support/check.h"
+
+static troupe_hub_t *_Atomic opened;
 
 static size_t count_descriptors(void)
 {
@@ -31,6 +36,7 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config TRP_UNUSE
     CHECK_OK(troupe_hub_open(node, &options, &hub));
     CHECK_OK(troupe_hub_listen(hub, &endpoint.listener, NULL));
     CHECK_OK(troupe_endpoint_open(node, &endpoint, NULL));
+    opened = hub;
     return kill(getpid(), SIGTERM) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
@@ -45,8 +51,43 @@ static void a_hub_does_not_keep_its_stopped_node(void)
     CHECK_EQ_U64(count_descriptors(), before);
 }
 
+static void *call_until_stopped(void *unused TRP_UNUSED)
+{
+    const troupe_text_t session = TROUPE_TEXT("ann");
+    troupe_hub_info_t info = {.size = sizeof(info)};
+    while (opened == NULL) {
+        (void)sched_yield();
+    }
+    while (troupe_hub_get(opened, &info) == TROUPE_OK) {
+        (void)!troupe_hub_disconnect(opened, session);
+    }
+    CHECK_ERR(troupe_hub_get(opened, &info), TROUPE_ESTOPPED);
+    CHECK_ERR(troupe_hub_disconnect(opened, session), TROUPE_ESTOPPED);
+    return NULL;
+}
+
+static void a_thread_may_call_a_hub_after_its_node_has_stopped(void)
+{
+    char name[] = "program";
+    char quiet[] = "--log.level=error";
+    char no_socket[] = "--admin.socket=none";
+    char *arguments[] = {name, quiet, no_socket, NULL};
+    const size_t before = count_descriptors();
+    pthread_t thread;
+    sigset_t all;
+    sigset_t mask;
+    opened = NULL;
+    REQUIRE(sigfillset(&all) == 0 && pthread_sigmask(SIG_BLOCK, &all, &mask) == 0);
+    REQUIRE(pthread_create(&thread, NULL, call_until_stopped, NULL) == 0);
+    REQUIRE(pthread_sigmask(SIG_SETMASK, &mask, NULL) == 0);
+    CHECK(troupe_main(3, arguments, setup, NULL) == 0);
+    REQUIRE(pthread_join(thread, NULL) == 0);
+    CHECK_EQ_U64(count_descriptors(), before);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_hub_does_not_keep_its_stopped_node),
+    CHECK_CASE(a_thread_may_call_a_hub_after_its_node_has_stopped),
 };
 
 CHECK_MAIN("unit.hub.program", cases)

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The module of hubs. Programs create their hubs themselves, so it has only counters. */
+/* The module of hubs. Programs create their hubs themselves, so it only counts and releases them. */
 
 #include <troupe/backplane.h>
 
@@ -127,9 +127,17 @@ static troupe_err_t hub_write_stats(trp_admin_session_t *session,
     return TROUPE_OK;
 }
 
+#ifndef TRP_WITHOUT_HUB
+static void hub_release(trp_node_t *node)
+{
+    trp_hubs_release(node->base.runtime);
+}
+#endif
+
 const trp_module_t trp_hub_module = {
     .write_stats = hub_write_stats,
 #ifndef TRP_WITHOUT_HUB
+    .release = hub_release,
     .write_metrics = metrics_hubs,
 #endif
 };
