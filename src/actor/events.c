@@ -192,6 +192,13 @@ void trp_events_copy_incidents(trp_runtime_t *runtime, trp_incidents_t *ret_inci
 
 /* A session's failure is not an incident, because any client can cause it. At most one log record a second for each
  * kind has a level above info. */
+/* People know an entity by its kind and key. The event itself keeps the path, for programs. */
+static const char *events_name(const troupe_actor_t *cell, const troupe_event_t *event,
+                               char out[TRP_HANDLER_TEXT_SIZE])
+{
+    return trp_cell_entity_name(cell, out)[0] != '\0' ? out : event->text;
+}
+
 void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error)
 {
     static const char *const names[] = {NULL, "actor.stopped", "actor.failed", "actor.restarted"};
@@ -201,18 +208,20 @@ void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, t
     troupe_event_t event = {0};
     bool is_raised = false;
     trp_event_set_path(&event, cell);
+    char entity[TRP_HANDLER_TEXT_SIZE];
+    const char *name = events_name(cell, &event, entity);
     if ((cell->flags & TRP_CELL_ATTACHED) == 0) {
         /* An entity whose handler lets a timeout pass is replaced, and would push real faults out of the list. */
         if (trp_cell_is_stateful(cell) && error == TROUPE_ETIMEOUT) {
             events_count_incident(runtime, kind);
         } else {
-            trp_events_add_incident(runtime, kind, event.text, error);
+            trp_events_add_incident(runtime, kind, name, error);
         }
         is_raised = trp_log_limit_pass(&trp_runtime_core(runtime)->events->incident_limits[kind],
                                        cell->dispatcher->now, TRP_LOG_LIMIT_NS, &(uint64_t){0});
     }
     TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, is_raised ? levels[kind] : TROUPE_LOG_INFO, names[kind],
-            "path=%s error=%s", event.text, troupe_err_name(error));
+            "path=%s error=%s", name, troupe_err_name(error));
 }
 
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
@@ -231,13 +240,15 @@ void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
 void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     troupe_event_t event;
+    char entity[TRP_HANDLER_TEXT_SIZE];
     trp_event_init(&event, TROUPE_EVENT_MAILBOX_FULL, NULL, 0);
     event.target = trp_dispatcher_ref(d, cell->id);
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     event.count = backlog.len;
     trp_event_set_path(&event, cell);
     TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full",
-            "path=%s messages=%u bytes=%zu", event.text, backlog.len, backlog.size);
+            "path=%s messages=%u bytes=%zu", events_name(cell, &event, entity), backlog.len,
+            backlog.size);
     if (trp_events_wanted(d, TROUPE_EVENT_MAILBOX_FULL)) {
         trp_events_raise(d, &event);
     }

@@ -11,14 +11,17 @@
 #define KEYS 12u
 #define KEY_SIZE 16u
 #define ENTRIES 1000u
+#define SLOW_MS 16000u
 
 typedef enum source { EVERY, AGAIN, DURABLE_TIMER, TOPICS, CONSUMER, SOURCES } source_t;
 
 static struct own_work_seen {
     source_t source;
     uint32_t work_ms;    /* 0: the handler does not wait. */
+    uint32_t slow_ms;    /* For the command "slow". */
     uint32_t failures;   /* So many further handlers fail, */
     uint32_t bad_starts; /* and so many further starts. */
+    bool tells_itself;   /* In each start. */
     uint64_t begun;
     uint64_t ended;
 } seen;
@@ -50,6 +53,13 @@ static troupe_err_t work_begin(troupe_actor_t *self)
     return troupe_sleep(self, seen.work_ms, work_end, NULL);
 }
 
+static troupe_err_t slow_end(troupe_actor_t *self, void *state TRP_UNUSED,
+                             const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
 static troupe_err_t take_entry(const troupe_entry_t *entry TRP_UNUSED, void *self)
 {
     return work_begin(self);
@@ -64,6 +74,10 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
     for (uint32_t i = 0; is_command(message, "fill") && i < ENTRIES; i++) {
         CHECK_OK(troupe_entity_publish(self, TOPIC, NULL, TROUPE_TYPE_TEXT, "job", 3));
     }
+    if (is_command(message, "slow")) {
+        CHECK_OK(troupe_hold(self, UINT32_MAX));
+        return troupe_sleep(self, seen.slow_ms, slow_end, NULL);
+    }
     return is_command(message, "work") ? work_begin(self) : counter_receive(self, state, message);
 }
 
@@ -77,6 +91,9 @@ static troupe_err_t worker_start(troupe_actor_t *self, void *state TRP_UNUSED)
     if (seen.bad_starts > 0) {
         seen.bad_starts--;
         return TROUPE_ETIMEOUT;
+    }
+    if (seen.tells_itself) {
+        CHECK_OK(troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "get", 3));
     }
     switch (seen.source) {
     case DURABLE_TIMER:
@@ -142,7 +159,7 @@ static void replacements_slow_down_and_speed_up_again(void)
     for (uint32_t is_durable = 0; is_durable <= 1; is_durable++) {
         prepare(1, is_durable, EVERY);
         scene_begin();
-        (void)scene_do(0, "a", "add?");
+        (void)scene_do(0, "a", "get?");
         seen.failures = UINT32_MAX;
         troupe_sim_sleep(scene.sim, 60000);
         CHECK(scene.starts >= 9 && scene.starts <= 12);
@@ -157,14 +174,27 @@ static void replacements_slow_down_and_speed_up_again(void)
 
 static void an_entity_that_always_fails_still_stops_when_idle(void)
 {
-    prepare(1, true, EVERY);
-    scene.kind.idle_ms = 20000;
+    for (uint32_t tells_itself = 0; tells_itself <= 1; tells_itself++) {
+        prepare(1, true, EVERY);
+        seen.tells_itself = tells_itself;
+        scene.kind.idle_ms = 20000;
+        scene_begin();
+        (void)scene_do(0, "a", "get?");
+        seen.failures = UINT32_MAX;
+        troupe_sim_sleep(scene.sim, 45000);
+        CHECK_EQ_U64(count_work(60000), 0);
+        CHECK_EQ_U64(scene.alive, 0);
+        scene_end();
+    }
+}
+
+static void an_entity_with_a_state_in_memory_is_replaced_at_once(void)
+{
+    prepare(1, false, EVERY);
     scene_begin();
-    (void)scene_do(0, "a", "get?");
+    (void)scene_do(0, "a", "add?");
     seen.failures = UINT32_MAX;
-    troupe_sim_sleep(scene.sim, 45000);
-    CHECK_EQ_U64(count_work(60000), 0);
-    CHECK_EQ_U64(scene.alive, 0);
+    CHECK_GE_U64(count_work(1000), 15);
     scene_end();
 }
 
@@ -207,6 +237,7 @@ static void a_timeout_is_counted_but_not_listed_as_an_incident(void)
     trp_events_copy_incidents(trp_node_runtime(troupe_sim_node(scene.sim, 0)), &incidents);
     CHECK_EQ_U64(incidents.totals[TRP_INCIDENT_ACTOR_FAILED], 2);
     CHECK_ERR(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][0].error, TROUPE_EPERM);
+    CHECK(strstr(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][0].subject, "/b") != NULL);
     CHECK_EQ_U64(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][1].count, 0);
     scene_end();
 }
@@ -248,14 +279,39 @@ static void an_entity_that_is_being_moved_begins_no_work_of_its_own(void)
     }
 }
 
+/* Each entity is slow for a caller when the move begins. Half of them end early, and stay if their shard has to. */
+static void an_entity_that_was_slow_for_a_caller_keeps_its_timers_while_it_stays(void)
+{
+    const uint32_t keys = 200; /* So many that some share a shard. */
+    char key[KEY_SIZE];
+    prepare(2, true, EVERY);
+    scene_begin();
+    scene_stop(1);
+    for (uint32_t i = 0; i < keys; i++) {
+        (void)snprintf(key, KEY_SIZE, "key%u", i);
+        seen.slow_ms = i % 2 == 0 ? SLOW_MS : 3 * SLOW_MS;
+        (void)scene_do(0, key, "get?");
+        CHECK_ERR(scene_ask(0, key, "slow", 2, NULL), TROUPE_ETIMEOUT);
+    }
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, SLOW_MS / 2);
+    REQUIRE(scene_info(1).shards < scene_info(1).shards_wanted);
+    troupe_sim_sleep(scene.sim, SLOW_MS);
+    const uint64_t ticks = count_work(500);
+    CHECK_GE_U64(ticks, (scene.alive - keys / 2) * 10 - 5);
+    scene_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_failed_entity_is_replaced_without_mail),
     CHECK_CASE(replacements_slow_down_and_speed_up_again),
     CHECK_CASE(an_entity_that_always_fails_still_stops_when_idle),
+    CHECK_CASE(an_entity_with_a_state_in_memory_is_replaced_at_once),
     CHECK_CASE(an_entity_that_has_stopped_itself_is_not_replaced),
     CHECK_CASE(entities_that_wait_for_their_replacement_hold_up_no_other),
     CHECK_CASE(a_timeout_is_counted_but_not_listed_as_an_incident),
     CHECK_CASE(an_entity_that_is_being_moved_begins_no_work_of_its_own),
+    CHECK_CASE(an_entity_that_was_slow_for_a_caller_keeps_its_timers_while_it_stays),
 };
 
 CHECK_MAIN("simulator.own_work", cases)

@@ -249,6 +249,8 @@ void trp_handler_on_end(troupe_actor_t *cell, trp_handler_end_fn on_end, void *c
 void trp_handler_end(troupe_actor_t *cell, troupe_err_t error);
 /* When the open handler first held the actor; TRP_CLOCK_NEVER if none is open. */
 uint64_t trp_handler_since(const troupe_actor_t *cell);
+/* Whether the open handler serves a call or an ask. Those of the actor's own children, such as a worker, do not count. */
+bool trp_handler_has_caller(const troupe_actor_t *cell);
 
 /* The trace that the actor's running callback works for, or NULL. */
 const trp_trace_context_t *trp_handler_trace(const troupe_actor_t *cell);
@@ -262,7 +264,7 @@ typedef enum trp_aborted {
 /* The effect of troupe_abort since the last call. Only for an actor that has had a child. */
 trp_aborted_t trp_handler_take_aborted(troupe_actor_t *cell);
 
-/* ---- handlers, for people--------------------------------------------------------------------- */
+/* ---- handlers, for people -------------------------------------------------------------------- */
 
 /* The target of an ask. An ask has no room for it, so a dispatcher keeps only the last one, for the open handler. */
 typedef struct trp_ask_target {

@@ -151,6 +151,21 @@ uint64_t trp_handler_since(const troupe_actor_t *cell)
     return trp_handler_is_open(cell) ? cell->extra->handler->since_ns : TRP_CLOCK_NEVER;
 }
 
+bool trp_handler_has_caller(const troupe_actor_t *cell)
+{
+    if (!trp_handler_is_open(cell)) {
+        return false;
+    }
+    const trp_handler_t *request = &cell->extra->handler->request;
+    if (troupe_ref_is_none(request->asker)) {
+        return request->is_serving;
+    }
+    const troupe_actor_t *asker = request->asker.node == cell->dispatcher->runtime->uid
+                                      ? trp_ask_owner(cell->dispatcher, request->asker.id)
+                                      : NULL;
+    return asker == NULL || asker->parent != cell->id;
+}
+
 const trp_trace_context_t *trp_handler_trace(const troupe_actor_t *cell)
 {
     const trp_handler_t *running = cell->dispatcher->handler;

@@ -195,8 +195,7 @@ static void instance_pass_mail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe
 
 /* Starts a new entity that takes over the mail and the saved state. An entity that never started passes no mail on,
  * so that failing starts cannot loop. */
-static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason,
-                             bool is_planned)
+static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason)
 {
     trp_shard_t *shard = entity->shard;
     troupe_actor_t *cell = entity->cell;
@@ -205,8 +204,8 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
     bool is_closing = shard->state == TRP_SHARD_CLOSING;
     bool keeps_state = saved.size > 0 && entity->extra->awaits_mail && !is_closing;
     bool has_own_mail = entity->has_failed && trp_transaction_redirect(entity, cell) > 0;
-    bool has_mail = has_own_mail || instance_has_mail(cell);
-    bool has_work = has_mail || (saved.size > 0 && entity->has_failed && !is_closing);
+    bool has_work = has_own_mail || instance_has_mail(cell) ||
+                    (saved.size > 0 && entity->has_failed && !is_closing);
     bool may_follow = (entity->has_started || keeps_state) &&
                       (reason == TROUPE_OK || entity->has_failed) &&
                       (cell->flags & TRP_CELL_KILLED) == 0 && !trp_shard_is_lost(local, shard) &&
@@ -226,7 +225,6 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
         if (saved.size > 0) {
             successor->extra = entity->extra;
             successor->extra->entity = successor;
-            successor->extra->awaits_mail |= is_planned && !has_mail;
             entity->extra = NULL;
         }
     } else if (is_closing && trp_rows_take(&saved, &state)) {
@@ -251,8 +249,7 @@ static void instance_leave_timers(trp_dispatcher_t *d, trp_entity_t *entity, boo
     }
 }
 
-void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason,
-                        bool is_planned)
+void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
 {
     trp_entity_t *entity = trp_entity_of(cell);
     trp_shard_t *shard = entity->shard;
@@ -266,7 +263,7 @@ void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     atomic_fetch_add(&kind->failed, reason != TROUPE_OK && reason != TROUPE_ESTOPPED);
     trp_guard_release(entity);
     instance_leave_timers(d, entity, has_failed);
-    instance_succeed(trp_local_of(d), entity, reason, is_planned);
+    instance_succeed(trp_local_of(d), entity, reason);
     if (entity->extra != NULL) {
         trp_buf_fini(&entity->extra->saved);
         trp_buf_fini(&entity->extra->unknown);

@@ -69,9 +69,8 @@ void trp_instance_stop_unused(troupe_actor_t *self);
 void trp_instance_stop_each(trp_local_t *local, trp_shard_t *shard,
                             bool (*must_stop)(const trp_local_t *local, trp_entity_t *entity));
 
-/* Removes an entity whose last transaction is settled. `is_planned`: lane/replace.h will start its key again. */
-void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason,
-                        bool is_planned);
+/* Removes an entity whose last transaction is settled. */
+void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 
 /* The hook `settle`. */
 void trp_instance_settle(trp_dispatcher_t *d, troupe_actor_t *cell);

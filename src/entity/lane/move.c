@@ -86,15 +86,25 @@ bool trp_move_stops_timers(const troupe_actor_t *cell)
            !move_may_need_own_work(entity);
 }
 
-/* This cannot be undone, so while the shard may open again, it spares the entities that have no open handler. */
+static bool move_is_held_up_by(const trp_local_t *local, const trp_entity_t *entity,
+                               bool has_handlers)
+{
+    if (!has_handlers) {
+        return !trp_instance_is_quiet(local, entity);
+    }
+    /* The shard may open again for a slow request, and the entity must then work as before. */
+    return trp_handler_since(entity->cell) != TRP_CLOCK_NEVER &&
+           (entity->shard->reopenings_left == 0 || !trp_handler_has_caller(entity->cell));
+}
+
+/* This cannot be undone, so it is limited to the entities whose own work may be what holds up the move. */
 static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_handlers)
 {
     const trp_topic_hooks_t *topics = &local->d->runtime->topics;
     TRP_LIST_FOREACH (link, &shard->entities) {
         trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
-        if ((has_handlers ? trp_handler_since(entity->cell) == TRP_CLOCK_NEVER
-                          : trp_instance_is_quiet(local, entity)) ||
-            move_may_need_own_work(entity) || trp_entity_extra(entity) == NULL) {
+        if (!move_is_held_up_by(local, entity, has_handlers) || move_may_need_own_work(entity) ||
+            trp_entity_extra(entity) == NULL) {
             continue;
         }
         entity->extra->holds_up_move = true;

@@ -10,7 +10,8 @@
  *             reopened: OPEN, and routers find it by probes (mail/router.h)
  *
  * An entity's own work could keep a handler open for ever. So no timer fires in a closing shard. An entity that is still
- * busy after 100 ms also loses its subscriptions and consumers, and its timers stay off if the shard reopens.
+ * busy with such work after 100 ms also loses its subscriptions and consumers, and its timers stay off if the shard
+ * reopens. An entity that is slow for a caller loses nothing while the shard can reopen.
  *
  * Thread rule: owner dispatcher, outside callbacks. */
 

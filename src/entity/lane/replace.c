@@ -99,23 +99,25 @@ static replace_record_t *replace_add(const trp_entity_t *entity)
     return record;
 }
 
-/* Returns true if the key will be started after a delay. */
-static bool replace_plan(trp_dispatcher_t *d, const trp_entity_t *entity)
+static void replace_plan(trp_dispatcher_t *d, trp_entity_t *entity)
 {
     const trp_entity_extra_t *extra = entity->extra;
     const troupe_text_t key = trp_entity_key(entity);
     trp_table_entry_t *entry = trp_table_find(&entity->shard->lane->failures, key.data, key.size);
     replace_record_t *record =
         entry != NULL ? TRP_CONTAINER_OF(entry, replace_record_t, entry) : NULL;
+    if (record != NULL) { /* Mail that its own `start` has caused must not keep the tries going. */
+        entity->used_ms = record->used_ms;
+    }
     /* The shard itself starts a singleton again. */
     if (!entity->has_failed || (!entity->has_started && record == NULL) ||
         trp_entity_config(entity)->options.is_singleton || entity->shard->state != TRP_SHARD_OPEN ||
         trp_entity_is_unused(d, entity)) {
         replace_forget(d, record);
-        return false;
+        return;
     }
     if (record == NULL && (record = replace_add(entity)) == NULL) {
-        return false;
+        return;
     }
     record->epoch = entity->shard->epoch;
     record->used_ms = trp_or(entity->used_ms, trp_entity_now_ms(d));
@@ -124,7 +126,6 @@ static bool replace_plan(trp_dispatcher_t *d, const trp_entity_t *entity)
                      extra != NULL && extra->is_consumer ? REPLACE_CONSUMER_DELAY_MAX_MS
                                                          : REPLACE_DELAY_MAX_MS);
     }
-    return true;
 }
 
 void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
@@ -132,7 +133,8 @@ void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t r
     if (trp_cell_is_stateful(cell)) {
         trp_transaction_settle(d, cell);
     }
-    trp_instance_ended(d, cell, reason, replace_plan(d, trp_entity_of(cell)));
+    replace_plan(d, trp_entity_of(cell));
+    trp_instance_ended(d, cell, reason);
 }
 
 void trp_replace_fini(trp_dispatcher_t *d, trp_kind_lane_t *lane)
