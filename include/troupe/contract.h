@@ -61,7 +61,7 @@ TROUPE_API void troupe_memory_free(troupe_memory_t *memory);
 /* Both write at most `capacity` bytes, and set `ret_size` to the full size. If that exceeds
  * `capacity`, the output is unusable: retry with a larger buffer. `out` may be NULL if `capacity`
  * is 0. Nothing is allocated. EBODY: the message violates its layout; ETOOBIG: it exceeds the
- * layout's `size_max`. */
+ * layout's `size_max`. An enum that is 0 violates the layout only for MessagePack; JSON has "?0". */
 TROUPE_API troupe_err_t troupe_layout_pack(const troupe_layout_t *layout, const void *message,
                                            void *out, size_t capacity, size_t *ret_size,
                                            troupe_problem_t *problem);

@@ -126,7 +126,7 @@ typedef struct trp_rpc_shard {
     troupe_type_t out_type; /* The message type of the answer in `out`. */
     void *request;          /* Holds the unpacked request that is being served. */
     size_t request_size;
-    trp_handler_t method;            /* The record while a method runs. Only its `call` changes. */
+    trp_handler_t method;            /* The handler's record while a method runs. */
     troupe_problem_t problem;        /* Why the last answer could not be encoded, or "". */
     trp_due_t *dues[TRP_DUE_CHUNKS]; /* Deferred calls. */
     uint32_t due_fresh;

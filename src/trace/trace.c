@@ -12,7 +12,8 @@
 #include "base/spin_lock.h"
 #include "base/text.h"
 
-#define TRACE_HELD_SECONDS 4u /* A tracer holds the spans of this long at the highest rate. */
+#define TRACE_HELD_SECONDS                                                                         \
+    4u /* A tracer queues the ended spans of this long at the highest rate. */
 #define TRACE_ZEROS "00000000000000000000000000000000"
 #define TRACE_EACH_BYTE(byte) (UINT64_C(0x0101010101010101) * (byte))
 
@@ -158,11 +159,9 @@ static trp_span_t *trace_admit(trp_tracer_t *tracer, uint64_t now_ns)
     if (!trp_token_bucket_take(&tracer->rate, &tracer->fill, 1,
                                trp_max(now_ns, tracer->fill.at_ns))) {
         counts->lost[TRP_SPAN_LOSS_RATE]++;
-    } else if (counts->open + counts->queued >= (uint64_t)TRACE_HELD_SECONDS * tracer->rate.per_s ||
+    } else if (counts->queued >= (uint64_t)TRACE_HELD_SECONDS * tracer->rate.per_s ||
                (span = trp_calloc(1, sizeof(*span))) == NULL) {
         counts->lost[TRP_SPAN_LOSS_QUEUE]++;
-    } else {
-        counts->open++;
     }
     (void)pthread_mutex_unlock(&tracer->mutex);
     return span;
@@ -213,7 +212,6 @@ void trp_span_end(trp_span_t **span_p, troupe_err_t error)
     (void)pthread_mutex_lock(&tracer->mutex);
     *tracer->end = span;
     tracer->end = &span->next;
-    tracer->counts.open--;
     tracer->counts.queued++;
     (void)pthread_mutex_unlock(&tracer->mutex);
 }

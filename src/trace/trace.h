@@ -54,7 +54,6 @@ typedef struct trp_span {
 enum { TRP_SPAN_LOSS_RATE, TRP_SPAN_LOSS_QUEUE, TRP_SPAN_LOSS_EXPORT, TRP_SPAN_LOSS_LEN };
 
 typedef struct trp_trace_counts {
-    uint64_t open;
     uint64_t queued; /* Also the batch in flight. */
     uint64_t exported;
     uint64_t lost[TRP_SPAN_LOSS_LEN];

@@ -295,6 +295,7 @@ static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troup
 static bool call_set_outer(trp_actor_call_t *call, const trp_rpc_request_t *outgoing)
 {
     call->handler = NULL;
+    call->outer.trace = NULL; /* Records are reused. */
     if (TRP_UNLIKELY(call->inflight.tally.is_traced)) {
         call->outer = (trp_handler_t){.trace = &call->inflight.trace};
         call->handler = &call->outer;
