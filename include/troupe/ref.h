@@ -23,7 +23,7 @@
 TROUPE_BEGIN_DECLS
 
 typedef struct troupe_ref {
-    uint64_t node; /* Uid of the node's incarnation; 0 in TROUPE_REF_NONE alone. */
+    uint64_t node; /* Uid of the node's incarnation; 0 only in troupe_ref_none(). */
     uint64_t id;   /* dispatcher << 56 | slot << 32 | generation. */
 } troupe_ref_t;
 

@@ -198,7 +198,8 @@
       "Bytes that may wait for a stalled peer; more is dropped and counted. At least four "        \
       "times `link.window`.")                                                                      \
     X("link.connections_max", U32, node.link_connections_max, "0", 0, 65536, "",                   \
-      "Connections from other nodes at a time; 0: as many as the descriptor limit allows.")        \
+      "Connections from other nodes at a time. It is capped at half of the descriptors, and "      \
+      "at 16,384; 0: that cap.")                                                                   \
     X("link.direct", BOOL, node.link_direct, "false", 0, 1, "",                                    \
       "Messages between nodes that both set this bypass ZeroMQ's I/O threads, which lowers "       \
       "latency. The node listens at a second port.")                                               \
