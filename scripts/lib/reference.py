@@ -44,12 +44,41 @@ INTRODUCTION = """\
 - Call a function that takes `troupe_actor_t *self` only in that actor's callbacks. Unless it says otherwise, a function
   that takes a `troupe_node_t *` may be called on any thread."""
 
+CPP_INTRODUCTION = """\
+Include `<troupe/troupe.hpp>`, and not the parts by which this page is ordered. All names are in the namespace `troupe`.
+A failed call throws `troupe::error`. The thread rules are those of the [C functions](README.md).
+
+Names in `troupe::detail` are internal. Of these, `handler_context`, `meter` and `scoped` are listed, because public
+types have their members. The [guide](../../guide/cpp.md) shows the header in use, and [C++ in detail](../cpp.md) lists
+the members that an actor's class may have."""
+
 FRAME = re.compile(r"^(#include .*|#ifndef TROUPE_\w+_H|#define TROUPE_\w+_H|TROUPE_(BEGIN|END)_DECLS"
                    r"|/\* (---- |clang-format |NOLINT).*)\n|^#endif\n\Z", re.M)
 ENTRY = re.compile(r"^(?:/\*((?s:.*?))\*/\n)?((?:(?!/\*).+\n|\n(?= ))*)", re.M)
 FUNCTION = re.compile(r"^(?:TROUPE_API|static inline)\b[^;{]*?\b(troupe_\w+)\(", re.M)
 TYPE = re.compile(r"^(?:\} |typedef [^;{(]*?(?:\(\s*\*)?)(troupe_\w+)[;)]", re.M)
 MACRO = re.compile(r"^#define (\w+)", re.M)
+
+# The C++ headers are reduced to their public declarations by these replacements, which rely on clang-format's layout.
+CPP_REDUCTIONS = [
+    (r'^/\*(.*\n \*)*.*\n(#define TROUPE_ABI .*|extern "C" (.*\n)+?\}.*)$|^template .* class \w+;$', ""),
+    (r"^(#(include|ifndef TROUPE_|define TROUPE_|pragma)|namespace troupe$|\} // namespace troupe$).*\n(\{\n)?", ""),
+    (r"^#endif\n\Z|TROUPE_ABI\s+|\[\[gnu::.*?\]\]\s+|\binline ", ""),
+    (r"^ */[*/] (NOLINT|clang-format).*\n| // NOLINT.*", ""),
+    (r"^(private|protected):\n(?s:.*?)(?=^public:|^\};)", ""),
+    (r"^((?!.*\bclass (?:\[\[\w+\]\] )?\w+(?: :[^()]*)?$).+)\n( *)\{\n(?:(?:\2 .*|#.*)?\n)*?\2\}$", r"\1;"),  # A body.
+    (r"\)((?: const| noexcept| &+)*) \{( .* )?\}$", r")\1;"),  # A body on one line.
+    (r"\)( noexcept)?\s+: [\w:<>]+[({][^;]*;", r")\1;"),  # The initializers of a constructor.
+    (r",\n {13,}", ",\n        "),  # Parameters were aligned behind what is now removed.
+    (r"\n+\};", "\n};"),
+]
+CPP_DETAIL = re.compile(r"^namespace [\w:]*detail::.*?^\} // namespace[^\n]*\n", re.M | re.S)
+# The internal classes whose members a program calls.
+CPP_BASE = re.compile(r"^(?:/\*(?:.*\n \*)*.*\n)?(?:template .*)?(?:class|struct) (?:handler_context|meter|scoped)\b"
+                      r"(?s:.*?)^\};\n", re.M)
+CPP_NAME = re.compile(r"^(?:template <.*?>\s)?(?:(?:class|struct|using) (?:\[\[\w+\]\] )?(\w+)"
+                      r"|(?!template|#| )[^(=\n]*?(\w+)(?:[({]| =))", re.M)
+CPP_ENTRY = re.compile(r"^(?:/\*((?s:.*?))\*/\n)?((?:(?!/\*).+\n|\n(?= |public:))*)", re.M)
 
 
 def escape(text: str) -> str:
@@ -89,9 +118,32 @@ def section(header: str, functions: dict[str, str]) -> Iterator[str]:
         yield from prose(comment)
 
 
+def cpp_section(header: str) -> Iterator[str]:
+    """The blocks of one part of <troupe/troupe.hpp>, if it has public declarations."""
+    text = (HEADERS / "cpp" / header).read_text().partition("*/\n")[2]
+    text = CPP_DETAIL.sub(lambda detail: "\n".join(CPP_BASE.findall(detail[0])), text)
+    for pattern, replacement in CPP_REDUCTIONS:
+        text = re.sub(pattern, replacement, text, flags=re.M)
+    entries = CPP_ENTRY.findall(text)
+    if any(code.strip() for _, code in entries):
+        yield f"## {header}"
+        for comment, code in entries:
+            if names := dict.fromkeys(map("".join, CPP_NAME.findall(code))):
+                yield "### " + ", ".join(names)
+            if code.strip():
+                yield f"```cpp\n{code.strip()}\n```"
+            yield from prose(comment)
+
+
+def cpp_page() -> str:
+    parts = re.findall(r"<troupe/cpp/(\S+)>", (HEADERS / "troupe.hpp").read_text())
+    blocks = [NOTICE, "# API: C++", CPP_INTRODUCTION, *(block for part in parts for block in cpp_section(part))]
+    return "\n\n".join(blocks) + "\n"
+
+
 def generate() -> dict[str, str]:
     pages = {}
-    index = [NOTICE, "# API reference", INTRODUCTION]
+    index = [NOTICE, "# API reference", INTRODUCTION, "[API: C++](cpp.md) covers `<troupe/troupe.hpp>`."]
     for subject, headers in SUBJECTS.items():
         name = subject.split()[0].lower() + ".md"
         blocks = [NOTICE, f"# API: {subject}", "[Index and conventions](README.md)"]
@@ -102,7 +154,7 @@ def generate() -> dict[str, str]:
             links = [f"[{function}]({name}#{anchor})" for function, anchor in functions.items()]
             index.append(f"**[`{header}.h`]({name}#{header}h)**" + ",".join("\n" + link for link in links))
         pages[name] = "\n\n".join(blocks) + "\n"
-    return {**pages, "README.md": "\n\n".join(index) + "\n"}
+    return {**pages, "cpp.md": cpp_page(), "README.md": "\n\n".join(index) + "\n"}
 
 
 def problems(pages: dict[str, str]) -> Iterator[str]:

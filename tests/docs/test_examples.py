@@ -21,6 +21,7 @@ from fleet import run  # noqa: E402
 
 # A paragraph of an example that belongs outside a function.
 DEFINITION = re.compile(r"(/\*.*?\*/\s*)*(#|static |typedef |enum |\w+ \w+\(.*?\)\n\{)", re.S)
+OWN_CONTRACT = re.compile(r"^<!-- file: (\w+\.troupe) -->\n```\n(.*?)^```", re.M | re.S)
 CONTRACTS = {
     "contracts.md": ["tests/contracts/bank.troupe", "tests/contracts/market.troupe"],
     "hub.md": ["examples/bank/bank.troupe"],
@@ -51,6 +52,9 @@ def program_of(page):
 def compiles(page, program):
     contracts = [SOURCE / name for name in CONTRACTS.get(page.name, [])]
     with tempfile.TemporaryDirectory() as folder:
+        for name, text in OWN_CONTRACT.findall(page.read_text()):
+            contracts.append(pathlib.Path(folder, name))
+            contracts[-1].write_text(text)
         if contracts:
             subprocess.run([os.environ["TROUPEC"], "c", "--out", folder, *contracts], check=True)
         headers = ["context.h", *(f"{contract.name}.h" for contract in contracts)]

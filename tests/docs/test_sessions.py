@@ -40,7 +40,8 @@ PATIENCE_S = 40 * SLOWNESS
 
 def localized(text: str, folder: Path) -> str:
     text = text.replace("/tmp/", f"{folder}/")
-    ports = {port: str(free_port()) for port in set(re.findall(r"127\.0\.0\.1[: ](\d{4})\b", text))}
+    shown = sorted(set(re.findall(r"127\.0\.0\.1[: ](\d{4})\b", text)))
+    ports = dict(zip(shown, sorted(str(free_port()) for _ in shown)))  # Lists of members keep their order.
     return re.sub(r"\b\d{4}\b", lambda number: ports.get(number[0], number[0]), text)
 
 
@@ -96,6 +97,10 @@ def check(page: Path) -> None:
         text = localized(page.read_text(), folder)
         for name, content in FILE.findall(text):
             (folder / name).write_text(content)
+        if 'from "@nats-io/' in text:
+            if not (packages := SOURCE / "examples/nats/node_modules").joinpath("installed.json").exists():
+                raise Skip("npm's NATS client is not installed")
+            (folder / "node_modules").symlink_to(packages)
         steps = [(kind, *step) for kind, block in SESSION.findall(text) for step in COMMAND.findall(block)]
         assert steps and text.count("<!-- session") == len(SESSION.findall(text)), "a session is malformed"
         for index, (kind, command, shown) in enumerate(steps):
