@@ -49,7 +49,7 @@ Include `<troupe/troupe.hpp>`, and not the parts by which this page is ordered. 
 A failed call throws `troupe::error`. The thread rules are those of the [C functions](README.md).
 
 Names in `troupe::detail` are internal. Of these, `handler_context`, `meter` and `scoped` are listed, because public
-types have their members. The [guide](../../guide/cpp.md) shows the header in use, and [C++ in detail](../cpp.md) lists
+types have their members. The [guide](../../guide/cpp.md) shows the header in use, and the [reference](../cpp.md) lists
 the members that an actor's class may have."""
 
 FRAME = re.compile(r"^(#include .*|#ifndef TROUPE_\w+_H|#define TROUPE_\w+_H|TROUPE_(BEGIN|END)_DECLS"

@@ -1,0 +1,150 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# The site that scripts/docs builds. Every page of docs/ needs a line in `nav`.
+
+site_name: Troupe
+docs_dir: build/docs/pages
+site_dir: build/docs/site
+use_directory_urls: false
+
+theme:
+  name: material
+  font: false # The site loads nothing from other hosts.
+  features: [navigation.tabs, navigation.top, navigation.footer, search.highlight]
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      toggle: {icon: material/weather-night, name: Switch to dark}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      toggle: {icon: material/weather-sunny, name: Switch to light}
+
+markdown_extensions:
+  - tables
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc: {permalink: true, toc_depth: 3}
+
+nav:
+  - Start:
+      - Home: README.md
+      - tutorial.md
+      - overview.md
+      - From Akka, Orleans or NATS: coming-from.md
+      - The shop: guide/shop.md
+      - source/examples/README.md
+  - Guide:
+      - The core:
+          - guide/actors.md
+          - guide/topics.md
+          - guide/threads.md
+          - guide/back-pressure.md
+          - guide/testing.md
+      - State and calls:
+          - guide/entities.md
+          - guide/durable-topics.md
+          - guide/services.md
+          - guide/contracts.md
+      - Other languages:
+          - guide/cpp.md
+          - guide/cpp-applications.md
+          - guide/nats.md
+          - guide/jetstream.md
+      - Outside clients:
+          - guide/gateways.md
+          - guide/protocols.md
+          - guide/websocket.md
+          - guide/hub.md
+          - guide/hub-clients.md
+          - guide/backplanes.md
+  - Operate:
+      - operate/install.md
+      - operate/cluster.md
+      - operate/deployment.md
+      - operate/store.md
+      - operate/monitoring.md
+      - operate/tracing.md
+      - operate/proxies.md
+      - operate/tuning.md
+      - operate/upgrading.md
+      - operate/troubleshooting.md
+      - source/SECURITY.md
+  - Reference:
+      - reference/guarantees.md
+      - reference/limits.md
+      - reference/known-faults.md
+      - reference/options.md
+      - reference/commands.md
+      - By subject:
+          - reference/flow-control.md
+          - reference/process.md
+          - reference/stopping.md
+          - Entities: reference/entities.md
+          - Durable topics: reference/durable-topics.md
+          - Gateways: reference/gateways.md
+          - The hub: reference/hub.md
+          - Backplanes: reference/backplanes.md
+          - Membership: reference/cluster.md
+          - Services: reference/services.md
+          - Contracts: reference/contracts.md
+          - C++: reference/cpp.md
+          - NATS clients: reference/nats.md
+          - The store: reference/store.md
+          - Monitoring: reference/monitoring.md
+          - reference/resources.md
+          - The test kit: reference/test-kit.md
+          - Builds: reference/building.md
+      - reference/benchmarks.md
+      - Wire formats:
+          - reference/wire/link.md
+          - reference/wire/cluster.md
+          - reference/wire/pubsub.md
+          - reference/wire/contract.md
+          - reference/wire/rpc.md
+          - reference/wire/entities.md
+          - reference/wire/durable.md
+          - reference/wire/jetstream.md
+          - reference/wire/hub.md
+          - reference/wire/backplane.md
+          - reference/wire/admin.md
+      - source/CHANGELOG.md
+  - API:
+      - Index: reference/api/README.md
+      - Nodes: reference/api/nodes.md
+      - Actors: reference/api/actors.md
+      - Topics: reference/api/topics.md
+      - Threads: reference/api/threads.md
+      - Entities: reference/api/entities.md
+      - Services: reference/api/services.md
+      - Contracts: reference/api/contracts.md
+      - Gateways: reference/api/gateways.md
+      - Protocols: reference/api/protocols.md
+      - Hub: reference/api/hub.md
+      - Monitoring: reference/api/monitoring.md
+      - Testing: reference/api/testing.md
+      - Errors and versions: reference/api/errors.md
+      - C++: reference/api/cpp.md
+  - Internals:
+      - source/CONTRIBUTING.md
+      - The paths of a message: internals/paths.md
+      - Modules:
+          - Actors: internals/actor.md
+          - Links: internals/link.md
+          - Cluster: internals/cluster.md
+          - Topics: internals/pubsub.md
+          - Entities: internals/entity.md
+          - Store: internals/store.md
+          - Contracts: internals/contract.md
+          - Calls: internals/rpc.md
+          - Gateways: internals/gateway.md
+          - Protocols: internals/protocol.md
+          - Hub: internals/hub.md
+          - Presence: internals/presence.md
+          - NATS: internals/nats.md
+          - Tracing: internals/trace.md
+          - Node: internals/node.md
+      - internals/dependencies.md
+      - internals/simulator.md
+      - internals/judge.md
+      - internals/benchmarks.md
