@@ -20,6 +20,12 @@ theme:
       scheme: slate
       toggle: {icon: material/weather-sunny, name: Switch to light}
 
+extra_css: [site.css]
+
+plugins:
+  - search:
+      separator: '[\s\-.,:;=()]+' # So that `stall_ms` finds `flow.stall_ms`.
+
 markdown_extensions:
   - tables
   - pymdownx.highlight

@@ -31,7 +31,9 @@ def staged_path(path: Path) -> Path:
     staged = PAGES / path.relative_to(DOCS) if path.is_relative_to(DOCS) else PAGES / "source" / path.relative_to(ROOT)
     if path.is_dir():
         return staged / "files.md"
-    return staged if path.suffix in (".md", ".svg", ".png", ".txt") else staged.with_name(staged.name + ".txt")
+    if path.is_relative_to(DOCS) or path.suffix in (".md", ".svg", ".png", ".txt"):
+        return staged
+    return staged.with_name(staged.name + ".txt")
 
 
 def listing(folder: Path) -> str:
@@ -83,7 +85,7 @@ def broken_anchors() -> Iterator[str]:
 def main() -> int:
     shutil.rmtree(PAGES, ignore_errors=True)
     staged: set[Path] = set()
-    for page in sorted(DOCS.rglob("*.md")):
+    for page in [*DOCS.rglob("*.md"), DOCS / "site.css"]:
         stage(page, staged)
     # With --quiet, --strict would not see the warnings.
     built = subprocess.run(["mkdocs", "build", "--strict"], cwd=ROOT, capture_output=True, text=True, check=False)
