@@ -97,7 +97,8 @@ CI_SKIP="a_case: socat is not installed" ci 1 none run
 has OUT "needs all programs: a_case: socat"
 
 cp "$WORK/fakes/step" "$WORK/tree/scripts/sim"
-mkdir -p "$WORK/tree/tests/footprint"
+mkdir -p "$WORK/tree/tests/"{footprint,install}
+cp "$WORK/fakes/step" "$WORK/tree/tests/install/sanitized_examples.sh"
 touch "$WORK/tree/tests/footprint/footprint.py"
 TROUPE_NIGHTLY_MINUTES=8 ci 0 none nightly
 has OUT "memory           not run"

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* A contract as JSON, for programs that make something of it: documentation, clients in other languages. Members
- * stand in the order of the file; docs/guide/contracts.md describes them.
+ * stand in the order of the file.
  *
  * Thread rule: works on its output. */
 
