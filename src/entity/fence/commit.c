@@ -65,7 +65,7 @@ static troupe_err_t commit_form(trp_writer_t *writer)
     *batch = (trp_commit_batch_t){
         .position = writer->landed, .rows = batch->rows, .slots = batch->slots};
     troupe_err_t err = trp_rejects_add_trial(writer);
-    const uint32_t appends_max = trp_rejects_limit(writer);
+    const uint32_t appends_max = trp_rejects_limit(&writer->rejects, &writer->batch);
     size_t len = 0;
     size_t counted = 0;
     while (err == TROUPE_OK && writer->backlog_at + batch->size < writer->backlog.size &&
@@ -88,7 +88,8 @@ static troupe_err_t commit_form(trp_writer_t *writer)
         err = trp_rows_merge((void *)batch->rows.data, len, &batch->slots, &len);
     }
     batch->rows.size = len * sizeof(troupe_store_row_t);
-    if (err == TROUPE_OK && appends_max == UINT32_MAX && trp_clock_now() >= writer->extras_at) {
+    if (err == TROUPE_OK && appends_max == UINT32_MAX &&
+        trp_clock_now() >= writer->rejects.extras_at) {
         err = trp_records_add(writer);
         err = err == TROUPE_OK ? trp_trims_add_step(writer) : err;
     }
@@ -122,7 +123,7 @@ static void commit_landed(trp_writer_t *writer)
     writer->turn++;
     writer->landed = batch->position;
     writer->backlog_at += batch->size;
-    writer->is_unmarked |= batch->appends > 0;
+    writer->records.is_unmarked |= batch->appends > 0;
     writer->has_unconfirmed_data |= batch->appends > 0;
     trp_outbox_landed(writer);
     trp_trims_landed(writer);
@@ -170,9 +171,10 @@ static void commit_confirm(trp_writer_t *writer)
     /* Release: pairs with trp_writer_confirmed. */
     atomic_store_explicit(&status->confirmed, writer->landed, memory_order_release);
     uint64_t renew_at = writer->batch.first_sent_ns + TRP_LEASE_RENEW_NS;
-    bool has_trims = writer->trims_at < writer->trims.size && trp_clock_now() >= writer->extras_at;
+    bool has_trims =
+        trp_trims_has_any(&writer->trims) && trp_clock_now() >= writer->rejects.extras_at;
     writer->commit_at = trp_clock_now() + (renew_at > now && !has_trims ? renew_at - now : 0);
-    trp_records_confirm(writer);
+    trp_records_confirm(&writer->records, &writer->batch);
     commit_tell_dispatchers(writer);
     if (is_new) {
         trp_writer_tell_change(writer);
@@ -188,7 +190,7 @@ static void commit_end_generation(trp_writer_t *writer)
     writer->batch.is_open = false;
     writer->has_unconfirmed_data = false;
     writer->backlog_at = writer->backlog.size;
-    writer->trims_at = writer->trims.size;
+    writer->trims.queue_at = writer->trims.queue.size;
     writer->landed = (trp_writer_generation(status) + 1) << TRP_GENERATION_SHIFT;
     pthread_mutex_lock(&writer->mutex);
     writer->shown_id = 0;
@@ -206,8 +208,8 @@ static void commit_end_generation(trp_writer_t *writer)
 /* The database may lack the writer's own records, and that must not count as another loss. */
 static void commit_forget_records(trp_writer_t *writer)
 {
-    writer->mark = (trp_writer_mark_t){0};
-    writer->was_ended = false;
+    writer->records.mark = (trp_writer_mark_t){0};
+    writer->records.was_ended = false;
     writer->outbox.ceiling = 0;
     writer->look_at = 0;
 }
@@ -280,7 +282,7 @@ static void commit_lost_no_data(trp_writer_t *writer)
 static void commit_diverged(trp_writer_t *writer)
 {
     atomic_store(&writer->options.status->has_diverged, true);
-    writer->was_ended = true;
+    writer->records.was_ended = true;
     commit_end_generation(writer);
 }
 
@@ -291,7 +293,7 @@ static void commit_refused(trp_writer_t *writer, uint64_t turn)
         commit_landed(writer);
         writer->commit_at = 0;
     } else if (turn == 0) { /* The check after the next open tells a takeover from a restore. */
-        writer->was_ended = true;
+        writer->records.was_ended = true;
         commit_end_generation(writer);
     } else if (turn >= writer->data_turn && turn < writer->turn) {
         commit_lost_no_data(writer);
@@ -380,9 +382,9 @@ static troupe_err_t commit_add_writer(trp_writer_t *writer)
         writer->turn = 1;
         writer->data_turn = 1;
         writer->commit_at = 0;
-        writer->is_checked = false;
-        writer->is_unmarked = true;
-        writer->mark_at = 0;
+        writer->records.is_checked = false;
+        writer->records.is_unmarked = true;
+        writer->records.mark_at = 0;
     }
     return err;
 }
@@ -405,30 +407,31 @@ troupe_err_t trp_commit_open(trp_writer_t *writer)
 {
     trp_records_verdict_t verdict = TRP_RECORDS_GOOD;
     troupe_err_t err = writer->id == 0 ? commit_add_writer(writer) : TROUPE_OK;
-    if (err != TROUPE_OK || (writer->is_checked && (writer->is_recorded || writer->batch.is_open ||
-                                                    trp_clock_now() < writer->look_at))) {
+    if (err != TROUPE_OK ||
+        (writer->records.is_checked && (writer->records.is_recorded || writer->batch.is_open ||
+                                        trp_clock_now() < writer->look_at))) {
         return err;
     }
     err = trp_records_check(writer, &verdict);
-    err = err == TROUPE_OK && !writer->is_checked ? trp_losses_read(writer) : err;
+    err = err == TROUPE_OK && !writer->records.is_checked ? trp_losses_read(writer) : err;
     if (err != TROUPE_OK) {
         return err;
     }
     if (verdict == TRP_RECORDS_GOOD) {
-        TRP_LOG(writer->was_ended ? writer->options.runtime->log : NULL, TROUPE_LOG_ENTITY,
+        TRP_LOG(writer->records.was_ended ? writer->options.runtime->log : NULL, TROUPE_LOG_ENTITY,
                 TROUPE_LOG_WARN, "store.taken_over", "text=%s",
                 "another node has taken this node's shards, so their entities have stopped here");
         const bool is_first =
             atomic_exchange(&writer->options.status->store_id, writer->store_id) == 0;
-        if ((is_first || writer->was_ended) &&
+        if ((is_first || writer->records.was_ended) &&
             atomic_load(&writer->options.status->is_stop_stored) && trp_losses_is_stopped(writer)) {
             commit_obey_stop(writer);
         }
-        writer->was_ended = false;
-        writer->is_checked = true;
+        writer->records.was_ended = false;
+        writer->records.is_checked = true;
         return TROUPE_OK;
     }
-    const uint64_t unused = writer->is_checked ? 0 : writer->id;
+    const uint64_t unused = writer->records.is_checked ? 0 : writer->id;
     if (verdict == TRP_RECORDS_WENT_BACK) {
         commit_lost(writer, (trp_last_write_t){0});
     } else {

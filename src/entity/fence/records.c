@@ -58,19 +58,20 @@ static bool records_went_back(const trp_writer_mark_t *own, const trp_writer_mar
 
 troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_verdict)
 {
-    uint8_t bytes[sizeof(writer->mark_bytes)];
+    trp_writer_records_t *records = &writer->records;
+    uint8_t bytes[sizeof(records->mark_bytes)];
     const troupe_store_query_t queries[] = {
         {TROUPE_STORE_CELLS, trp_store_cluster_row(""), 1, 1},
-        {TROUPE_STORE_CELLS, records_mark_row(&writer->mark, bytes), 1, 1}};
-    records_found_t found = {.own = writer->options.cluster, .mark.writer = writer->mark.writer};
+        {TROUPE_STORE_CELLS, records_mark_row(&records->mark, bytes), 1, 1}};
+    records_found_t found = {.own = writer->options.cluster, .mark.writer = records->mark.writer};
     troupe_err_t err =
         writer->store->read(writer->store, queries, TRP_ARRAY_LEN(queries), records_on_row, &found);
     if (err != TROUPE_OK) {
         return err;
     }
-    writer->is_recorded = found.has_cluster;
+    records->is_recorded = found.has_cluster;
     *ret_verdict = TRP_RECORDS_GOOD;
-    if (records_went_back(&writer->mark, &found.mark)) {
+    if (records_went_back(&records->mark, &found.mark)) {
         *ret_verdict = TRP_RECORDS_WENT_BACK;
     } else if (found.has_cluster && !found.is_ours) {
         *ret_verdict = TRP_RECORDS_OTHER_CLUSTER;
@@ -85,28 +86,29 @@ troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_
 /* A mark in each batch would slow single writes down, so there is one each second while something is written. */
 troupe_err_t trp_records_add(trp_writer_t *writer)
 {
+    trp_writer_records_t *records = &writer->records;
     trp_commit_batch_t *batch = &writer->batch;
     troupe_err_t err = TROUPE_OK;
-    if (!writer->is_recorded && batch->appends > 0) {
+    if (!records->is_recorded && batch->appends > 0) {
         const troupe_store_row_t row = trp_store_cluster_row(writer->options.cluster);
         batch->has_cluster = true;
         err = trp_buf_append(&batch->rows, &row, sizeof(row));
     }
-    if (err == TROUPE_OK && (writer->is_unmarked || batch->appends > 0) &&
-        trp_clock_now() >= writer->mark_at) {
+    if (err == TROUPE_OK && (records->is_unmarked || batch->appends > 0) &&
+        trp_clock_now() >= records->mark_at) {
         batch->mark = (trp_writer_mark_t){writer->id, writer->turn, trp_clock_wall_ms()};
-        const troupe_store_row_t row = records_mark_row(&batch->mark, writer->mark_bytes);
+        const troupe_store_row_t row = records_mark_row(&batch->mark, records->mark_bytes);
         err = trp_buf_append(&batch->rows, &row, sizeof(row));
     }
     return err;
 }
 
-void trp_records_confirm(trp_writer_t *writer)
+void trp_records_confirm(trp_writer_records_t *records, const trp_commit_batch_t *batch)
 {
-    writer->is_recorded |= writer->batch.has_cluster;
-    if (writer->batch.mark.writer != 0) {
-        writer->mark = writer->batch.mark;
-        writer->is_unmarked = false;
-        writer->mark_at = trp_clock_now() + TRP_LEASE_RENEW_NS - TRP_LEASE_RENEW_NS / 10;
+    records->is_recorded |= batch->has_cluster;
+    if (batch->mark.writer != 0) {
+        records->mark = batch->mark;
+        records->is_unmarked = false;
+        records->mark_at = trp_clock_now() + TRP_LEASE_RENEW_NS - TRP_LEASE_RENEW_NS / 10;
     }
 }

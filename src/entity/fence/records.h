@@ -28,6 +28,6 @@ troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_
 troupe_err_t trp_records_add(trp_writer_t *writer);
 
 /* The open batch is confirmed. */
-void trp_records_confirm(trp_writer_t *writer);
+void trp_records_confirm(trp_writer_records_t *records, const trp_commit_batch_t *batch);
 
 #endif

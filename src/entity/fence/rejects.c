@@ -15,20 +15,21 @@
 /* The body is random, so that no database can compress it. */
 troupe_err_t trp_rejects_add_trial(trp_writer_t *writer)
 {
+    trp_writer_rejects_t *rejects = &writer->rejects;
     const uint64_t no_room_until = atomic_load(&writer->options.status->no_room_until);
-    trp_buf_fini(&writer->trial);
-    trp_buf_init(&writer->trial, TROUPE_STORE_BODY_SIZE_MAX);
+    trp_buf_fini(&rejects->trial);
+    trp_buf_init(&rejects->trial, TROUPE_STORE_BODY_SIZE_MAX);
     if (no_room_until == 0 || trp_clock_now() < no_room_until ||
-        trp_rejects_limit(writer) != UINT32_MAX) {
+        trp_rejects_limit(rejects, &writer->batch) != UINT32_MAX) {
         return TROUPE_OK;
     }
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK &&
-           writer->trial.size < trp_max(writer->trial_size, REJECTS_TRIAL_SIZE_MIN)) {
-        err = trp_buf_append_u64(&writer->trial, trp_hash_u64(writer->trial.size));
+           rejects->trial.size < trp_max(rejects->trial_size, REJECTS_TRIAL_SIZE_MIN)) {
+        err = trp_buf_append_u64(&rejects->trial, trp_hash_u64(rejects->trial.size));
     }
     const troupe_text_t key = {(const char *)&writer->id, sizeof(writer->id)};
-    const troupe_text_t body = {(const char *)writer->trial.data, writer->trial.size};
+    const troupe_text_t body = {(const char *)rejects->trial.data, rejects->trial.size};
     const troupe_store_row_t rows[] = {
         {TROUPE_STORE_APPEND, TRP_STORE_OWN_SHARD, key, .seq = writer->turn, .body = body},
         {TROUPE_STORE_TRIM, TRP_STORE_OWN_SHARD, key, .seq = writer->turn}};
@@ -36,11 +37,11 @@ troupe_err_t trp_rejects_add_trial(trp_writer_t *writer)
     return err == TROUPE_OK ? trp_buf_append(&writer->batch.rows, rows, sizeof(rows)) : err;
 }
 
-uint32_t trp_rejects_limit(const trp_writer_t *writer)
+uint32_t trp_rejects_limit(const trp_writer_rejects_t *rejects, const trp_commit_batch_t *batch)
 {
-    return writer->is_probing || writer->batch.is_trial ? 0
-           : writer->suspects > 0                       ? (writer->suspects + 1) / 2
-                                                        : UINT32_MAX;
+    return rejects->is_probing || batch->is_trial ? 0
+           : rejects->suspects > 0                ? (rejects->suspects + 1) / 2
+                                                  : UINT32_MAX;
 }
 
 static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *head,
@@ -50,18 +51,19 @@ static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *h
     trp_map_t *rejections = &writer->rejections[head->dispatcher];
     char key[TRP_LOG_TEXT_SIZE_MAX / 4];
     TRP_ASSERT(head->owner != 0);
-    troupe_err_t err = trp_map_reserve(&writer->rejected);
+    troupe_err_t err = trp_map_reserve(&writer->rejects.rejected);
     pthread_mutex_lock(&writer->mutex);
     const bool is_first = rejections->len == 0;
     err = err == TROUPE_OK ? trp_map_put(rejections, head->owner, rejection) : err;
     atomic_fetch_add(&writer->options.status->rejecting, err == TROUPE_OK && is_first);
     pthread_mutex_unlock(&writer->mutex);
-    TRP_LOG_LIMITED(
-        writer->options.runtime->log, &writer->reject_limit, trp_clock_now(), TROUPE_LOG_ENTITY,
-        TROUPE_LOG_ERROR, "store.rejected", "key=%s shard=%llu error=%s problem=%s",
-        trp_text_escape(key, sizeof(key), row->key.data, row->key.size),
-        (unsigned long long)row->shard, troupe_err_name(reason), writer->suspicion_text);
-    return err == TROUPE_OK ? trp_map_put(&writer->rejected, head->owner, rejection) : err;
+    TRP_LOG_LIMITED(writer->options.runtime->log, &writer->rejects.log_limit, trp_clock_now(),
+                    TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.rejected",
+                    "key=%s shard=%llu error=%s problem=%s",
+                    trp_text_escape(key, sizeof(key), row->key.data, row->key.size),
+                    (unsigned long long)row->shard, troupe_err_name(reason),
+                    writer->rejects.suspicion_text);
+    return err == TROUPE_OK ? trp_map_put(&writer->rejects.rejected, head->owner, rejection) : err;
 }
 
 troupe_err_t trp_rejects_judge(trp_writer_t *writer, const trp_append_head_t *head, size_t first)
@@ -71,10 +73,10 @@ troupe_err_t trp_rejects_judge(trp_writer_t *writer, const trp_append_head_t *he
     const size_t len = batch->rows.size / sizeof(*rows) - first;
     const uint64_t no_room_until = atomic_load(&writer->options.status->no_room_until);
     const uint64_t *earlier =
-        head->owner != 0 ? trp_map_find(&writer->rejected, head->owner) : NULL;
+        head->owner != 0 ? trp_map_find(&writer->rejects.rejected, head->owner) : NULL;
     troupe_err_t err = TROUPE_OK;
     if (earlier == NULL || !trp_rejection_covers(*earlier, batch->position)) {
-        const bool is_blamed = batch->position == writer->blamed;
+        const bool is_blamed = batch->position == writer->rejects.blamed;
         if (head->owner == 0 ||
             (!is_blamed && (no_room_until == 0 || trp_clock_now() >= no_room_until ||
                             !trp_store_rows_grow(rows, len)))) {
@@ -82,7 +84,7 @@ troupe_err_t trp_rejects_judge(trp_writer_t *writer, const trp_append_head_t *he
             batch->last_at = head->owner != 0 ? batch->position : 0;
             return TROUPE_OK;
         }
-        err = rejects_add(writer, head, rows, is_blamed ? writer->suspicion : TROUPE_EFULL);
+        err = rejects_add(writer, head, rows, is_blamed ? writer->rejects.suspicion : TROUPE_EFULL);
     }
     batch->rows.size = first * sizeof(*rows);
     return err;
@@ -90,14 +92,15 @@ troupe_err_t trp_rejects_judge(trp_writer_t *writer, const trp_append_head_t *he
 
 bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
 {
+    trp_writer_rejects_t *rejects = &writer->rejects;
     trp_commit_batch_t *batch = &writer->batch;
     const uint64_t now = trp_clock_now();
     TRP_ASSERT(batch->is_open && !batch->is_in_doubt);
-    if (batch
-            ->is_trial) { /* Trials shrink, so that one large write does not keep small ones out. */
+    /* Trials shrink, so that one large write does not keep small ones out. */
+    if (batch->is_trial) {
         atomic_store(&writer->options.status->no_room_until,
                      err == TROUPE_EFULL ? now + REJECTS_PAUSE_NS : 0);
-        writer->trial_size /= 2;
+        rejects->trial_size /= 2;
         batch->is_open = false;
         return true;
     }
@@ -106,48 +109,49 @@ bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
                             now >= atomic_load(&writer->options.status->no_room_until);
     const bool has_extras = batch->has_step || batch->has_cluster || batch->mark.writer != 0;
     if (has_extras && !lacks_room) {
-        writer->extras_at = now + REJECTS_PAUSE_NS;
-        trp_trims_fail_step(writer);
+        rejects->extras_at = now + REJECTS_PAUSE_NS;
+        trp_trims_fail_step(&writer->trims, batch);
     } else if (batch->appends == 1 && !lacks_room && trp_trims_postpone(writer)) {
         return true;
     }
     batch->is_open = false;
-    writer->is_probing = false;
+    rejects->is_probing = false;
     if (has_extras && !lacks_room) {
         return true;
     }
     if (batch->appends == 0 || (batch->appends == 1 && batch->last_at == 0)) {
         return false;
     }
-    writer->trial_size = trp_min(2 * batch->size, TROUPE_STORE_BODY_SIZE_MAX);
-    writer->suspicion = err;
-    trp_text_copy(writer->suspicion_text, sizeof(writer->suspicion_text),
+    rejects->trial_size = trp_min(2 * batch->size, TROUPE_STORE_BODY_SIZE_MAX);
+    rejects->suspicion = err;
+    trp_text_copy(rejects->suspicion_text, sizeof(rejects->suspicion_text),
                   trp_writer_problem(writer, err));
-    writer->suspects = lacks_room ? 0 : batch->appends;
-    writer->is_probing = writer->suspects <= 1;
-    writer->suspect_at = batch->last_at;
+    rejects->suspects = lacks_room ? 0 : batch->appends;
+    rejects->is_probing = rejects->suspects <= 1;
+    rejects->suspect_at = batch->last_at;
     return true;
 }
 
 void trp_rejects_landed(trp_writer_t *writer)
 {
+    trp_writer_rejects_t *rejects = &writer->rejects;
     const trp_commit_batch_t *batch = &writer->batch;
     trp_writer_status_t *status = writer->options.status;
-    if (writer->is_probing && writer->suspects == 1) {
-        writer->blamed = writer->suspect_at;
-    } else if (writer->is_probing) {
+    if (rejects->is_probing && rejects->suspects == 1) {
+        rejects->blamed = rejects->suspect_at;
+    } else if (rejects->is_probing) {
         atomic_store(&status->no_room_until, trp_clock_now() + REJECTS_PAUSE_NS);
     } else if (atomic_load(&status->no_room_until) != 0 &&
                trp_store_rows_grow((void *)batch->rows.data, batch->len)) {
         atomic_store(&status->no_room_until, 0);
     }
-    const bool goes_on = batch->appends > 0 && batch->appends < writer->suspects;
-    writer->suspects = goes_on ? writer->suspects - batch->appends : 0;
-    writer->is_probing = false;
-    if (writer->rejected.len > 0) {
+    const bool goes_on = batch->appends > 0 && batch->appends < rejects->suspects;
+    rejects->suspects = goes_on ? rejects->suspects - batch->appends : 0;
+    rejects->is_probing = false;
+    if (rejects->rejected.len > 0) {
         pthread_mutex_lock(&writer->mutex);
         if (atomic_load(&status->rejecting) == 0 && batch->position >= writer->rejected_until) {
-            trp_map_fini(&writer->rejected);
+            trp_map_fini(&rejects->rejected);
         }
         pthread_mutex_unlock(&writer->mutex);
     }
@@ -159,7 +163,7 @@ void trp_rejects_clear(trp_writer_t *writer)
         trp_map_fini(&writer->rejections[i]);
     }
     atomic_store(&writer->options.status->rejecting, 0);
-    trp_map_fini(&writer->rejected);
-    writer->suspects = 0;
-    writer->is_probing = false;
+    trp_map_fini(&writer->rejects.rejected);
+    writer->rejects.suspects = 0;
+    writer->rejects.is_probing = false;
 }

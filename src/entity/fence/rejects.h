@@ -23,7 +23,7 @@
 troupe_err_t trp_rejects_add_trial(trp_writer_t *writer);
 
 /* How many appends the next batch may have. */
-uint32_t trp_rejects_limit(const trp_writer_t *writer);
+uint32_t trp_rejects_limit(const trp_writer_rejects_t *rejects, const trp_commit_batch_t *batch);
 
 /* Decides on the append at the open batch's position. Its rows are the batch's, from `first` on. If it is rejected,
  * they are taken out again. ENOMEM. */

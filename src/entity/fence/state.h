@@ -53,6 +53,43 @@ typedef struct trp_commit_batch {
     trp_buf_t slots;
 } trp_commit_batch_t;
 
+/* The search for the append that makes the store refuse a batch (rejects.h). The writer's thread owns it. */
+typedef struct trp_writer_rejects {
+    trp_map_t rejected; /* By owner: its rejection. */
+    uint32_t suspects;  /* The failing append is one of the next `suspects` appends. */
+    bool is_probing; /* The next batch is empty, to find out whether the store accepts any batch. */
+    uint64_t suspect_at;    /* The position of the last suspect, */
+    uint64_t blamed;        /* and of the append that was found to fail. */
+    troupe_err_t suspicion; /* The error of the last batch that failed, and the engine's text. */
+    char suspicion_text[TROUPE_STORE_PROBLEM_SIZE];
+    uint64_t extras_at; /* Until then, batches have no records and no steps of trims. */
+    size_t trial_size;  /* The bytes that the next trial writes. */
+    trp_buf_t trial;
+    trp_log_limit_t log_limit;
+} trp_writer_rejects_t;
+
+/* The state of the cluster's name and of the writer's mark in the database (records.h). The writer's thread owns it. */
+typedef struct trp_writer_records {
+    bool is_checked;        /* The database was checked since the last open. */
+    bool is_recorded;       /* It has the cluster's name. */
+    bool is_unmarked;       /* Something has landed since the last mark. */
+    bool was_ended;         /* The last writer has lost its row. */
+    uint64_t mark_at;       /* The earliest time for the next mark. */
+    trp_writer_mark_t mark; /* The last one that was confirmed. */
+    uint8_t mark_bytes[10]; /* The name and the body of the open batch's mark. */
+} trp_writer_records_t;
+
+/* The postponed trims, which the writer carries out in steps (trims.h). The writer's thread owns it. */
+typedef struct trp_writer_trims {
+    trp_buf_t queue;   /* The trims, as rows. */
+    size_t queue_at;   /* The bytes of `queue` that are done. */
+    uint64_t from;     /* The current trim has removed all rows below this number. */
+    bool are_slow;     /* A trim has had no answer since the queue was last empty. */
+    uint64_t adopt_at; /* When to look for stored trims that no writer works on. */
+    trp_buf_t names;   /* The names of the open batch's stored trims. */
+    uint8_t step_name[2 * sizeof(uint64_t)];
+} trp_writer_trims_t;
+
 /* See outbox.h. */
 typedef struct trp_writer_outbox {
     uint64_t clock;
@@ -144,37 +181,9 @@ struct trp_writer {
     uint32_t pages_max[TROUPE_STORE_LOG + 1];
     trp_log_limit_t log_limit;
 
-    /* rejects.c */
-    trp_map_t rejected; /* By owner: its rejection. */
-    uint32_t suspects;  /* The failing append is one of the next `suspects` appends. */
-    bool is_probing; /* The next batch is empty, to find out whether the store accepts any batch. */
-    uint64_t suspect_at;    /* The position of the last suspect, */
-    uint64_t blamed;        /* and of the append that was found to fail. */
-    troupe_err_t suspicion; /* The error of the last batch that failed, and the engine's text. */
-    char suspicion_text[TROUPE_STORE_PROBLEM_SIZE];
-    uint64_t extras_at; /* Until then, batches have no records and no steps of trims. */
-    size_t trial_size;  /* The bytes that the next trial writes. */
-    trp_buf_t trial;
-    trp_log_limit_t reject_limit;
-
-    /* records.c */
-    bool is_checked;  /* The database was checked since the last open. */
-    bool is_recorded; /* It has the cluster's name. */
-    bool is_unmarked; /* Something has landed since the last mark. */
-    bool was_ended;   /* The last writer has lost its row. */
-    uint64_t mark_at;
-    trp_writer_mark_t mark; /* The last one that was confirmed. */
-    uint8_t mark_bytes[10]; /* The name and the body of the open batch's mark. */
-
-    /* trims.c */
-    trp_buf_t trims;      /* Postponed trims, as rows. */
-    size_t trims_at;      /* The bytes of `trims` that are done. */
-    uint64_t trim_from;   /* The current trim has removed all rows below this number. */
-    bool are_trims_slow;  /* A trim has had no answer since the queue was last empty. */
-    uint64_t adopt_at;    /* When to look for stored trims that no writer works on. */
-    trp_buf_t trim_names; /* The names of the open batch's stored trims. */
-    uint8_t step_name[2 * sizeof(uint64_t)];
-
+    trp_writer_rejects_t rejects;
+    trp_writer_records_t records;
+    trp_writer_trims_t trims;
     trp_writer_outbox_t outbox;
     trp_writer_losses_t losses;
     trp_writer_recheck_t recheck;

@@ -32,11 +32,11 @@ static troupe_store_row_t trims_cell(const trp_writer_t *writer, const troupe_st
 }
 
 /* Without memory, the cell is found again later. */
-static void trims_queue_cell(trp_writer_t *writer, const troupe_store_row_t *cell)
+static void trims_queue_cell(trp_writer_trims_t *trims, const troupe_store_row_t *cell)
 {
     const troupe_store_row_t trim = {TROUPE_STORE_TRIM, trp_load_be64(cell->name.data), cell->key,
                                      .seq = trp_load_be64(cell->name.data + sizeof(uint64_t))};
-    (void)!trp_rows_add(&writer->trims, &trim);
+    (void)!trp_rows_add(&trims->queue, &trim);
 }
 
 /* A log has no gaps, so the number of its first row gives a trim's length. Each trim has two queries: for the first row
@@ -58,7 +58,7 @@ static void trims_on_probe(void *probes, size_t index, const troupe_store_row_t 
 
 static void trims_replace(trp_writer_t *writer, troupe_store_row_t *trim)
 {
-    trp_buf_t *names = &writer->trim_names;
+    trp_buf_t *names = &writer->trims.names;
     *trim = trims_cell(writer, trim, TROUPE_STORE_PUT, names->data + names->size);
     names->size += TRIMS_NAME_SIZE;
 }
@@ -101,8 +101,8 @@ troupe_err_t trp_trims_replace_long(trp_writer_t *writer)
     troupe_store_row_t *rows = (void *)writer->batch.rows.data;
     const size_t rows_len = writer->batch.rows.size / sizeof(*rows);
     trims_probe_t probes[TRIMS_PROBES_LEN];
-    trp_buf_clear(&writer->trim_names);
-    troupe_err_t err = trp_buf_reserve(&writer->trim_names, rows_len * TRIMS_NAME_SIZE);
+    trp_buf_clear(&writer->trims.names);
+    troupe_err_t err = trp_buf_reserve(&writer->trims.names, rows_len * TRIMS_NAME_SIZE);
     for (size_t i = 0; i < rows_len && err == TROUPE_OK;) {
         size_t len = 0;
         for (; i < rows_len && len < TRIMS_PROBES_LEN; i++) {
@@ -117,11 +117,12 @@ troupe_err_t trp_trims_replace_long(trp_writer_t *writer)
     return err;
 }
 
-static void trims_on_cell(void *writer, size_t index, const troupe_store_row_t *cell)
+static void trims_on_cell(void *context, size_t index, const troupe_store_row_t *cell)
 {
+    trp_writer_t *writer = context;
     (void)index;
     if (cell->name.size == TRIMS_NAME_SIZE && !trp_takeover_has_seen(writer, cell->version)) {
-        trims_queue_cell(writer, cell);
+        trims_queue_cell(&writer->trims, cell);
     }
 }
 
@@ -130,11 +131,11 @@ static troupe_err_t trims_adopt(trp_writer_t *writer)
 {
     const troupe_store_query_t query = {
         TROUPE_STORE_DUE, {.shard = TRP_STORE_TRIMS_SHARD, .time_ms = 1}, TRIMS_ADOPT_LEN, 1};
-    if (trp_clock_now() < writer->adopt_at) {
+    if (trp_clock_now() < writer->trims.adopt_at) {
         return TROUPE_OK;
     }
-    const bool has_looked = writer->adopt_at != 0;
-    writer->adopt_at = trp_clock_now() + TRIMS_ADOPT_NS;
+    const bool has_looked = writer->trims.adopt_at != 0;
+    writer->trims.adopt_at = trp_clock_now() + TRIMS_ADOPT_NS;
     const troupe_err_t err =
         has_looked ? writer->store->read(writer->store, &query, 1, trims_on_cell, writer)
                    : TROUPE_OK;
@@ -161,25 +162,25 @@ bool trp_trims_postpone(trp_writer_t *writer)
     batch->len = len;
     batch->rows.size = len * sizeof(*rows);
     batch->has_step = false;
-    writer->are_trims_slow |= has_changed;
+    writer->trims.are_slow |= has_changed;
     return has_changed;
 }
 
 /* The first trim that is not done. `ret_end` gets the offset of the next. */
-static troupe_store_row_t trims_first(const trp_writer_t *writer, size_t *ret_end)
+static troupe_store_row_t trims_first(const trp_writer_trims_t *trims, size_t *ret_end)
 {
     troupe_store_row_t row;
     trp_view_t rest =
-        trp_view_make(writer->trims.data + writer->trims_at, writer->trims.size - writer->trims_at);
+        trp_view_make(trims->queue.data + trims->queue_at, trims->queue.size - trims->queue_at);
     (void)trp_rows_take(&rest, &row);
-    *ret_end = writer->trims.size - rest.size;
+    *ret_end = trims->queue.size - rest.size;
     return row;
 }
 
-static void trims_drop_first(trp_writer_t *writer)
+static void trims_drop_first(trp_writer_trims_t *trims)
 {
-    (void)trims_first(writer, &writer->trims_at);
-    writer->trim_from = 0;
+    (void)trims_first(trims, &trims->queue_at);
+    trims->from = 0;
 }
 
 /* The numbers of a page's rows; 0: it has none. */
@@ -199,69 +200,70 @@ static void trims_on_row(void *context, size_t index, const troupe_store_row_t *
 /* Looks at one trim for each batch, so that many of them do not delay the lease. */
 troupe_err_t trp_trims_add_step(trp_writer_t *writer)
 {
+    trp_writer_trims_t *trims = &writer->trims;
     trims_page_t page = {0};
     size_t end = 0;
-    if (writer->trims_at == writer->trims.size) {
-        trp_buf_clear(&writer->trims);
-        writer->trims_at = 0;
-        writer->trim_from = 0;
-        writer->are_trims_slow = false;
+    if (trims->queue_at == trims->queue.size) {
+        trp_buf_clear(&trims->queue);
+        trims->queue_at = 0;
+        trims->from = 0;
+        trims->are_slow = false;
         return trims_adopt(writer);
     }
-    troupe_store_row_t row = trims_first(writer, &end);
+    troupe_store_row_t row = trims_first(trims, &end);
     /* A step is longer than the rest of its batch, or else a fast writer would outrun it. Rows differ in size, so only a
      * read tells how many fit. */
-    const uint64_t len = (writer->are_trims_slow ? TRIMS_SLOW_STEP_LEN : TRIMS_STEP_LEN) +
+    const uint64_t len = (trims->are_slow ? TRIMS_SLOW_STEP_LEN : TRIMS_STEP_LEN) +
                          writer->batch.rows.size / sizeof(row);
     const troupe_store_query_t query = {
         TROUPE_STORE_LOG,
-        {.op = TROUPE_STORE_TRIM, .shard = row.shard, .key = row.key, .seq = writer->trim_from},
+        {.op = TROUPE_STORE_TRIM, .shard = row.shard, .key = row.key, .seq = trims->from},
         (uint32_t)len,
         TRIMS_STEP_SIZE};
     const troupe_err_t err =
-        writer->trim_from <= row.seq
-            ? writer->store->read(writer->store, &query, 1, trims_on_row, &page)
-            : TROUPE_OK;
+        trims->from <= row.seq ? writer->store->read(writer->store, &query, 1, trims_on_row, &page)
+                               : TROUPE_OK;
     if (err == TROUPE_EUNREACHABLE) {
         return err;
     }
     if (err != TROUPE_OK) { /* A row that cannot be read may still be deleted. */
-        page.first = trp_max(page.first, writer->trim_from);
+        page.first = trp_max(page.first, trims->from);
         page.last = page.first + TRIMS_SLOW_STEP_LEN;
     }
     if (err != TROUPE_OK && page.first == 0) {
-        trims_drop_first(writer);
+        trims_drop_first(trims);
         return TROUPE_OK;
     }
     if (page.first != 0 && page.first <= row.seq) {
         row.seq = trp_min(row.seq, page.last);
     } else {
-        row = trims_cell(writer, &row, TROUPE_STORE_DELETE, writer->step_name);
+        row = trims_cell(writer, &row, TROUPE_STORE_DELETE, trims->step_name);
     }
     writer->batch.has_step = trp_buf_append(&writer->batch.rows, &row, sizeof(row)) == TROUPE_OK;
     return TROUPE_OK;
 }
 
-void trp_trims_fail_step(trp_writer_t *writer)
+void trp_trims_fail_step(trp_writer_trims_t *trims, const trp_commit_batch_t *batch)
 {
-    if (writer->batch.has_step && writer->batch.appends == 0) {
-        trims_drop_first(writer);
+    if (batch->has_step && batch->appends == 0) {
+        trims_drop_first(trims);
     }
 }
 
 void trp_trims_landed(trp_writer_t *writer)
 {
+    trp_writer_trims_t *trims = &writer->trims;
     const trp_commit_batch_t *batch = &writer->batch;
     const troupe_store_row_t *rows = (void *)batch->rows.data;
     if (batch->has_step && rows[batch->len - 1].op == TROUPE_STORE_DELETE) {
-        trims_drop_first(writer);
+        trims_drop_first(trims);
     } else if (batch->has_step) {
-        writer->trim_from = rows[batch->len - 1].seq + 1;
+        trims->from = rows[batch->len - 1].seq + 1;
     }
-    for (size_t i = 0; i < batch->len && writer->trim_names.size > 0; i++) {
+    for (size_t i = 0; i < batch->len && trims->names.size > 0; i++) {
         if (rows[i].shard == TRP_STORE_TRIMS_SHARD && rows[i].op == TROUPE_STORE_PUT) {
-            trims_queue_cell(writer, &rows[i]);
+            trims_queue_cell(trims, &rows[i]);
         }
     }
-    atomic_store(&writer->options.status->has_trims, writer->trims_at < writer->trims.size);
+    atomic_store(&writer->options.status->has_trims, trp_trims_has_any(trims));
 }

@@ -30,7 +30,13 @@ bool trp_trims_postpone(trp_writer_t *writer);
 troupe_err_t trp_trims_add_step(trp_writer_t *writer);
 
 /* The open batch has failed. If its step was the only change, that trim is given up. */
-void trp_trims_fail_step(trp_writer_t *writer);
+void trp_trims_fail_step(trp_writer_trims_t *trims, const trp_commit_batch_t *batch);
+
+/* Whether a postponed trim is unfinished. */
+static inline bool trp_trims_has_any(const trp_writer_trims_t *trims)
+{
+    return trims->queue_at < trims->queue.size;
+}
 
 /* The open batch has landed. */
 void trp_trims_landed(trp_writer_t *writer);

@@ -255,10 +255,10 @@ troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t 
     trp_latch_init(&writer->wake);
     trp_latch_init(&writer->ended);
     trp_list_init(&writer->reads);
-    trp_buf_t *buffers[] = {&writer->queue,      &writer->backlog,        &writer->spared,
-                            &writer->batch.rows, &writer->batch.slots,    &writer->others,
-                            &writer->trims,      &writer->outbox.entries, &writer->outbox.bytes,
-                            &writer->trim_names};
+    trp_buf_t *buffers[] = {&writer->queue,       &writer->backlog,        &writer->spared,
+                            &writer->batch.rows,  &writer->batch.slots,    &writer->others,
+                            &writer->trims.queue, &writer->outbox.entries, &writer->outbox.bytes,
+                            &writer->trims.names};
     for (size_t i = 0; i < TRP_ARRAY_LEN(buffers); i++) {
         trp_buf_init(buffers[i], TRP_WRITER_QUEUE_MAX);
     }
@@ -322,9 +322,9 @@ void trp_writer_destroy(trp_writer_t **writer_p)
     trp_buf_fini(&writer->batch.slots);
     trp_buf_fini(&writer->others);
     trp_buf_fini(&writer->members_writes);
-    trp_buf_fini(&writer->trims);
-    trp_buf_fini(&writer->trim_names);
-    trp_buf_fini(&writer->trial);
+    trp_buf_fini(&writer->trims.queue);
+    trp_buf_fini(&writer->trims.names);
+    trp_buf_fini(&writer->rejects.trial);
     trp_buf_fini(&writer->outbox.entries);
     trp_buf_fini(&writer->outbox.bytes);
     (void)pthread_mutex_destroy(&writer->mutex);
