@@ -43,6 +43,8 @@ FOREIGN = [
 FUNCTION_LINES_MAX = 70
 FILE_LINES_MAX = 800
 HEADER_LINES_MAX = 300
+# These headers hold one table and no declarations, so they have the limit of a source.
+TABLE_HEADERS = {"src/node/config/option_table.h"}
 PARAMETERS_MAX = 6
 # On the path of every message: a struct of options would have to be filled for each.
 PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell", "troupe_entity_ask", "troupe_producer_ask",
@@ -251,7 +253,7 @@ def check_lengths(errors):
             errors.append(f"{place} has {parameters} parameters, more than {PARAMETERS_MAX}")
     for path in files("include", "src", "tools", "bench", "tests"):
         count = sum(code_lines(str(path)))
-        limit = HEADER_LINES_MAX if path.suffix == ".h" else FILE_LINES_MAX
+        limit = HEADER_LINES_MAX if path.suffix == ".h" and str(path) not in TABLE_HEADERS else FILE_LINES_MAX
         if count >= limit and path.parts[0] != "tests":
             errors.append(f"{path}: {count} lines of code, the bound is {limit}")
     lengths.sort()
