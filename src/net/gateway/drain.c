@@ -67,10 +67,11 @@ static bool session_has_more(const trp_gateway_session_t *session)
 static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
-    const bool is_warning =
+    const bool needs_time_to_hear =
         session->is_forwarded && session->tells_drain && !drain_is_late(session->source);
     return trp_cell_has_asks(cell) || session->is_owing ||
-           ((cell->head != NULL || is_warning) && session->shard->d->now < session->drain_limit);
+           ((cell->head != NULL || needs_time_to_hear) &&
+            session->shard->d->now < session->drain_limit);
 }
 
 static void session_stop_reading(trp_gateway_session_t *session)
