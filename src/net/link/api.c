@@ -186,6 +186,27 @@ const char *trp_link_state_name(trp_link_state_t state)
     return state >= TRP_LINK_CONNECTING && state <= TRP_LINK_DEAD ? names[state] : "unknown";
 }
 
+static void api_describe_stats(const trp_peer_stats_t *stats, trp_link_peer_info_t *info)
+{
+    info->bytes_out = trp_counter_get(&stats->bytes_out);
+    info->bytes_in = trp_counter_get(&stats->bytes_in);
+    info->frames_in = trp_counter_get(&stats->frames_in);
+    info->messages_in = trp_counter_get(&stats->messages_in);
+    info->credit_bytes = trp_counter_get(&stats->credit);
+    info->is_direct = atomic_load_explicit(&stats->is_direct, memory_order_relaxed);
+    info->direct_fallbacks = trp_counter_get(&stats->direct_fallbacks);
+    info->shares_memory = atomic_load_explicit(&stats->shares_memory, memory_order_relaxed);
+    info->bodies_shared = trp_counter_get(&stats->bodies_shared);
+    info->bodies_chunked = trp_counter_get(&stats->bodies_chunked);
+    info->rtt_ns = trp_counter_get(&stats->rtt_ns);
+    info->sessions = trp_counter_get(&stats->sessions);
+    info->unknown_types = trp_counter_get(&stats->unknown_types);
+    info->queue_full = trp_counter_get(&stats->queue_full);
+    info->protocol_errors = trp_counter_get(&stats->protocol_errors);
+    info->strays = trp_counter_get(&stats->strays);
+    info->unknown_frames = trp_counter_get(&stats->unknown_frames);
+}
+
 static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
 {
     memset(info, 0, sizeof(*info));
@@ -195,31 +216,15 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     (void)trp_text_copy(info->release, sizeof(info->release), peer->release);
     (void)trp_text_copy(info->program, sizeof(info->program), peer->program);
     (void)trp_text_copy(info->address, sizeof(info->address), peer->address);
-    info->is_stalled = info->state == TRP_LINK_UP &&
-                       (trp_credit_is_stalled(peer) || atomic_load(&peer->is_blocked));
-    info->has_entities = atomic_load(&peer->has_entities);
-    info->takes_requests = atomic_load(&peer->takes_requests);
-    info->bytes_out = trp_counter_get(&peer->bytes_out);
+    info->is_stalled = info->state == TRP_LINK_UP && (trp_credit_is_stalled(&peer->parking) ||
+                                                      atomic_load(&peer->stats.is_blocked));
+    info->has_entities = trp_peer_can(peer, TRP_LINK_CAP_ENTITIES);
+    info->takes_requests = trp_peer_can(peer, TRP_LINK_CAP_REQUESTS);
     info->frames_out = trp_counter_get(&peer->frames_out);
     info->messages_out = trp_counter_get(&peer->messages_out);
-    info->bytes_in = trp_counter_get(&peer->bytes_in);
-    info->frames_in = trp_counter_get(&peer->frames_in);
-    info->messages_in = trp_counter_get(&peer->messages_in);
     info->queue_bytes =
         trp_counter_get(&peer->outstanding) + trp_counter_get(&peer->bulk_outstanding);
-    info->credit_bytes = trp_counter_get(&peer->credit);
-    info->is_direct = atomic_load_explicit(&peer->is_direct, memory_order_relaxed);
-    info->direct_fallbacks = trp_counter_get(&peer->direct_fallbacks);
-    info->shares_memory = atomic_load_explicit(&peer->shares_memory, memory_order_relaxed);
-    info->bodies_shared = trp_counter_get(&peer->bodies_shared);
-    info->bodies_chunked = trp_counter_get(&peer->bodies_chunked);
-    info->rtt_ns = trp_counter_get(&peer->rtt_ns);
-    info->sessions = trp_counter_get(&peer->sessions);
-    info->unknown_types = trp_counter_get(&peer->unknown_types);
-    info->queue_full = trp_counter_get(&peer->queue_full);
-    info->protocol_errors = trp_counter_get(&peer->protocol_errors);
-    info->strays = trp_counter_get(&peer->strays);
-    info->unknown_frames = trp_counter_get(&peer->unknown_frames);
+    api_describe_stats(&peer->stats, info);
 }
 
 typedef struct api_list {

@@ -21,8 +21,8 @@ static troupe_err_t control_admit(trp_peer_t *peer, size_t size, bool is_reliabl
         return TROUPE_EUNREACHABLE;
     }
     /* Load `seen` first, or it could exceed `sent`. Acquire: pairs with the releases in peer/credit.c. */
-    uint64_t seen = atomic_load_explicit(&peer->service_seen, memory_order_acquire);
-    uint64_t sent = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
+    uint64_t seen = atomic_load_explicit(&peer->usage.service_seen, memory_order_acquire);
+    uint64_t sent = atomic_load_explicit(&peer->usage.service_sent, memory_order_relaxed);
     return sent - seen + size <= TRP_LINK_CONTROL_QUEUE_MAX ? TROUPE_OK : TROUPE_EFULL;
 }
 
@@ -44,7 +44,7 @@ static troupe_err_t control_give(trp_link_t *link, trp_peer_t *peer, uint32_t se
     if (data.size > 0) {
         memcpy(out->data + TRP_WIRE_FRAME_SIZE, data.data, data.size);
     }
-    atomic_fetch_add_explicit(&peer->service_sent, data.size, memory_order_relaxed);
+    atomic_fetch_add_explicit(&peer->usage.service_sent, data.size, memory_order_relaxed);
     trp_work_queue_push(&link->work_queue, &out->item);
     return TROUPE_OK;
 }
@@ -84,7 +84,7 @@ void trp_control_send(trp_link_t *link, trp_service_out_t *out)
 {
     (void)link;
     const trp_session_t *session = &out->peer->session;
-    const bool is_kept = out->is_reliable && out->peer->services.is_supported &&
+    const bool is_kept = out->is_reliable && trp_peer_can(out->peer, TRP_LINK_CAP_RELIABLE) &&
                          trp_peer_state(out->peer) != TRP_LINK_DEAD;
     if (is_kept) {
         trp_service_queue_add(&out->peer->services, out);
@@ -116,7 +116,7 @@ static size_t control_cost(const control_task_t *task)
 
 static void control_free(control_task_t *task)
 {
-    trp_credit_release_held(task->peer, control_cost(task));
+    trp_credit_release_held(&task->peer->usage, control_cost(task));
     trp_peer_unref(&task->peer);
     trp_free(task);
 }
@@ -149,14 +149,14 @@ static control_task_t *control_copy(const trp_service_t *service, trp_peer_t *pe
     if (data.size > 0) {
         memcpy(task->data, data.data, data.size);
     }
-    trp_credit_hold(peer, control_cost(task));
+    trp_credit_hold(&peer->usage, control_cost(task));
     return task;
 }
 
 static troupe_err_t control_post(trp_link_t *link, const trp_service_t *service, trp_peer_t *peer,
                                  trp_view_t data)
 {
-    if (!trp_credit_may_hold(peer)) {
+    if (!trp_credit_may_hold(&peer->usage)) {
         return TROUPE_EFULL;
     }
     control_task_t *copy = control_copy(service, peer, data);
@@ -178,7 +178,7 @@ static troupe_err_t control_deliver(trp_link_t *link, trp_peer_t *peer, uint64_t
                                     trp_view_t data)
 {
     if (service >= TRP_LINK_SERVICES_MAX || link->services[service].fn == NULL) {
-        trp_counter_add(&peer->unknown_frames, 1);
+        trp_counter_add(&peer->stats.unknown_frames, 1);
         TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_DEBUG,
                         "link.service.unknown", "service=%llu", (unsigned long long)service);
         return TROUPE_OK;

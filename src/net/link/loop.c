@@ -79,7 +79,8 @@ static void loop_count_marked(trp_peer_t *peer, void *context)
 {
     trp_command_t *command = context;
     if (!peer->session.is_closing) {
-        *(trp_credit_is_stalled(peer) ? &command->marked.stalled : &command->marked.moving) +=
+        *(trp_credit_is_stalled(&peer->parking) ? &command->marked.stalled
+                                                : &command->marked.moving) +=
             loop_marked_frames(&peer->ordinary, command->mark) +
             loop_marked_frames(&peer->control, command->mark) +
             loop_marked_bodies(peer, command->mark);
@@ -339,7 +340,7 @@ typedef struct loop_waiting {
 static void loop_count_waiting(trp_peer_t *peer, void *context)
 {
     loop_waiting_t *waiting = context;
-    bool can_send = peer->session.is_up && !trp_credit_is_stalled(peer);
+    bool can_send = peer->session.is_up && !trp_credit_is_stalled(&peer->parking);
     if (can_send && (peer->ordinary.first != NULL || peer->control.first != NULL ||
                      peer->bulk_out.first != NULL)) {
         waiting->frames++;

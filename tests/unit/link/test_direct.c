@@ -72,7 +72,7 @@ static bool hurry(void)
     trp_peer_t *peer = enter(&a);
     if (!peer->session.direct.is_asked) {
         peer->session.direct.ask_ns = 0;
-        trp_timer_set(a.end.link, &peer->ping_timer, 0);
+        trp_timer_set(a.end.link, &peer->credit.ping_timer, 0);
     }
     leave(&a, peer);
     return CHECK_WAIT(info().is_direct, 20);
@@ -202,7 +202,7 @@ static void a_silent_lane_is_given_up_before_the_session(void)
     for (uint32_t i = 0; i < PAIR_WAIT_MS && !CHECK_WAIT(info().direct_fallbacks > 0, 5); i += 5) {
         trp_peer_t *peer = enter(&a);
         peer->silence.lanes[TRP_LANE_ORDINARY].silent_ns = a.end.link->silent_ns / 2;
-        trp_timer_set(a.end.link, &peer->ping_timer, 0);
+        trp_timer_set(a.end.link, &peer->credit.ping_timer, 0);
         leave(&a, peer);
     }
     finish();
@@ -220,9 +220,9 @@ static void a_silent_lane_is_given_up_before_a_stall_drops_messages(void)
     REQUIRE(CHECK_WAIT(info().messages_out == flow.plan.len, PAIR_WAIT_MS));
     for (uint32_t i = 0; i < PAIR_WAIT_MS && !CHECK_WAIT(info().direct_fallbacks > 0, 5); i += 5) {
         trp_peer_t *peer = enter(&a);
-        if (atomic_load(&peer->is_direct)) {
+        if (atomic_load(&peer->stats.is_direct)) {
             peer->session.credit_ns[TRP_PARK_FRAMES] = a.end.link->now - a.end.link->stall_ns;
-            trp_timer_set(a.end.link, &peer->stall_timer, 0);
+            trp_timer_set(a.end.link, &peer->credit.stall_timer, 0);
         }
         leave(&a, peer);
     }
@@ -564,12 +564,12 @@ static void a_priority_lane_stays_while_the_peer_withholds_its_acks(void)
     start_urgent(false, TRP_LANE_ORDINARY);
     REQUIRE(CHECK_WAIT(probe_urgent().is_used, PAIR_WAIT_MS));
     trp_peer_t *peer = enter(&b);
-    atomic_fetch_add(&peer->control_held, TRP_LINK_WINDOW);
+    atomic_fetch_add(&peer->usage.control_held, TRP_LINK_WINDOW);
     leave(&b, peer);
     CHECK_EVENTUALLY(withholds_acks(), PAIR_WAIT_MS);
     CHECK_EQ_U64(info().direct_fallbacks, 0);
     peer = enter(&b);
-    atomic_fetch_sub(&peer->control_held, TRP_LINK_WINDOW);
+    atomic_fetch_sub(&peer->usage.control_held, TRP_LINK_WINDOW);
     leave(&b, peer);
     await_urgent();
     finish();

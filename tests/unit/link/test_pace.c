@@ -150,8 +150,8 @@ static uint64_t mark_after_ping(uint64_t window, uint64_t rtt_us)
     trp_peer_t *peer = trp_peer_new(link, PEER, 1);
     REQUIRE(peer != NULL);
     peer->session.window = window;
-    peer->ping_ns = trp_clock_now() - rtt_us * TRP_NS_PER_US;
-    trp_credit_on_pong(link, peer, peer->ping_ns);
+    peer->credit.ping_ns = trp_clock_now() - rtt_us * TRP_NS_PER_US;
+    trp_credit_on_pong(link, peer, peer->credit.ping_ns);
     const uint64_t mark = trp_credit_park_mark(link, peer);
     trp_peer_unref(&peer);
     return mark;

@@ -38,7 +38,8 @@ static void direct_set_used(trp_direct_lane_t *lane, bool is_used)
 {
     trp_peer_t *peer = lane->peer;
     trp_direct_of(peer, lane->stream)->is_used = is_used;
-    atomic_store_explicit(&peer->is_direct, peer->session.direct.is_used, memory_order_relaxed);
+    atomic_store_explicit(&peer->stats.is_direct, peer->session.direct.is_used,
+                          memory_order_relaxed);
 }
 
 static void direct_close_lane(trp_link_t *link, trp_direct_lane_t *lane)
@@ -84,7 +85,7 @@ static void direct_fail(trp_link_t *link, trp_direct_lane_t *lane, const char *p
             uint64_t *credit_ns = &peer->session.credit_ns[TRP_PARK_FRAMES];
             *credit_ns = link->now - trp_min(link->now - *credit_ns, link->stall_ns / 2);
         }
-        trp_counter_add(&peer->direct_fallbacks, 1);
+        trp_counter_add(&peer->stats.direct_fallbacks, 1);
         trp_list_unlink(&peer->transmit);
         trp_list_push_back(&link->transmit, &peer->transmit);
     }
@@ -212,8 +213,9 @@ void trp_direct_ask(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream)
 {
     trp_direct_session_t *own = trp_direct_of(peer, stream);
     const bool is_control = stream == TRP_LANE_CONTROL;
-    const bool may_ask = is_control ? peer->offers_direct_control && trp_direct_is_used(peer)
-                                    : peer->offers_direct && link->direct != NULL;
+    const bool may_ask =
+        is_control ? trp_peer_can(peer, TRP_LINK_CAP_DIRECT_CONTROL) && trp_direct_is_used(peer)
+                   : trp_peer_can(peer, TRP_LINK_CAP_DIRECT) && link->direct != NULL;
     if (may_ask && own->out == NULL && link->now >= own->ask_ns) {
         own->is_asked = true;
         own->ask_ns = link->now + DIRECT_RETRY_MAX_NS;

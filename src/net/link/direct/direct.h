@@ -45,7 +45,7 @@ void trp_direct_free_closed(trp_link_t *link);
 /* Whether the ordinary frames for this peer use a direct lane. Any thread. */
 static inline bool trp_direct_is_used(const trp_peer_t *peer)
 {
-    return atomic_load_explicit(&peer->is_direct, memory_order_relaxed);
+    return atomic_load_explicit(&peer->stats.is_direct, memory_order_relaxed);
 }
 
 static inline trp_direct_session_t *trp_direct_of(trp_peer_t *peer, trp_lane_t stream)

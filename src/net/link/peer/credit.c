@@ -51,7 +51,7 @@ static void credit_send_mark(trp_peer_t *peer, trp_frame_kind_t kind, uint64_t m
  * that, so this node ends the delay if its dispatchers are stuck. */
 static bool credit_delays_control(const trp_link_t *link, trp_peer_t *peer)
 {
-    if (atomic_load(&peer->control_held) < CREDIT_CONTROL_MARK || link->runtime == NULL) {
+    if (atomic_load(&peer->usage.control_held) < CREDIT_CONTROL_MARK || link->runtime == NULL) {
         return false;
     }
     return link->now - peer->session.control_ns <
@@ -62,7 +62,7 @@ static bool credit_delays_control(const trp_link_t *link, trp_peer_t *peer)
 static void credit_ack(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
-    trp_timer_cancel(link, &peer->ack_timer);
+    trp_timer_cancel(link, &peer->credit.ack_timer);
     for (uint32_t i = 0; i < session->ends_len; i++) {
         credit_send_mark(peer, TRP_FRAME_BULK_END, session->ends[i]);
     }
@@ -127,18 +127,20 @@ static void credit_on_ack_timer(trp_link_t *link, void *owner)
 
 void trp_credit_owe(trp_link_t *link, trp_peer_t *peer)
 {
-    if (peer->session.is_up && !trp_timer_is_set(&peer->ack_timer)) {
-        trp_timer_set(link, &peer->ack_timer, trp_clock_from_ms(TRP_LINK_ACK_MS));
+    if (peer->session.is_up && !trp_timer_is_set(&peer->credit.ack_timer)) {
+        trp_timer_set(link, &peer->credit.ack_timer, trp_clock_from_ms(TRP_LINK_ACK_MS));
     }
 }
 
 void trp_credit_took(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, uint32_t size)
 {
     trp_session_t *session = &peer->session;
-    if (atomic_load_explicit(&peer->control_held, memory_order_relaxed) < CREDIT_CONTROL_MARK) {
+    if (atomic_load_explicit(&peer->usage.control_held, memory_order_relaxed) <
+        CREDIT_CONTROL_MARK) {
         session->control_ns = link->now;
     }
-    session->frames_owed += peer->takes_rare_acks ? trp_frame_weight(size) : TRP_LINK_FRAME_WEIGHT;
+    session->frames_owed +=
+        trp_peer_can(peer, TRP_LINK_CAP_RARE_ACKS) ? trp_frame_weight(size) : TRP_LINK_FRAME_WEIGHT;
     /* Control frames are never released, but they fill the peer's queue until they are acknowledged. */
     session->control_owed += lane == TRP_LANE_CONTROL ? size : 0;
     if (session->frames_owed >= TRP_LINK_ACK_FRAMES ||
@@ -250,22 +252,24 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
     const bool is_dead = trp_peer_state(peer) == TRP_LINK_DEAD;
     const bool is_unreachable = !peer->session.is_up && peer->dial.failing_ns != 0 &&
                                 link->now - peer->dial.failing_ns >= link->stall_ns &&
-                                trp_credit_is_stalled(peer);
+                                trp_credit_is_stalled(&peer->parking);
     const uint64_t outstanding = is_dead ? 0 : atomic_load(&peer->outstanding);
-    const uint64_t size = outstanding - trp_min(outstanding, atomic_load(&peer->charged_size));
+    const uint64_t size =
+        outstanding - trp_min(outstanding, atomic_load(&peer->usage.charged_size));
     const uint64_t bulk_size =
         is_unreachable && !is_dead ? atomic_load(&peer->bulk_outstanding) : 0;
-    atomic_store_explicit(&peer->is_unreachable, is_unreachable, memory_order_relaxed);
-    if ((size == peer->queued_size && bulk_size == peer->queued_bulk_size) ||
+    atomic_store_explicit(&peer->credit.is_unreachable, is_unreachable, memory_order_relaxed);
+    if ((size == peer->credit.queued_size && bulk_size == peer->credit.queued_bulk_size) ||
         link->budget.depot == NULL) {
         return;
     }
-    link->frames_size += size - peer->queued_size;
+    link->frames_size += size - peer->credit.queued_size;
     atomic_fetch_add_explicit(&link->queued_size,
-                              size + bulk_size - peer->queued_size - peer->queued_bulk_size,
+                              size + bulk_size - peer->credit.queued_size -
+                                  peer->credit.queued_bulk_size,
                               memory_order_relaxed);
-    peer->queued_size = size;
-    peer->queued_bulk_size = bulk_size;
+    peer->credit.queued_size = size;
+    peer->credit.queued_bulk_size = bulk_size;
     const uint64_t due =
         trp_min(link->frames_size, trp_budget_is_on(link->runtime) ? link->runtime->options.ceiling
                                                                    : link->queued_max);
@@ -312,7 +316,7 @@ static void credit_close_if_idle(trp_link_t *link, trp_peer_t *peer, uint8_t lan
         socket->used_ns == 0 || (lane == TRP_LANE_BULK && peer->bulk_out.first != NULL)) {
         socket->progress = sample->progress;
         socket->used_ns = link->now;
-    } else if (peer->reopens_lanes &&
+    } else if (trp_peer_can(peer, TRP_LINK_CAP_REOPEN) &&
                link->now - socket->used_ns >= trp_clock_from_ms(TRP_LINK_IDLE_LANE_MS)) {
         trp_socket_close(link, socket);
         socket->fd = -1;
@@ -329,7 +333,7 @@ static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
     };
     trp_silence_verdict_t verdict = credit_check_silence(link, peer);
     const uint8_t lane = peer->silence.lane;
-    atomic_store(&peer->is_blocked, peer->silence.is_blocked);
+    atomic_store(&peer->stats.is_blocked, peer->silence.is_blocked);
     if (verdict == TRP_SILENCE_END) {
         peer->is_renewing = peer->silence.is_blocked && lane != TRP_LANE_CONTROL;
         peer->session.was_silent = true;
@@ -351,13 +355,13 @@ static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
  * single peer wakes rarely enough anyway, and keeps its round-trip time current. */
 static bool credit_needs_ping(const trp_link_t *link, trp_peer_t *peer)
 {
-    uint64_t unseen = atomic_load_explicit(&peer->service_sent, memory_order_relaxed) -
-                      atomic_load_explicit(&peer->service_seen, memory_order_relaxed);
+    uint64_t unseen = atomic_load_explicit(&peer->usage.service_sent, memory_order_relaxed) -
+                      atomic_load_explicit(&peer->usage.service_seen, memory_order_relaxed);
     const bool is_only_peer = link->conns.head.next == link->conns.head.prev;
     return is_only_peer || unseen > TRP_LINK_PING_SPARED_MAX ||
            peer->session.answered > TRP_LINK_PING_SPARED_MAX ||
            link->now - peer->session.heard_ns > trp_clock_from_ms(TRP_LINK_PING_MS * 11 / 10) ||
-           link->now - peer->ping_ns > trp_clock_from_ms(TRP_LINK_PING_SPARED_MS);
+           link->now - peer->credit.ping_ns > trp_clock_from_ms(TRP_LINK_PING_SPARED_MS);
 }
 
 static void credit_on_ping_timer(trp_link_t *link, void *owner)
@@ -373,12 +377,13 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
         trp_credit_wait(link, peer); /* The last pong may have lowered the marks. */
     }
     if (credit_needs_ping(link, peer)) {
-        peer->ping_ns = link->now;
+        peer->credit.ping_ns = link->now;
         peer->services.pinged = peer->services.last;
-        peer->ping_service = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
+        peer->credit.ping_service =
+            atomic_load_explicit(&peer->usage.service_sent, memory_order_relaxed);
         credit_send_mark(peer, TRP_FRAME_PING, link->now);
     }
-    trp_timer_set_aligned(link, &peer->ping_timer, trp_clock_from_ms(TRP_LINK_PING_MS));
+    trp_timer_set_aligned(link, &peer->credit.ping_timer, trp_clock_from_ms(TRP_LINK_PING_MS));
 }
 
 troupe_err_t trp_credit_answered(trp_peer_t *peer)
@@ -398,23 +403,24 @@ troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mar
 static void credit_note_round_trip(const trp_link_t *link, trp_peer_t *peer, uint64_t rtt_ns)
 {
     const uint64_t mark = peer->session.window / 8 * TRP_LINK_PARK_EIGHTHS;
-    atomic_store_explicit(&peer->rtt_ns, rtt_ns, memory_order_relaxed);
+    atomic_store_explicit(&peer->stats.rtt_ns, rtt_ns, memory_order_relaxed);
     if (rtt_ns < TRP_LINK_NEAR_US * TRP_NS_PER_US && mark >= CREDIT_NEAR_MARK_MIN &&
         mark < link->park_mark) {
-        atomic_store(&peer->near_mark, mark);
+        atomic_store(&peer->parking.near_mark, mark);
     }
 }
 
 void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
 {
-    if (mark != peer->ping_ns || mark == 0) {
+    if (mark != peer->credit.ping_ns || mark == 0) {
         return;
     }
     peer->session.answered = 0;
     trp_service_queue_release(&peer->services, peer->services.pinged);
     credit_note_round_trip(link, peer, trp_clock_now() - mark);
     /* Release: pairs with the acquire in control_admit. */
-    atomic_store_explicit(&peer->service_seen, peer->ping_service, memory_order_release);
+    atomic_store_explicit(&peer->usage.service_seen, peer->credit.ping_service,
+                          memory_order_release);
 }
 
 /* ---- stalls ---------------------------------------------------------------------------------- */
@@ -422,8 +428,8 @@ void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
 static void credit_set_stalled(trp_peer_t *peer, bool is_stalled)
 {
     for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
-        atomic_store(&peer->is_stalled[wait], is_stalled);
-        atomic_store(&peer->is_overdue[wait], false);
+        atomic_store(&peer->parking.is_stalled[wait], is_stalled);
+        atomic_store(&peer->parking.is_overdue[wait], false);
     }
 }
 
@@ -442,8 +448,8 @@ static bool credit_owes(const trp_link_t *link, trp_peer_t *peer, trp_park_t wai
 
 static void credit_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
-    bool is_first = !trp_credit_is_stalled(peer);
-    atomic_store(&peer->is_stalled[wait], true);
+    bool is_first = !trp_credit_is_stalled(&peer->parking);
+    atomic_store(&peer->parking.is_stalled[wait], true);
     if (is_first) {
         trp_events_peer(link, TRP_LINK_EVENT_STALLED, peer, TROUPE_EFULL,
                         "it has taken nothing for a while");
@@ -456,8 +462,9 @@ static void credit_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 static bool credit_has_expired(const trp_link_t *link, const trp_peer_t *peer, trp_park_t wait)
 {
     const trp_session_t *session = &peer->session;
-    const uint64_t since_ns =
-        peer->owed_since_ns[wait] != 0 ? peer->owed_since_ns[wait] : peer->session.credit_ns[wait];
+    const uint64_t since_ns = peer->credit.owed_since_ns[wait] != 0
+                                  ? peer->credit.owed_since_ns[wait]
+                                  : peer->session.credit_ns[wait];
     return !(session->is_up || session->was_silent) ||
            link->now - since_ns >= atomic_load_explicit(&link->hold_ns, memory_order_relaxed);
 }
@@ -477,7 +484,7 @@ static void credit_note_slow_link(const trp_link_t *link, trp_peer_t *peer, trp_
 /* Returns whether another check is needed. */
 static bool credit_check_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
-    if (atomic_load(&peer->is_stalled[wait]) || !credit_owes(link, peer, wait)) {
+    if (atomic_load(&peer->parking.is_stalled[wait]) || !credit_owes(link, peer, wait)) {
         return false;
     }
     credit_note_slow_link(link, peer, wait);
@@ -490,7 +497,7 @@ static bool credit_check_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wa
         return false;
     }
     if (link->now - peer->session.credit_ns[wait] + peer->session.slow_ns[wait] >= link->stall_ns) {
-        atomic_store(&peer->is_overdue[wait], true);
+        atomic_store(&peer->parking.is_overdue[wait], true);
         trp_credit_unpark(link, peer);
     }
     return true;
@@ -505,8 +512,8 @@ static void credit_on_stall_timer(trp_link_t *link, void *owner)
             credit_has_expired(link, peer, TRP_PARK_BULK)) {
             credit_set_stalled(peer, true);
         } else {
-            atomic_store(&peer->is_overdue[TRP_PARK_FRAMES], true);
-            atomic_store(&peer->is_overdue[TRP_PARK_BULK], true);
+            atomic_store(&peer->parking.is_overdue[TRP_PARK_FRAMES], true);
+            atomic_store(&peer->parking.is_overdue[TRP_PARK_BULK], true);
             trp_credit_wait(link, peer);
         }
         trp_credit_count_queue(link, peer);
@@ -516,14 +523,14 @@ static void credit_on_stall_timer(trp_link_t *link, void *owner)
     bool frames = credit_check_stall(link, peer, TRP_PARK_FRAMES);
     bool bulk = credit_check_stall(link, peer, TRP_PARK_BULK);
     if (frames || bulk) {
-        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_STALL_CHECKS);
+        trp_timer_set(link, &peer->credit.stall_timer, link->stall_ns / CREDIT_STALL_CHECKS);
     }
 }
 
 void trp_credit_wait(trp_link_t *link, trp_peer_t *peer)
 {
-    if (!trp_timer_is_set(&peer->stall_timer)) {
-        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_STALL_CHECKS);
+    if (!trp_timer_is_set(&peer->credit.stall_timer)) {
+        trp_timer_set(link, &peer->credit.stall_timer, link->stall_ns / CREDIT_STALL_CHECKS);
     }
 }
 
@@ -551,13 +558,13 @@ void trp_credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     peer->session.credit_ns[wait] = link->now;
     peer->session.slow_ns[wait] = 0;
-    peer->owed_since_ns[wait] = 0;
-    atomic_store(&peer->is_overdue[wait], false);
-    if (!atomic_load_explicit(&peer->is_stalled[wait], memory_order_relaxed)) {
+    peer->credit.owed_since_ns[wait] = 0;
+    atomic_store(&peer->parking.is_overdue[wait], false);
+    if (!atomic_load_explicit(&peer->parking.is_stalled[wait], memory_order_relaxed)) {
         return;
     }
-    atomic_store(&peer->is_stalled[wait], false);
-    if (!trp_credit_is_stalled(peer)) {
+    atomic_store(&peer->parking.is_stalled[wait], false);
+    if (!trp_credit_is_stalled(&peer->parking)) {
         trp_events_peer(link, TRP_LINK_EVENT_RESUMED, peer, TROUPE_OK, NULL);
     }
 }
@@ -588,7 +595,7 @@ static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
     session->released = released;
     trp_credit_dequeue(peer, TRP_PARK_FRAMES, size);
     uint64_t used = session->sent - released; /* The last frame may go beyond the window. */
-    atomic_store_explicit(&peer->credit, used < session->window ? session->window - used : 0,
+    atomic_store_explicit(&peer->stats.credit, used < session->window ? session->window - used : 0,
                           memory_order_relaxed);
     trp_credit_moves(link, peer, TRP_PARK_FRAMES);
 }
@@ -615,7 +622,7 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_lin
     if (ack->released > session->released) {
         credit_grant(link, peer, ack->released);
     }
-    if (peer->queued_size > atomic_load_explicit(&peer->outstanding, memory_order_relaxed)) {
+    if (peer->credit.queued_size > atomic_load_explicit(&peer->outstanding, memory_order_relaxed)) {
         trp_credit_count_queue(link, peer);
     }
     trp_credit_unpark(link, peer);
@@ -630,8 +637,8 @@ static void credit_release(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
     uint64_t mask[TRP_LINK_MASK_WORDS] = {0};
     uint64_t any = 0;
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        if (atomic_load(&peer->parked[wait][word]) != 0) {
-            mask[word] = atomic_exchange(&peer->parked[wait][word], 0);
+        if (atomic_load(&peer->parking.parked[wait][word]) != 0) {
+            mask[word] = atomic_exchange(&peer->parking.parked[wait][word], 0);
             any |= mask[word];
         }
     }
@@ -639,16 +646,18 @@ static void credit_release(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
         return;
     }
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        atomic_fetch_or(&peer->parked[wait][word], mask[word]); /* The next ack tries again. */
+        atomic_fetch_or(&peer->parking.parked[wait][word],
+                        mask[word]); /* The next ack tries again. */
     }
 }
 
 bool trp_credit_may_fill(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
-    if (!atomic_load(&peer->is_overdue[wait]) || atomic_load(&peer->is_stalled[wait])) {
+    if (!atomic_load(&peer->parking.is_overdue[wait]) ||
+        atomic_load(&peer->parking.is_stalled[wait])) {
         return false;
     }
-    const uint64_t size = trp_credit_awaited(peer, wait) + atomic_load(&peer->reserved[wait]);
+    const uint64_t size = trp_credit_awaited(peer, wait) + atomic_load(&peer->usage.reserved[wait]);
     return wait == TRP_PARK_FRAMES
                ? size < trp_min(link->queue_max, link->queued_max / 2)
                : size + link->bulk_mark < trp_min(TRP_LINK_BULK_QUEUE_MAX, link->queued_max);
@@ -667,10 +676,10 @@ void trp_credit_dequeue(trp_peer_t *peer, trp_park_t wait, uint64_t size)
 {
     const uint64_t before = atomic_fetch_sub(
         wait == TRP_PARK_FRAMES ? &peer->outstanding : &peer->bulk_outstanding, size);
-    const uint64_t lossy = atomic_load(&peer->lossy_size[wait]);
+    const uint64_t lossy = atomic_load(&peer->usage.lossy_size[wait]);
     if (TRP_UNLIKELY(lossy > 0) && size > 0) {
         const double rest = (double)(before - size) / (double)before;
-        atomic_fetch_sub(&peer->lossy_size[wait],
+        atomic_fetch_sub(&peer->usage.lossy_size[wait],
                          lossy - (uint64_t)((double)trp_min(lossy, before) * rest));
     }
 }
@@ -682,13 +691,13 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
     }
     /* Sequentially consistent: either a dispatcher that has just set its bit sees the free space, or this thread
      * sees the bit (see send_park). */
-    if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
+    if (atomic_load(&peer->parking.is_stalled[TRP_PARK_FRAMES]) ||
         trp_credit_awaited(peer, TRP_PARK_FRAMES) <= trp_credit_park_low(link, peer) ||
         trp_credit_may_fill(link, peer, TRP_PARK_FRAMES)) {
         trp_space_wait_tell(&link->space);
         credit_release(link, peer, TRP_PARK_FRAMES);
     }
-    if (atomic_load(&peer->is_stalled[TRP_PARK_BULK]) ||
+    if (atomic_load(&peer->parking.is_stalled[TRP_PARK_BULK]) ||
         !trp_credit_must_park(link, peer, TRP_PARK_BULK)) {
         trp_space_wait_tell(&link->space);
         credit_release(link, peer, TRP_PARK_BULK);
@@ -698,7 +707,7 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
 void trp_credit_on_dead(trp_link_t *link, trp_peer_t *peer)
 {
     trp_credit_count_queue(link, peer);
-    trp_timer_cancel(link, &peer->stall_timer);
+    trp_timer_cancel(link, &peer->credit.stall_timer);
     credit_set_stalled(peer, true);
     trp_credit_unpark(link, peer);
 }
@@ -707,28 +716,28 @@ void trp_credit_on_dead(trp_link_t *link, trp_peer_t *peer)
 
 void trp_credit_prepare(trp_peer_t *peer)
 {
-    trp_timer_init(&peer->ack_timer, credit_on_ack_timer, peer);
+    trp_timer_init(&peer->credit.ack_timer, credit_on_ack_timer, peer);
     trp_timer_init(&peer->gather_timer, credit_on_gather_timer, peer);
-    trp_timer_init(&peer->ping_timer, credit_on_ping_timer, peer);
-    trp_timer_init(&peer->stall_timer, credit_on_stall_timer, peer);
+    trp_timer_init(&peer->credit.ping_timer, credit_on_ping_timer, peer);
+    trp_timer_init(&peer->credit.stall_timer, credit_on_stall_timer, peer);
 }
 
 void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
 {
     TRP_ASSERT(peer->session.is_up);
-    trp_timer_cancel(link, &peer->stall_timer);
+    trp_timer_cancel(link, &peer->credit.stall_timer);
     credit_set_stalled(peer, false);
     for (trp_park_t wait = 0; wait < TRP_PARK_LEN; wait++) {
         if (trp_credit_awaited(peer, wait) == 0) {
-            peer->owed_since_ns[wait] = 0; /* The handshake has acknowledged everything. */
+            peer->credit.owed_since_ns[wait] = 0; /* The handshake has acknowledged everything. */
         }
     }
-    atomic_store_explicit(&peer->credit, peer->session.window, memory_order_relaxed);
+    atomic_store_explicit(&peer->stats.credit, peer->session.window, memory_order_relaxed);
     /* Service data in flight on the previous session is lost. */
-    atomic_store_explicit(&peer->service_seen,
-                          atomic_load_explicit(&peer->service_sent, memory_order_relaxed),
+    atomic_store_explicit(&peer->usage.service_seen,
+                          atomic_load_explicit(&peer->usage.service_sent, memory_order_relaxed),
                           memory_order_release);
-    atomic_store(&peer->near_mark, 0); /* The new connections may take another route. */
+    atomic_store(&peer->parking.near_mark, 0); /* The new connections may take another route. */
     peer->session.control_acked = peer->next_control;
     peer->session.control_ns = link->now;
     trp_silence_begin_session(&peer->silence);
@@ -740,10 +749,10 @@ static void credit_keep_clock(const trp_link_t *link, trp_peer_t *peer, trp_park
                               bool is_owed)
 {
     if (!is_owed) {
-        peer->owed_since_ns[wait] = 0;
+        peer->credit.owed_since_ns[wait] = 0;
         peer->session.credit_ns[wait] = link->now;
-    } else if (peer->owed_since_ns[wait] == 0) {
-        peer->owed_since_ns[wait] = peer->session.credit_ns[wait];
+    } else if (peer->credit.owed_since_ns[wait] == 0) {
+        peer->credit.owed_since_ns[wait] = peer->session.credit_ns[wait];
     }
 }
 
@@ -752,10 +761,10 @@ void trp_credit_end(trp_link_t *link, trp_peer_t *peer)
     const trp_session_t *session = &peer->session;
     credit_keep_clock(link, peer, TRP_PARK_FRAMES, session->sent > session->released);
     credit_keep_clock(link, peer, TRP_PARK_BULK, trp_credit_bulk_in_flight(peer) > 0);
-    trp_timer_cancel(link, &peer->ack_timer);
+    trp_timer_cancel(link, &peer->credit.ack_timer);
     trp_timer_cancel(link, &peer->gather_timer);
-    trp_timer_cancel(link, &peer->ping_timer);
-    trp_timer_set(link, &peer->stall_timer, link->stall_ns);
+    trp_timer_cancel(link, &peer->credit.ping_timer);
+    trp_timer_set(link, &peer->credit.stall_timer, link->stall_ns);
     peer->late.kept = 0; /* On the next session the peer may send a whole window again. */
-    atomic_store_explicit(&peer->credit, 0, memory_order_relaxed);
+    atomic_store_explicit(&peer->stats.credit, 0, memory_order_relaxed);
 }

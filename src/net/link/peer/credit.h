@@ -57,22 +57,22 @@ static inline bool trp_credit_admit(const trp_link_t *link, trp_session_t *sessi
 /* ---- queued control-lane data ----------------------------------------------- */
 
 /* Whether more control-lane data may be queued. */
-static inline bool trp_credit_may_hold(trp_peer_t *peer)
+static inline bool trp_credit_may_hold(const trp_peer_usage_t *usage)
 {
-    return atomic_load_explicit(&peer->control_held, memory_order_relaxed) <
+    return atomic_load_explicit(&usage->control_held, memory_order_relaxed) <
            TRP_LINK_CONTROL_HELD_MAX;
 }
 
 /* Accounts for `size` bytes of queued control-lane data. */
-static inline void trp_credit_hold(trp_peer_t *peer, size_t size)
+static inline void trp_credit_hold(trp_peer_usage_t *usage, size_t size)
 {
-    atomic_fetch_add_explicit(&peer->control_held, size, memory_order_relaxed);
+    atomic_fetch_add_explicit(&usage->control_held, size, memory_order_relaxed);
 }
 
 /* Any thread. */
-static inline void trp_credit_release_held(trp_peer_t *peer, size_t size)
+static inline void trp_credit_release_held(trp_peer_usage_t *usage, size_t size)
 {
-    atomic_fetch_sub_explicit(&peer->control_held, size, memory_order_relaxed);
+    atomic_fetch_sub_explicit(&usage->control_held, size, memory_order_relaxed);
 }
 
 /* ---- frames to the peer ----------------------------------------------------------------------------- */
@@ -125,9 +125,10 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer);
  * queues' share of the ceiling. Any thread. */
 static inline bool trp_credit_is_over_share(const trp_link_t *link, trp_peer_t *peer)
 {
-    const bool is_unreachable = atomic_load_explicit(&peer->is_unreachable, memory_order_relaxed) &&
-                                trp_peer_state(peer) != TRP_LINK_UP;
-    return (is_unreachable || atomic_load(&peer->is_stalled[TRP_PARK_FRAMES])) &&
+    const bool is_unreachable =
+        atomic_load_explicit(&peer->credit.is_unreachable, memory_order_relaxed) &&
+        trp_peer_state(peer) != TRP_LINK_UP;
+    return (is_unreachable || atomic_load(&peer->parking.is_stalled[TRP_PARK_FRAMES])) &&
            atomic_load(&peer->outstanding) +
                    (is_unreachable ? atomic_load(&peer->bulk_outstanding) : 0) +
                    atomic_load_explicit(&link->queued_size, memory_order_relaxed) >=
@@ -140,7 +141,7 @@ static inline bool trp_credit_is_bulk_full(const trp_link_t *link, trp_peer_t *p
 {
     const uint64_t size = atomic_load(&peer->bulk_outstanding);
     return size >= TRP_LINK_BULK_QUEUE_MAX ||
-           (size >= link->queued_max && atomic_load(&peer->is_stalled[TRP_PARK_BULK]) &&
+           (size >= link->queued_max && atomic_load(&peer->parking.is_stalled[TRP_PARK_BULK]) &&
             trp_peer_state(peer) == TRP_LINK_UP);
 }
 
@@ -150,14 +151,14 @@ static inline bool trp_credit_is_bulk_full(const trp_link_t *link, trp_peer_t *p
 static inline uint64_t trp_credit_park_mark(const trp_link_t *link, trp_peer_t *peer)
 {
     /* Sequentially consistent, like `outstanding`: see trp_credit_unpark. */
-    const uint64_t near_mark = atomic_load(&peer->near_mark);
+    const uint64_t near_mark = atomic_load(&peer->parking.near_mark);
     return near_mark != 0 ? near_mark : link->park_mark;
 }
 
 /* The outstanding bytes at which parked senders resume. Any thread. */
 static inline uint64_t trp_credit_park_low(const trp_link_t *link, trp_peer_t *peer)
 {
-    const uint64_t near_mark = atomic_load(&peer->near_mark);
+    const uint64_t near_mark = atomic_load(&peer->parking.near_mark);
     return near_mark != 0 ? near_mark / TRP_LINK_PARK_EIGHTHS * TRP_LINK_RESUME_EIGHTHS
                           : link->park_low;
 }
@@ -165,8 +166,8 @@ static inline uint64_t trp_credit_park_low(const trp_link_t *link, trp_peer_t *p
 /* Bytes of large bodies at which their senders are parked. */
 static inline uint64_t trp_credit_bulk_mark(trp_peer_t *peer)
 {
-    return atomic_load(&peer->near_mark) != 0 ? TRP_LINK_NEAR_BULK_QUEUE_MARK
-                                              : peer->link->bulk_mark;
+    return atomic_load(&peer->parking.near_mark) != 0 ? TRP_LINK_NEAR_BULK_QUEUE_MARK
+                                                      : peer->link->bulk_mark;
 }
 
 /* Whether the queue of this kind of data has reached its mark. Any thread. */
@@ -178,10 +179,10 @@ static inline bool trp_credit_is_short(const trp_link_t *link, trp_peer_t *peer,
 }
 
 /* Whether the peer has stalled on frames or on bulk bodies. Any thread. */
-static inline bool trp_credit_is_stalled(trp_peer_t *peer)
+static inline bool trp_credit_is_stalled(const trp_peer_parking_t *parking)
 {
-    return atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
-           atomic_load(&peer->is_stalled[TRP_PARK_BULK]);
+    return atomic_load(&parking->is_stalled[TRP_PARK_FRAMES]) ||
+           atomic_load(&parking->is_stalled[TRP_PARK_BULK]);
 }
 
 /* The outstanding bytes that senders wait for. Lossy publishes can keep a queue full for ever, so their part counts only
@@ -190,9 +191,10 @@ static inline uint64_t trp_credit_awaited(trp_peer_t *peer, trp_park_t wait)
 {
     const uint64_t size =
         atomic_load(wait == TRP_PARK_FRAMES ? &peer->outstanding : &peer->bulk_outstanding);
-    const uint64_t lossy = atomic_load(&peer->lossy_size[wait]);
-    return TRP_LIKELY(lossy == 0) || trp_credit_is_stalled(peer) ? size
-                                                                 : size - trp_min(size, lossy);
+    const uint64_t lossy = atomic_load(&peer->usage.lossy_size[wait]);
+    return TRP_LIKELY(lossy == 0) || trp_credit_is_stalled(&peer->parking)
+               ? size
+               : size - trp_min(size, lossy);
 }
 
 /* While credit is overdue, senders may go beyond the parking mark, up to the bounds of a stalled peer. So a long wait

@@ -21,7 +21,7 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
     atomic_init(&peer->refs, 1);
     atomic_init(&peer->state, (uint32_t)TRP_LINK_CONNECTING);
     for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
-        atomic_init(&peer->is_stalled[wait], true);
+        atomic_init(&peer->parking.is_stalled[wait], true);
     }
     atomic_init(&peer->epoch, 1);
     /* Above all earlier ids, which a forgotten peer may still remember when it returns. */

@@ -17,6 +17,7 @@
 
 #include <troupe/error.h>
 
+#include "actor/api/hooks.h"
 #include "base/backoff.h"
 #include "base/counter.h"
 #include "base/list.h"
@@ -48,7 +49,7 @@ typedef struct trp_timer {
 
 /* A request to keep a session with an address. */
 typedef struct trp_dial {
-    trp_node_link_t link; /* In the link's `dials`, or for a peer's own dial in `dial_queue`. */
+    trp_node_link_t link; /* In the dialler's `dials`, or for a peer's own dial in its `queue`. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     uint64_t expect;      /* The expected uid; 0: any. */
     trp_peer_t *peer;     /* The peer found there, whose own dial takes over. Reference. */
@@ -84,14 +85,13 @@ typedef struct trp_direct_session {
     uint8_t key[TRP_LINK_DIRECT_KEY_SIZE];
 } trp_direct_session_t;
 
-/* Reliable messages of control services (service_queue.h). All counts are their numbers. */
+/* Reliable messages of control services (service_queue.h), with TRP_LINK_CAP_RELIABLE. All counts are their numbers. */
 typedef struct trp_service_queue {
     trp_list_t kept; /* trp_service_out_t: those above `released`, up to `last`. */
     uint64_t released;
     uint64_t pinged; /* `last` at the last ping. */
     uint64_t last;
-    uint64_t taken;    /* The last one from the peer. */
-    bool is_supported; /* TRP_LINK_CAP_RELIABLE. */
+    uint64_t taken; /* The last one from the peer. */
 } trp_service_queue_t;
 
 /* The current session. */
@@ -137,61 +137,84 @@ typedef struct trp_session {
     trp_shm_socket_t *shm_out, *shm_in; /* Owned; may be NULL (shm/shm.h). */
 } trp_session_t;
 
+/* Decides when senders are parked, and records those that are (credit.h). It shares a cache line with the peer's
+ * `outstanding`, because a sender reads both. Any thread reads it. The link thread writes, except for `parked`. */
+typedef struct trp_peer_parking {
+    _Atomic uint64_t near_mark;            /* Not 0: replaces the link's `park_mark`. */
+    _Atomic bool is_stalled[TRP_PARK_LEN]; /* Senders are no longer parked. */
+    _Atomic bool is_overdue[TRP_PARK_LEN]; /* See trp_credit_may_fill. */
+    /* Masks of the dispatchers with parked senders, by reason. A dispatcher sets its bit, and the link thread clears it. */
+    _Atomic uint64_t parked[TRP_PARK_LEN][TRP_LINK_MASK_WORDS];
+} trp_peer_parking_t;
+
+/* The figures and states that trp_link_peer_info_t reports. Any thread reads them. The link thread writes, except for
+ * `queue_full`. The counters are relaxed. */
+typedef struct trp_peer_stats {
+    _Atomic uint64_t bytes_out;
+    _Atomic uint64_t bytes_in, frames_in, messages_in;
+    _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
+    _Atomic uint64_t credit; /* The unused bytes of the peer's window. */
+    _Atomic uint64_t direct_fallbacks;
+    _Atomic uint64_t bodies_shared, bodies_chunked; /* Large bodies that it has confirmed. */
+    _Atomic bool shares_memory;                     /* It has accepted the socket for offers. */
+    _Atomic bool is_direct;                         /* Its outbound direct lane is open. */
+    _Atomic bool is_blocked;     /* A lane stays silent, although it has a new connection. */
+    _Atomic uint64_t queue_full; /* Messages that a full queue has refused. Senders write it. */
+} trp_peer_stats_t;
+
+/* Counts of bytes that the bounds on a peer's queues need, besides the peer's `outstanding`. Senders, receivers and the
+ * link thread all write them. */
+typedef struct trp_peer_usage {
+    _Atomic uint64_t overdraft;    /* `outstanding` when user messages last exceeded the bound. */
+    _Atomic uint64_t charged_size; /* The part of `outstanding` in frames with `is_charged`. */
+    _Atomic uint64_t service_sent; /* Data of control services that was sent, */
+    _Atomic uint64_t service_seen; /* and the part of it that the peer has seen. */
+    _Atomic uint64_t control_held; /* Received data that is held without credit. */
+    /* Bytes from plain threads that have not reached an outbox yet. */
+    _Atomic uint64_t reserved[TRP_PARK_LEN];
+    /* An estimate of the outstanding bytes that lossy publishes have added above the parking mark. */
+    _Atomic uint64_t lossy_size[TRP_PARK_LEN];
+} trp_peer_usage_t;
+
+/* The state of credit.c that outlives a session: stall times, the queue's charge and pings. The link thread owns it. */
+typedef struct trp_peer_credit {
+    uint64_t owed_since_ns[TRP_PARK_LEN]; /* `credit_ns` of an earlier session; 0 after credit. */
+    uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
+    uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
+    /* Dials have failed for the stall timeout. Any thread reads it. Relaxed: it orders nothing. */
+    _Atomic bool is_unreachable;
+    uint64_t ping_ns;      /* Send time of the last ping; the pong echoes it. */
+    uint64_t ping_service; /* `service_sent` at that time. */
+    trp_timer_t ack_timer, ping_timer, stall_timer;
+} trp_peer_credit_t;
+
 struct trp_peer {
     /* ---- shared ---- */
     uint64_t uid;
     trp_link_t *link;
     _Atomic uint32_t refs;
-    _Atomic uint32_t state;       /* trp_link_state_t; the link thread writes. */
-    _Atomic uint32_t drop_reason; /* The troupe_drop_t for messages once the peer is dead. */
-    _Atomic uint32_t epoch;       /* Definitions from other epochs are invalid. */
-    _Atomic bool lacks_descriptions,
-        was_described; /* It accepts no type descriptions; it was sent one. */
-    _Atomic bool takes_runs;
-    _Atomic bool counts_copies;      /* TRP_LINK_CAP_COPIES. */
-    _Atomic bool takes_refusals;     /* TRP_LINK_CAP_REFUSALS. */
-    _Atomic bool can_drain;          /* TRP_LINK_CAP_DRAIN. */
-    _Atomic uint8_t notice_level;    /* TRP_LINK_CAP_NOTICES, TRP_LINK_CAP_CREDITS. */
-    _Atomic bool takes_requests;     /* TRP_LINK_CAP_REQUESTS. */
-    _Atomic bool takes_trailers;     /* TRP_LINK_CAP_TRAILERS. */
-    _Atomic bool takes_large_chunks; /* TRP_LINK_CAP_LARGE_CHUNKS. */
-    _Atomic bool has_entities;       /* TRP_LINK_CAP_ENTITIES. */
-    _Atomic uint64_t bulk_next;      /* Id for the next bulk body. */
-    _Atomic bool is_forgotten;       /* `forget` has been queued. */
-    trp_work_item_t forget;          /* With a reference. */
-    trp_bulk_late_t late;            /* Its large bodies that wait for dispatchers here. */
+    _Atomic uint32_t state;        /* trp_link_state_t; the link thread writes. */
+    _Atomic uint32_t drop_reason;  /* The troupe_drop_t for messages once the peer is dead. */
+    _Atomic uint32_t epoch;        /* Definitions from other epochs are invalid. */
+    _Atomic uint64_t capabilities; /* Read it with trp_peer_can. */
+    _Atomic bool was_described;    /* It was sent a type's description. */
+    _Atomic uint64_t bulk_next;    /* Id for the next bulk body. */
+    _Atomic bool is_forgotten;     /* `forget` has been queued. */
+    trp_work_item_t forget;        /* With a reference. */
+    trp_bulk_late_t late;          /* Its large bodies that wait for dispatchers here. */
     _Atomic(trp_out_t *) outs[TRP_DISPATCHERS_MAX + TRP_LINK_EXTERNALS]; /* For counting only. */
     /* Bytes accepted from dispatchers and not yet released by the peer or dropped. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t outstanding;
     _Atomic uint64_t bulk_outstanding;
-    _Atomic uint64_t
-        near_mark; /* Not 0: replaces the link's `park_mark`. The link thread writes. */
-    _Atomic bool is_stalled[TRP_PARK_LEN]; /* Senders are no longer parked. */
-    _Atomic bool is_overdue[TRP_PARK_LEN]; /* See trp_credit_may_fill. */
-    /* Masks of the dispatchers with parked senders, by reason. */
-    _Atomic uint64_t parked[TRP_PARK_LEN][TRP_LINK_MASK_WORDS];
+    trp_peer_parking_t parking;
     /* Bytes that dispatchers have released and the link thread has yet to collect. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t due;
-    /* ---- statistics; the link thread writes, relaxed ---- */
-    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t bytes_out;
-    _Atomic uint64_t frames_out, messages_out;
-    _Atomic uint64_t bytes_in, frames_in, messages_in;
-    _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
-    _Atomic uint64_t credit;
-    _Atomic uint64_t direct_fallbacks;
-    _Atomic uint64_t bodies_shared, bodies_chunked; /* Large bodies that it has confirmed. */
-    _Atomic bool shares_memory;                     /* It has accepted the socket for offers. */
-    _Atomic bool is_direct;                         /* Its outbound direct lane is open. */
-    _Atomic bool is_blocked;       /* A lane stays silent, although it has a new connection. */
-    _Atomic uint64_t overdraft;    /* `outstanding` when user messages last exceeded the bound. */
-    _Atomic uint64_t charged_size; /* The part of `outstanding` in frames with `is_charged`. */
-    _Atomic uint64_t queue_full;   /* Dispatchers write too. */
-    /* In bytes: service data sent, and seen by the peer; received data held without credit, and behind bulk bodies. */
-    _Atomic uint64_t service_sent, service_seen, control_held, held_size;
-    /* Bytes from plain threads that have not reached an outbox yet. */
-    _Atomic uint64_t reserved[TRP_PARK_LEN];
-    /* An estimate of the outstanding bytes that lossy publishes have added above the parking mark. */
-    _Atomic uint64_t lossy_size[TRP_PARK_LEN];
+    /* Statistics like those of `stats`. They begin a cache line, so that `due` has one of its own. */
+    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t frames_out;
+    _Atomic uint64_t messages_out;
+    trp_peer_stats_t stats;
+    _Atomic uint64_t held_size; /* Received bytes that dispatchers hold behind large bodies. */
+    trp_peer_usage_t usage;
     /* ---- under the registry's mutex ---- */
     trp_table_entry_t entry;
     char name[TRP_LINK_NAME_SIZE_MAX + 1];
@@ -205,16 +228,7 @@ struct trp_peer {
     trp_dial_t dial;
     trp_session_t session;
     trp_silence_t silence;
-    uint64_t owed_since_ns[TRP_PARK_LEN]; /* `credit_ns` of an earlier session; 0 after credit. */
-    bool has_bulk_window;                 /* TRP_LINK_CAP_BULK_WINDOW. */
-    bool reopens_lanes;                   /* TRP_LINK_CAP_REOPEN. */
-    bool offers_direct;                   /* TRP_LINK_CAP_DIRECT. */
-    bool offers_direct_control;           /* TRP_LINK_CAP_DIRECT_CONTROL. */
-    bool takes_rare_acks;                 /* TRP_LINK_CAP_RARE_ACKS. */
-    uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
-    uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
-    _Atomic bool
-        is_unreachable; /* Dials have failed for the stall timeout. Relaxed: it orders nothing. */
+    trp_peer_credit_t credit;
     bool is_renewing; /* Its session is replaced, or was ended only to try a blocked lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
@@ -228,10 +242,8 @@ struct trp_peer {
     trp_bulk_queue_t bulk_out;
     trp_bulk_set_t bulk_in;
     trp_bulk_waiting_t waiting;
-    uint64_t ping_ns;         /* Send time of the last ping; the pong echoes it. */
-    uint64_t ping_service;    /* service_sent at that time. */
     trp_node_link_t transmit; /* In the link's list of peers with something to send. */
-    trp_timer_t ack_timer, ping_timer, stall_timer, gather_timer, memory_timer;
+    trp_timer_t gather_timer, memory_timer;
 };
 
 /* ---- references ------------------------------------------------------------------------------ */
@@ -266,30 +278,38 @@ static inline trp_retransmit_t *trp_peer_stream(trp_peer_t *peer, trp_lane_t lan
     return lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary;
 }
 
-/* Stores the capabilities from the peer's HELLO; see wire/hello.h. */
+/* The capabilities that a peer is assumed to have until its first HELLO. These bits are stored inverted, so that a
+ * zeroed peer has them. */
+#define TRP_PEER_CAPS_ASSUMED TRP_LINK_CAP_DESCRIPTIONS
+
+/* Stores the capabilities from the peer's HELLO. Link thread only. */
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
-    peer->has_bulk_window = (capabilities & TRP_LINK_CAP_BULK_WINDOW) != 0;
-    peer->services.is_supported = (capabilities & TRP_LINK_CAP_RELIABLE) != 0;
-    peer->offers_direct = (capabilities & TRP_LINK_CAP_DIRECT) != 0;
-    peer->offers_direct_control = (capabilities & TRP_LINK_CAP_DIRECT_CONTROL) != 0;
-    peer->takes_rare_acks = (capabilities & TRP_LINK_CAP_RARE_ACKS) != 0;
-    peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;
-    atomic_store(&peer->lacks_descriptions, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
-    atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
-    atomic_store(&peer->takes_runs, (capabilities & TRP_LINK_CAP_RUNS) != 0);
-    atomic_store(&peer->takes_refusals, (capabilities & TRP_LINK_CAP_REFUSALS) != 0);
-    atomic_store(&peer->can_drain, (capabilities & TRP_LINK_CAP_DRAIN) != 0);
-    const uint8_t with_credit =
-        (capabilities & TRP_LINK_CAP_TOPIC_SETS) != 0 ? TRP_NOTICES_SETS : TRP_NOTICES_CREDITS;
-    atomic_store(&peer->notice_level, (capabilities & TRP_LINK_CAP_CREDITS) != 0 ? with_credit
-                                      : (capabilities & TRP_LINK_CAP_NOTICES) != 0
-                                          ? TRP_NOTICES_PAUSES
-                                          : TRP_NOTICES_NONE);
-    atomic_store(&peer->takes_requests, (capabilities & TRP_LINK_CAP_REQUESTS) != 0);
-    atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
-    atomic_store(&peer->takes_large_chunks, (capabilities & TRP_LINK_CAP_LARGE_CHUNKS) != 0);
-    atomic_store(&peer->has_entities, (capabilities & TRP_LINK_CAP_ENTITIES) != 0);
+    atomic_store(&peer->capabilities, capabilities ^ TRP_PEER_CAPS_ASSUMED);
+}
+
+/* Whether the peer has announced the capability, which is a TRP_LINK_CAP_* of wire/hello.h. */
+static inline bool trp_peer_can(const trp_peer_t *peer, uint64_t capability)
+{
+    return ((atomic_load(&peer->capabilities) ^ TRP_PEER_CAPS_ASSUMED) & capability) != 0;
+}
+
+/* trp_peer_can for TRP_LINK_CAP_RUNS, on the path of each message. Relaxed: it orders nothing. */
+static inline bool trp_peer_takes_runs(const trp_peer_t *peer)
+{
+    return (atomic_load_explicit(&peer->capabilities, memory_order_relaxed) & TRP_LINK_CAP_RUNS) !=
+           0;
+}
+
+/* The generation of flow control notices that the peer understands. */
+static inline trp_notice_level_t trp_peer_notice_level(const trp_peer_t *peer)
+{
+    const uint64_t capabilities = atomic_load(&peer->capabilities);
+    if ((capabilities & TRP_LINK_CAP_CREDITS) != 0) {
+        return (capabilities & TRP_LINK_CAP_TOPIC_SETS) != 0 ? TRP_NOTICES_SETS
+                                                             : TRP_NOTICES_CREDITS;
+    }
+    return (capabilities & TRP_LINK_CAP_NOTICES) != 0 ? TRP_NOTICES_PAUSES : TRP_NOTICES_NONE;
 }
 
 #endif

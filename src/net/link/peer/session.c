@@ -122,8 +122,8 @@ static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_p
         peer->services.taken = 0;
     }
     /* An older node cannot parse the type descriptions that were queued before its HELLO arrived. */
-    bool is_readable =
-        !atomic_load(&peer->lacks_descriptions) || !atomic_exchange(&peer->was_described, false);
+    bool is_readable = trp_peer_can(peer, TRP_LINK_CAP_DESCRIPTIONS) ||
+                       !atomic_exchange(&peer->was_described, false);
     if (!is_known || !is_readable ||
         trp_credit_take(link, peer, theirs->next_ordinary, theirs->next_control) != TROUPE_OK) {
         session_reset(link, peer, theirs);
@@ -144,7 +144,7 @@ static void session_install(trp_link_t *link, trp_peer_t *peer, const trp_sessio
         conn->dial = NULL;
     }
     trp_dial_settle(link, &peer->dial, peer);
-    trp_counter_add(&peer->sessions, 1);
+    trp_counter_add(&peer->stats.sessions, 1);
 }
 
 static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session,
@@ -299,7 +299,7 @@ bool trp_session_drop_peer(trp_link_t *link, trp_peer_t *peer)
         trp_dials_release(link, peer);
     }
     /* A peer that never had a session was never announced. */
-    if (is_dropped && atomic_load_explicit(&peer->sessions, memory_order_relaxed) > 0) {
+    if (is_dropped && atomic_load_explicit(&peer->stats.sessions, memory_order_relaxed) > 0) {
         trp_events_peer(link, TRP_LINK_EVENT_GONE, peer, TROUPE_EUNREACHABLE,
                         "it can't be reached, and is no member");
         session_tell_watchers(link, peer);

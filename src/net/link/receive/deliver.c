@@ -159,7 +159,8 @@ static void received_give_back(trp_received_t *received)
     uint64_t credit = received->credit;
     uint64_t before = atomic_fetch_add_explicit(&received->peer->due, credit, memory_order_relaxed);
     /* Control frames have no credit, but delay acks until the link thread has collected them. */
-    if (credit > 0 ? before + credit >= mark : atomic_load(&received->peer->control_held) >= mark) {
+    if (credit > 0 ? before + credit >= mark
+                   : atomic_load(&received->peer->usage.control_held) >= mark) {
         trp_work_queue_push(&link->work_queue, &received->item);
     } else {
         trp_work_queue_put(&link->work_queue, &received->item);
@@ -196,7 +197,7 @@ void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
         trp_credit_released(link, peer, received->session_id, received->credit);
     } else {
         peer->session.control_ns = link->now;
-        trp_credit_release_held(peer, received_cost(received));
+        trp_credit_release_held(&peer->usage, received_cost(received));
     }
     trp_ids_in_frame_returned(&peer->numbers, received->turn);
     (void)zmq_msg_close(&received->message);
@@ -297,7 +298,7 @@ static void received_hold(trp_received_t *received, zmq_msg_t *message)
     }
     received->credit = 0;
     received->size = (uint32_t)size;
-    trp_credit_hold(received->peer, received_cost(received));
+    trp_credit_hold(&received->peer->usage, received_cost(received));
 }
 
 /* Takes ownership of a frame whose release returns credit. */

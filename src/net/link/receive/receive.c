@@ -176,8 +176,8 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
     }
     if (err == TROUPE_OK) {
         *next += header->count;
-        trp_counter_add(&peer->messages_in, header->count);
-        trp_counter_add(&peer->unknown_types, scan.unknown_types);
+        trp_counter_add(&peer->stats.messages_in, header->count);
+        trp_counter_add(&peer->stats.unknown_types, scan.unknown_types);
         /* Release only after `next` has advanced: this may send an ack, which must not release unacknowledged bytes. */
         if (!is_posted && header->lane == TRP_LANE_ORDINARY) {
             trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
@@ -195,7 +195,7 @@ static troupe_err_t receive_admit(trp_link_t *link, const trp_inbound_t *in, uin
     if (in->lane == TRP_LANE_ORDINARY) {
         return trp_credit_admit(link, &in->peer->session, size) ? TROUPE_OK : TROUPE_EPROTOCOL;
     }
-    return trp_credit_may_hold(in->peer) ? TROUPE_OK : TROUPE_EFULL;
+    return trp_credit_may_hold(&in->peer->usage) ? TROUPE_OK : TROUPE_EFULL;
 }
 
 /* Whether this session has taken the frame on its other path. The sender has charged it to the window only once. */
@@ -218,8 +218,8 @@ static troupe_err_t receive_data(trp_link_t *link, trp_inbound_t *in, zmq_msg_t 
     }
     uint64_t *next = in->lane == TRP_LANE_CONTROL ? &peer->next_control : &peer->next_ordinary;
     uint32_t size = (uint32_t)zmq_msg_size(message);
-    trp_counter_add(&peer->frames_in, 1);
-    trp_counter_add(&peer->bytes_in, size);
+    trp_counter_add(&peer->stats.frames_in, 1);
+    trp_counter_add(&peer->stats.bytes_in, size);
     troupe_err_t err = receive_admit(link, in, size);
     if (err != TROUPE_OK) {
         return err;
@@ -319,7 +319,7 @@ static troupe_err_t receive_frame(trp_link_t *link, trp_inbound_t *in, receive_p
  * an unverified sender that claims the peer's uid. */
 static void receive_stray(trp_link_t *link, trp_inbound_t *in, const trp_frame_header_t *header)
 {
-    trp_counter_add(&in->peer->strays, 1);
+    trp_counter_add(&in->peer->stats.strays, 1);
     if (header->kind == TRP_FRAME_BYE && in->is_proved && in->peer->session.is_up) {
         receive_bye(link, in->peer); /* A BYE is valid on any proved connection. */
         return;
@@ -338,7 +338,7 @@ static void receive_stray(trp_link_t *link, trp_inbound_t *in, const trp_frame_h
 static void receive_check(trp_link_t *link, trp_peer_t *peer, troupe_err_t err)
 {
     if (err != TROUPE_OK) {
-        trp_counter_add(&peer->protocol_errors, 1);
+        trp_counter_add(&peer->stats.protocol_errors, 1);
         trp_session_end(link, peer, err,
                         err == TROUPE_EFULL ? "too much of the peer waits here"
                                             : "what the peer sent can't be taken");
@@ -362,7 +362,7 @@ static void receive_skip(trp_link_t *link, trp_view_t routing_id)
 {
     const trp_inbound_t *in = trp_inbound_find(link, routing_id);
     if (in != NULL) {
-        trp_counter_add(&in->peer->unknown_frames, 1);
+        trp_counter_add(&in->peer->stats.unknown_frames, 1);
     }
 }
 
@@ -409,7 +409,7 @@ static void receive_direct(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream
 {
     trp_frame_header_t header;
     if (trp_wire_get_frame(receive_view(frame), &header) != TROUPE_OK) {
-        trp_counter_add(&peer->unknown_frames, 1);
+        trp_counter_add(&peer->stats.unknown_frames, 1);
         return;
     }
     trp_inbound_t in = {

@@ -47,7 +47,8 @@ void trp_bulk_lane_push(trp_link_t *link, trp_bulk_out_t *out)
 /* With keys, an I/O thread of ZeroMQ would hold up its other lanes while it encrypts a large chunk. */
 static bool bulk_lane_takes_large_chunks(const trp_link_t *link, trp_peer_t *peer)
 {
-    return peer->session.is_bulk_fast && !link->has_curve && atomic_load(&peer->takes_large_chunks);
+    return peer->session.is_bulk_fast && !link->has_curve &&
+           trp_peer_can(peer, TRP_LINK_CAP_LARGE_CHUNKS);
 }
 
 /* Sends up to BULK_LANE_TURNS chunks, as credit allows. */
@@ -55,11 +56,12 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     const bool is_large = bulk_lane_takes_large_chunks(link, peer);
-    const uint32_t large =
-        atomic_load(&peer->takes_runs) ? TRP_LINK_LARGE_CHUNK_SIZE : TRP_LINK_OLD_LARGE_CHUNK_SIZE;
+    const uint32_t large = trp_peer_can(peer, TRP_LINK_CAP_RUNS) ? TRP_LINK_LARGE_CHUNK_SIZE
+                                                                 : TRP_LINK_OLD_LARGE_CHUNK_SIZE;
     const uint32_t size_max = is_large ? large : TRP_LINK_CHUNK_SIZE;
     uint64_t window = is_large ? TRP_LINK_LARGE_BULK_WINDOW(large) : TRP_LINK_BULK_WINDOW;
-    if (peer->has_bulk_window && atomic_load(&peer->near_mark) == 0) {
+    if (trp_peer_can(peer, TRP_LINK_CAP_BULK_WINDOW) &&
+        atomic_load(&peer->parking.near_mark) == 0) {
         window = trp_max(window, session->window);
     }
     for (uint32_t turns = 0; trp_credit_bulk_in_flight(peer) < window; turns++) {
@@ -92,7 +94,7 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
             trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the bulk connection was lost");
             return;
         }
-        trp_counter_add(&peer->bytes_out, size);
+        trp_counter_add(&peer->stats.bytes_out, size);
     }
 }
 
@@ -111,11 +113,11 @@ void trp_bulk_lane_on_end(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id)
         return;
     }
     if (out->way == TRP_BULK_OFFERED) {
-        trp_counter_add(&peer->bodies_shared, 1);
-        trp_counter_add(&peer->bytes_out, trp_bulk_out_size(out));
+        trp_counter_add(&peer->stats.bodies_shared, 1);
+        trp_counter_add(&peer->stats.bytes_out, trp_bulk_out_size(out));
         trp_credit_moves(link, peer, TRP_PARK_BULK);
     } else {
-        trp_counter_add(&peer->bodies_chunked, 1);
+        trp_counter_add(&peer->stats.bodies_chunked, 1);
     }
     bulk_lane_free(peer, out);
     trp_credit_unpark(link, peer);
@@ -182,7 +184,7 @@ static troupe_err_t bulk_lane_take(trp_link_t *link, trp_peer_t *peer, trp_chunk
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_counter_add(&peer->bytes_in, bytes.size);
+    trp_counter_add(&peer->stats.bytes_in, bytes.size);
     err = trp_credit_on_chunk(link, peer, (uint32_t)bytes.size);
     if (bulk == NULL || err != TROUPE_OK) {
         return err;
@@ -318,7 +320,7 @@ static bool bulk_lane_take_offer(trp_link_t *link, const trp_shm_event_t *offer)
                            trp_view_make(trp_body_bytes(whole), size), whole, &bulk) == TROUPE_OK;
     trp_body_unref(whole);
     if (is_taken) {
-        trp_counter_add(&peer->bytes_in, size);
+        trp_counter_add(&peer->stats.bytes_in, size);
     }
     if (bulk != NULL && bulk->state != TRP_BULK_DONE) {
         bulk_lane_finish(link, peer, bulk);

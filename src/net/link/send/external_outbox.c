@@ -59,7 +59,7 @@ static trp_peer_t *external_short(const trp_link_t *link, trp_external_outbox_t 
     trp_out_t *out = trp_outbox_find(&external->outbox, uid, &reason);
     bool must_wait = out != NULL && trp_credit_is_short(link, out->peer, TRP_PARK_FRAMES) &&
                      trp_credit_must_park(link, out->peer, TRP_PARK_FRAMES) &&
-                     !trp_credit_is_stalled(out->peer);
+                     !trp_credit_is_stalled(&out->peer->parking);
     return must_wait ? trp_peer_ref(out->peer) : NULL;
 }
 

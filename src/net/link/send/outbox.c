@@ -118,7 +118,7 @@ TRP_NOINLINE void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp
         trp_budget_is_on(outbox->link->runtime) &&
         trp_depot_charge(outbox->link->budget.depot, frame->size, true);
     if (frame->is_charged) {
-        atomic_fetch_add(&out->peer->charged_size, frame->size);
+        atomic_fetch_add(&out->peer->usage.charged_size, frame->size);
     }
     trp_work_queue_push(&outbox->link->work_queue, &frame->item);
 }
@@ -307,7 +307,7 @@ static bool outbox_has_taken(const outbox_request_t *request, uint64_t share)
         is_bulk ? trp_credit_bulk_mark(peer) : trp_credit_park_mark(request->link, peer);
     uint64_t taken =
         is_bulk ? atomic_load(&peer->bulk_outstanding) : atomic_load(&peer->outstanding);
-    const uint64_t reserved = atomic_load(&peer->reserved[request->wait]);
+    const uint64_t reserved = atomic_load(&peer->usage.reserved[request->wait]);
     return taken + reserved >= mark / share &&
            trp_credit_awaited(peer, request->wait) + reserved >= mark / share;
 }
@@ -321,7 +321,7 @@ static bool outbox_is_full(const outbox_request_t *request)
 static bool outbox_must_wait(void *context)
 {
     const outbox_request_t *request = context;
-    return outbox_is_full(request) && !trp_credit_is_stalled(request->peer);
+    return outbox_is_full(request) && !trp_credit_is_stalled(&request->peer->parking);
 }
 
 TRP_NOINLINE troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns)
@@ -342,14 +342,14 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
     }
     outbox_request_t request = outbox_request(peer, size);
     while (TRP_UNLIKELY(outbox_is_full(&request))) { /* Another thread may take the space first. */
-        if (trp_external_is_inside(link->runtime) || trp_credit_is_stalled(peer) ||
+        if (trp_external_is_inside(link->runtime) || trp_credit_is_stalled(&peer->parking) ||
             trp_space_wait_block(&link->space, outbox_must_wait, &request, deadline_ns) !=
                 TROUPE_OK) {
             trp_peer_unref(&peer);
             return TROUPE_EFULL;
         }
     }
-    atomic_fetch_add(&peer->reserved[request.wait], outbox_cost(&request, size));
+    atomic_fetch_add(&peer->usage.reserved[request.wait], outbox_cost(&request, size));
     *ret_place = peer;
     return TROUPE_OK;
 }
@@ -360,7 +360,7 @@ void trp_outbox_vacate(void *place, size_t size)
 {
     trp_peer_t *peer = place;
     outbox_request_t request = outbox_request(peer, size);
-    atomic_fetch_sub(&peer->reserved[request.wait], outbox_cost(&request, size));
+    atomic_fetch_sub(&peer->usage.reserved[request.wait], outbox_cost(&request, size));
     if (!outbox_has_taken(&request, 2)) {
         trp_space_wait_tell(&peer->link->space);
     }

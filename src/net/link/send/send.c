@@ -78,10 +78,10 @@ static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_park_t
 {
     trp_peer_t *peer = out->peer;
     uint32_t index = outbox->index;
-    atomic_fetch_or(&peer->parked[wait][index / 64u], UINT64_C(1) << (index % 64u));
+    atomic_fetch_or(&peer->parking.parked[wait][index / 64u], UINT64_C(1) << (index % 64u));
     /* Sequentially consistent: pairs with trp_credit_unpark. */
-    bool has_space =
-        atomic_load(&peer->is_stalled[wait]) || !trp_credit_must_park(outbox->link, peer, wait);
+    bool has_space = atomic_load(&peer->parking.is_stalled[wait]) ||
+                     !trp_credit_must_park(outbox->link, peer, wait);
     return has_space ? NULL : &out->parking[wait];
 }
 
@@ -97,7 +97,7 @@ static bool send_is_final_notice(const trp_outgoing_t *what)
 static uint64_t send_queue_max(const trp_link_t *link, trp_peer_t *peer, const trp_outgoing_t *what)
 {
     uint64_t max = what->is_system
-                       ? SEND_SYSTEM_SHARE * link->queue_max + atomic_load(&peer->overdraft)
+                       ? SEND_SYSTEM_SHARE * link->queue_max + atomic_load(&peer->usage.overdraft)
                        : link->queue_max;
     return send_is_final_notice(what) ? max + TRP_LINK_NEWS_QUEUE_MAX : max;
 }
@@ -108,12 +108,12 @@ static bool send_overdraws(const trp_link_t *link, trp_peer_t *peer, const trp_o
 {
     const uint64_t bulk_max =
         (uint64_t)TRP_LINK_BULK_QUEUE_MAX * (trp_peer_state(peer) == TRP_LINK_UP ? 3 : 1);
-    if (what->is_system || what->is_lossy || trp_credit_is_stalled(peer) ||
+    if (what->is_system || what->is_lossy || trp_credit_is_stalled(&peer->parking) ||
         !trp_budget_is_on(link->runtime) || trp_budget_is_above(link->runtime, TRP_MARK_CEILING) ||
         atomic_load(&peer->bulk_outstanding) >= bulk_max) {
         return false;
     }
-    atomic_store(&peer->overdraft, atomic_load(&peer->outstanding));
+    atomic_store(&peer->usage.overdraft, atomic_load(&peer->outstanding));
     return true;
 }
 
@@ -135,7 +135,7 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
     const bool is_full = is_bulk_full || queued >= send_queue_max(outbox->link, peer, what);
     if ((is_full && !send_overdraws(outbox->link, peer, what)) ||
         (!what->is_system && trp_credit_is_over_share(outbox->link, peer))) {
-        atomic_fetch_add_explicit(&peer->queue_full, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&peer->stats.queue_full, 1, memory_order_relaxed);
         *verdict = send_refused(TROUPE_DROP_LINK_QUEUE_FULL);
         return false;
     }
@@ -264,7 +264,7 @@ static void send_set_sender(const trp_outbox_t *outbox, trp_envelope_t *envelope
 static void send_set_deadline(const trp_outbox_t *outbox, const trp_out_t *out,
                               trp_envelope_t *envelope, trp_deadline_t deadline)
 {
-    if (deadline != 0 && atomic_load(&out->peer->takes_requests)) {
+    if (deadline != 0 && trp_peer_can(out->peer, TRP_LINK_CAP_REQUESTS)) {
         envelope->flags |= TRP_ENVELOPE_TRACE;
         envelope->deadline_ms = (uint64_t)trp_deadline_timeout_ms(deadline) << 32 |
                                 trp_deadline_left_ms(deadline, trp_dispatcher_now(outbox->d));
@@ -278,7 +278,7 @@ static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
     const size_t size = bytes->body != NULL ? bytes->body->headers_size : 0;
     if (size > 0 && envelope->kind == TRP_ENVELOPE_USER && !trp_id_is_caller(what->to.id) &&
         bytes->view.size + size <= TROUPE_BULK_SIZE_MAX &&
-        atomic_load(&out->peer->takes_requests)) {
+        trp_peer_can(out->peer, TRP_LINK_CAP_REQUESTS)) {
         envelope->flags |= TRP_ENVELOPE_TOKEN;
         envelope->token = size;
         if (bytes->view.size > TRP_LINK_ORDINARY_SIZE_MAX) {
@@ -385,7 +385,7 @@ static TRP_NOINLINE troupe_drop_t send_slow(trp_outbox_t *outbox, trp_out_t *out
         return send_urgent(outbox, out, &envelope, trp_view_make(what->data, what->size));
     }
     if (what->is_system && what->type == TRP_SYSTEM_ASK_FAILED && what->size > sizeof(uint64_t) &&
-        !atomic_load(&out->peer->takes_refusals)) {
+        !trp_peer_can(out->peer, TRP_LINK_CAP_REFUSALS)) {
         trp_outgoing_t without_text = *what;
         without_text.size = sizeof(uint64_t);
         return send_any(outbox, out, &without_text, NULL, &envelope);
@@ -487,7 +487,7 @@ bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid)
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
     (void)context;
-    return out != NULL && atomic_load(&out->peer->counts_copies);
+    return out != NULL && trp_peer_can(out->peer, TRP_LINK_CAP_COPIES);
 }
 
 trp_notice_level_t trp_outbox_notice_level(void *context, trp_dispatcher_t *d, uint64_t uid)
@@ -497,7 +497,7 @@ trp_notice_level_t trp_outbox_notice_level(void *context, trp_dispatcher_t *d, u
     const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
     (void)context;
     return out != NULL && trp_peer_state(out->peer) == TRP_LINK_UP
-               ? atomic_load(&out->peer->notice_level)
+               ? trp_peer_notice_level(out->peer)
                : TRP_NOTICES_NONE;
 }
 
@@ -523,7 +523,7 @@ static bool send_count_lossy(trp_outbox_t *outbox, trp_out_t *out,
     if (reason != TROUPE_DROP_LEN || !trp_credit_is_short(link, peer, lane)) {
         return true;
     }
-    const uint64_t lossy = atomic_load(&peer->lossy_size[lane]);
+    const uint64_t lossy = atomic_load(&peer->usage.lossy_size[lane]);
     if (lane == TRP_PARK_BULK &&
         lossy >= (trp_budget_is_above(link->runtime, TRP_MARK_LOSSY) ? link->bulk_mark / 8
                                                                      : link->bulk_mark)) {
@@ -536,7 +536,7 @@ static bool send_count_lossy(trp_outbox_t *outbox, trp_out_t *out,
     if (!send_knows_name(out, &publish->topic)) {
         size += trp_wire_envelope_size(0, publish->topic.bytes.size);
     }
-    atomic_fetch_add(&peer->lossy_size[lane],
+    atomic_fetch_add(&peer->usage.lossy_size[lane],
                      trp_wire_envelope_size(publish->has_token ? TRP_ENVELOPE_TOKEN : 0, size));
     return true;
 }
@@ -547,7 +547,7 @@ static TRP_NOINLINE bool send_admit_publish_slow(trp_outbox_t *outbox, trp_out_t
 {
     if (send_admit_slow(outbox, out, &publish->body, verdict) && publish->body.is_lossy &&
         !send_count_lossy(outbox, out, publish)) {
-        atomic_fetch_add_explicit(&out->peer->queue_full, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&out->peer->stats.queue_full, 1, memory_order_relaxed);
         *verdict = send_refused(TROUPE_DROP_LINK_QUEUE_FULL);
     }
     return verdict->is_sent;
@@ -668,19 +668,19 @@ static const trp_out_t *send_find(trp_dispatcher_t *d, uint64_t uid)
 bool trp_link_takes_trailers(trp_dispatcher_t *d, uint64_t uid)
 {
     const trp_out_t *out = send_find(d, uid);
-    return out != NULL && atomic_load(&out->peer->takes_trailers);
+    return out != NULL && trp_peer_can(out->peer, TRP_LINK_CAP_TRAILERS);
 }
 
 bool trp_link_can_drain(trp_dispatcher_t *d, uint64_t uid)
 {
     const trp_out_t *out = send_find(d, uid);
-    return out != NULL && atomic_load(&out->peer->can_drain);
+    return out != NULL && trp_peer_can(out->peer, TRP_LINK_CAP_DRAIN);
 }
 
 bool trp_link_takes_credit(trp_dispatcher_t *d, uint64_t uid)
 {
     const trp_out_t *out = send_find(d, uid);
-    return out != NULL && atomic_load(&out->peer->notice_level) >= TRP_NOTICES_CREDITS;
+    return out != NULL && trp_peer_can(out->peer, TRP_LINK_CAP_CREDITS);
 }
 
 uint64_t trp_link_undelivered(trp_dispatcher_t *d)
@@ -693,7 +693,8 @@ uint64_t trp_link_undelivered(trp_dispatcher_t *d)
     TRP_MAP_FOREACH(entry, &outbox->outs)
     {
         const trp_out_t *out = (const trp_out_t *)(uintptr_t)entry->value;
-        if (trp_peer_state(out->peer) == TRP_LINK_UP && !trp_credit_is_stalled(out->peer)) {
+        if (trp_peer_state(out->peer) == TRP_LINK_UP &&
+            !trp_credit_is_stalled(&out->peer->parking)) {
             size += atomic_load(&out->peer->outstanding) +
                     atomic_load(&out->peer->bulk_outstanding) +
                     (out->frame != NULL ? out->frame->size - TRP_WIRE_FRAME_SIZE : 0);
@@ -730,7 +731,7 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
     };
     send_set_sender(outbox, &envelope, publish->body.sender);
     send_set_deadline(outbox, out, &envelope, publish->body.deadline);
-    if (send_has_trailer(publish) && atomic_load(&out->peer->takes_trailers)) {
+    if (send_has_trailer(publish) && trp_peer_can(out->peer, TRP_LINK_CAP_TRAILERS)) {
         return send_with_trailer(outbox, out, publish, &envelope, verdict);
     }
     trp_view_t bytes;
@@ -771,7 +772,7 @@ bool trp_link_publish_once(trp_dispatcher_t *d, uint64_t uid, const trp_link_nam
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
     if (out == NULL || trp_peer_state(out->peer) != TRP_LINK_UP ||
-        !atomic_load_explicit(&out->peer->takes_runs, memory_order_relaxed) ||
+        !trp_peer_takes_runs(out->peer) ||
         trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES) ||
         brief->size > TRP_LINK_ORDINARY_SIZE_MAX ||
         name->bytes.size > TRP_LINK_TOPIC_NAME_SIZE_MAX || trp_outbox_open(outbox, out) == NULL) {

@@ -52,7 +52,7 @@ trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t l
 
 static void transmit_count(trp_peer_t *peer, const trp_frame_t *frame)
 {
-    trp_counter_add(&peer->bytes_out, frame->size);
+    trp_counter_add(&peer->stats.bytes_out, frame->size);
     trp_counter_add(&peer->frames_out, 1);
     trp_counter_add(&peer->messages_out, trp_frame_len(frame));
 }
@@ -298,7 +298,7 @@ void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame)
     TRP_ASSERT(peer != NULL);
     const size_t charge = frame->is_charged ? frame->size : 0;
     if (charge > 0) {
-        atomic_fetch_sub(&peer->charged_size, charge);
+        atomic_fetch_sub(&peer->usage.charged_size, charge);
         trp_depot_discharge(link->budget.depot, charge);
     }
     trp_session_prepare(link, peer);

@@ -87,7 +87,8 @@ static trp_shm_socket_t *shm_add_socket(trp_shm_t *shm, int fd)
 
 static void shm_set_used(trp_link_t *link, trp_peer_t *peer, bool is_used)
 {
-    if (atomic_exchange_explicit(&peer->shares_memory, is_used, memory_order_relaxed) != is_used) {
+    if (atomic_exchange_explicit(&peer->stats.shares_memory, is_used, memory_order_relaxed) !=
+        is_used) {
         trp_depot_count_readers(link->budget.depot, is_used ? 1 : -1);
     }
 }
@@ -262,7 +263,7 @@ static bool shm_check(trp_link_t *link, trp_shm_socket_t *socket, const shm_head
                head->size <= TROUPE_BULK_SIZE_MAX && head->offset <= TROUPE_BULK_SIZE_MAX &&
                head->offset % TRP_WIRE_ALIGN == 0;
     }
-    if (atomic_load_explicit(&peer->shares_memory, memory_order_relaxed)) {
+    if (atomic_load_explicit(&peer->stats.shares_memory, memory_order_relaxed)) {
         return head->kind == TRP_SHM_TAKEN || head->kind == TRP_SHM_DECLINED;
     }
     const bool is_accepted =
@@ -305,7 +306,7 @@ bool trp_shm_poll(trp_link_t *link, trp_shm_event_t *ret_event)
 
 bool trp_shm_offer(trp_peer_t *peer, const trp_chunk_t *chunk, const trp_bulk_out_t *out)
 {
-    if (!atomic_load_explicit(&peer->shares_memory, memory_order_relaxed) ||
+    if (!atomic_load_explicit(&peer->stats.shares_memory, memory_order_relaxed) ||
         out->tail.size > TRP_SHARED_MEMORY_TAIL_MAX) {
         return false;
     }

@@ -26,7 +26,7 @@ static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const u
 static troupe_err_t ids_out_describe(trp_out_t *out, const trp_type_t *type, uint8_t *at,
                                      size_t *ret_size)
 {
-    if (type->layout == NULL || atomic_load(&out->peer->lacks_descriptions)) {
+    if (type->layout == NULL || !trp_peer_can(out->peer, TRP_LINK_CAP_DESCRIPTIONS)) {
         return TROUPE_OK;
     }
     atomic_store(&out->peer->was_described, true);
