@@ -21,6 +21,9 @@ from layers import BELOW, MODULE_TABLE, find_cycles, layer_of
 CYCLE_FILES_MAX = 8
 # Delivery, supervision and flow control call one another by nature (docs/internals/actor.md).
 CORE_CYCLE_FILES_MAX = 34
+# A failed connection ends its session, which has the dialler open the next connection.
+LINK_CYCLE_FILES_MAX = 9
+MODULE_CYCLE_FILES_MAX = {"actor": CORE_CYCLE_FILES_MAX, "net/link": LINK_CYCLE_FILES_MAX}
 OTHER_LIBRARIES = ("src/testkit/", "src/store/engine.c", "src/store/sqlite/", "src/store/postgres/")
 
 INLINE_FUNCTION = re.compile(r"^static [^;{=]*?(\w+)\([^;{]*\n\{\n(.*?)^\}", re.M | re.S)
@@ -99,7 +102,7 @@ def main() -> int:
     print(f"house: {sum(map(len, cycles))} of {len(calls)} files in call cycles, "
           f"the largest of {max(map(len, cycles), default=0)}")
     for cycle in cycles:
-        limit = CORE_CYCLE_FILES_MAX if layer_of(cycle[0]) == "actor" else CYCLE_FILES_MAX
+        limit = MODULE_CYCLE_FILES_MAX.get(layer_of(cycle[0]) or "", CYCLE_FILES_MAX)
         if len(cycle) > limit:
             errors.append(f"{len(cycle)} files call one another, the limit is {limit}: {' '.join(cycle)}")
         elif arguments.cycles:

@@ -179,8 +179,9 @@ static troupe_err_t control_deliver(trp_link_t *link, trp_peer_t *peer, uint64_t
 {
     if (service >= TRP_LINK_SERVICES_MAX || link->services[service].fn == NULL) {
         trp_counter_add(&peer->stats.unknown_frames, 1);
-        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_DEBUG,
-                        "link.service.unknown", "service=%llu", (unsigned long long)service);
+        TRP_LOG_LIMITED(link->log, &link->log_limits.other, link->now, TROUPE_LOG_LINK,
+                        TROUPE_LOG_DEBUG, "link.service.unknown", "service=%llu",
+                        (unsigned long long)service);
         return TROUPE_OK;
     }
     const trp_service_t *handler = &link->services[service];

@@ -106,11 +106,11 @@ static bool event_post(trp_link_t *link, const trp_listener_t *listener,
 /* ---- the log --------------------------------------------------------------------------------- */
 
 /* A new subject takes the place of the one that has been quiet for longest. */
-static trp_log_budget_t *event_find_budget(trp_link_t *link, uint64_t subject)
+static trp_log_budget_t *event_find_budget(trp_log_limits_t *limits, uint64_t subject)
 {
-    trp_log_budget_t *quietest = &link->log_budgets[0];
+    trp_log_budget_t *quietest = &limits->subjects[0];
     for (uint32_t i = 0; i < TRP_LINK_LOG_SUBJECTS; i++) {
-        trp_log_budget_t *budget = &link->log_budgets[i];
+        trp_log_budget_t *budget = &limits->subjects[i];
         if (budget->subject == subject) {
             return budget;
         }
@@ -132,20 +132,19 @@ static void event_spend(trp_log_budget_t *budget, uint64_t now, uint32_t interva
         (budget->full_ns > now ? budget->full_ns : now) + trp_clock_from_ms(interval_ms);
 }
 
-bool trp_events_may_log(trp_link_t *link, const char *event, const char *subject,
-                        uint64_t *ret_suppressed)
+bool trp_events_may_log(trp_log_limits_t *limits, uint64_t now, const char *event,
+                        const char *subject, uint64_t *ret_suppressed)
 {
     uint64_t hash =
         trp_hash_bytes(subject, strlen(subject), trp_hash_bytes(event, strlen(event), 0));
-    trp_log_budget_t *budget = event_find_budget(link, hash);
-    if (!event_has_budget(budget, link->now, EVENT_SUBJECT_BURST, EVENT_SUBJECT_INTERVAL_MS) ||
-        !event_has_budget(&link->log_budget, link->now, EVENT_TOTAL_BURST,
-                          EVENT_TOTAL_INTERVAL_MS)) {
+    trp_log_budget_t *budget = event_find_budget(limits, hash);
+    if (!event_has_budget(budget, now, EVENT_SUBJECT_BURST, EVENT_SUBJECT_INTERVAL_MS) ||
+        !event_has_budget(&limits->total, now, EVENT_TOTAL_BURST, EVENT_TOTAL_INTERVAL_MS)) {
         budget->suppressed++;
         return false;
     }
-    event_spend(budget, link->now, EVENT_SUBJECT_INTERVAL_MS);
-    event_spend(&link->log_budget, link->now, EVENT_TOTAL_INTERVAL_MS);
+    event_spend(budget, now, EVENT_SUBJECT_INTERVAL_MS);
+    event_spend(&limits->total, now, EVENT_TOTAL_INTERVAL_MS);
     *ret_suppressed = budget->suppressed;
     budget->suppressed = 0;
     return true;
@@ -190,8 +189,8 @@ static bool event_log(trp_link_t *link, const trp_link_event_t *event, troupe_lo
     /* A local resource shortage is one subject for all peers. */
     (void)trp_text_format(subject, sizeof(subject), "%s%s",
                           event->reason == TROUPE_ESYSTEM ? "" : event->address, event->text);
-    bool is_held =
-        level > TROUPE_LOG_DEBUG && !trp_events_may_log(link, name, subject, &suppressed);
+    bool is_held = level > TROUPE_LOG_DEBUG &&
+                   !trp_events_may_log(&link->log_limits, link->now, name, subject, &suppressed);
     if (suppressed > 0 && event->kind == TRP_LINK_EVENT_LOST) {
         level = TROUPE_LOG_WARN; /* The link keeps breaking. */
     }
@@ -230,18 +229,18 @@ static void event_emit(trp_link_t *link, const trp_link_event_t *event)
 }
 
 /* Unverified peers can connect at any rate, so their events are limited. */
-static bool event_is_flood(trp_link_t *link)
+static bool event_is_flood(trp_log_limits_t *limits, uint64_t now)
 {
-    if (link->now - link->refusals_since_ns >= TRP_NS_PER_S) {
-        link->refusals_since_ns = link->now;
-        link->refusals = 0;
+    if (now - limits->refusals_since_ns >= TRP_NS_PER_S) {
+        limits->refusals_since_ns = now;
+        limits->refusals = 0;
     }
-    return link->refusals++ >= EVENT_REFUSALS_A_SECOND;
+    return limits->refusals++ >= EVENT_REFUSALS_A_SECOND;
 }
 
 static void event_emit_refused(trp_link_t *link, const trp_link_event_t *event)
 {
-    if (!event_is_flood(link)) {
+    if (!event_is_flood(&link->log_limits, link->now)) {
         event_emit(link, event);
         return;
     }
@@ -291,7 +290,8 @@ void trp_events_member(trp_link_t *link, const char *address, uint64_t uid, uint
 {
     trp_link_event_t event = {.kind = TRP_LINK_EVENT_MEMBER, .uid = uid, .cluster = cluster};
     (void)trp_text_copy(event.address, sizeof(event.address), address);
-    if (atomic_load_explicit(&link->member, memory_order_relaxed) == 0 && !event_is_flood(link)) {
+    if (atomic_load_explicit(&link->member, memory_order_relaxed) == 0 &&
+        !event_is_flood(&link->log_limits, link->now)) {
         event_emit(link, &event);
     }
 }

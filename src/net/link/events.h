@@ -12,14 +12,15 @@
 
 /* Applies the per-subject and the overall rate limit. If the line may be logged, `ret_suppressed` receives the
  * number of similar lines that were suppressed before it. */
-bool trp_events_may_log(trp_link_t *link, const char *event, const char *subject,
-                        uint64_t *ret_suppressed);
+bool trp_events_may_log(trp_log_limits_t *limits, uint64_t now, const char *event,
+                        const char *subject, uint64_t *ret_suppressed);
 
 /* Logs a warning within these limits. The format must be a literal. */
 #define TRP_LINK_WARN(link, event, subject, format, ...)                                           \
     do {                                                                                           \
         uint64_t trp_link_held = 0;                                                                \
-        if (trp_events_may_log((link), (event), (subject), &trp_link_held)) {                      \
+        if (trp_events_may_log(&(link)->log_limits, (link)->now, (event), (subject),               \
+                               &trp_link_held)) {                                                  \
             TRP_LOG((link)->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, (event),                        \
                     format " suppressed=%llu", __VA_ARGS__, (unsigned long long)trp_link_held);    \
         }                                                                                          \

@@ -21,6 +21,7 @@
 #include "base/text.h"
 #include "base/thread.h"
 #include "base/tsan.h"
+#include "net/link/dial/dialler.h"
 #include "net/link/direct/direct.h"
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
@@ -28,7 +29,6 @@
 #include "net/link/shm/shm.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
-#include "net/link/socket/outbound.h"
 #include "net/link/socket/router_socket.h"
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
@@ -129,14 +129,13 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_list_init(&link->conns);
     trp_list_init(&link->closed_conns);
     trp_list_init(&link->unread);
-    trp_outbound_init(link, seed ^ 3u);
-    trp_list_init(&link->dials);
-    trp_list_init(&link->inbounds_order);
+    trp_dialler_init(link, seed ^ 3u);
+    trp_list_init(&link->acceptor.inbounds_order);
     trp_list_init(&link->transmit);
-    trp_table_init(&link->inbounds, seed ^ 1u, TRP_LINK_INBOUND_MAX);
+    trp_table_init(&link->acceptor.inbounds, seed ^ 1u, TRP_LINK_INBOUND_MAX);
     trp_buf_init(&link->scratch, TRP_LINK_HELLO_SIZE_MAX);
     trp_work_queue_init(&link->work_queue, &link->own_waker);
-    trp_listener_init(&link->listener_fd);
+    trp_listener_init(&link->acceptor.listener);
     trp_task_retry_init(&link->task_retry, &link->channel_set);
     trp_router_init(link);
     trp_unverified_init(link);
@@ -164,8 +163,8 @@ static void link_free(trp_link_t *link)
     trp_link_peer_table_fini(&link->registry);
     trp_frame_pool_fini(&link->frames);
     trp_frame_pool_fini(&link->small_frames);
-    trp_table_fini(&link->inbounds);
-    trp_link_names_fini(&link->names);
+    trp_table_fini(&link->acceptor.inbounds);
+    trp_link_names_fini(&link->dialler.names);
     trp_buf_fini(&link->scratch);
     trp_thread_lock_fini(&link->thread_lock);
     trp_objects_fini(&link->objects);
@@ -303,12 +302,12 @@ static void link_close(trp_link_t *link)
     trp_shm_close(link);
     trp_router_close(link);
     trp_tsan_hide(false);
-    trp_connection_slots_fini(&link->connection_slots);
-    if (link->listener_fd.fd >= 0) {
+    trp_connection_slots_fini(&link->acceptor.slots);
+    if (link->acceptor.listener.fd >= 0) {
         /* A forked child would keep the port. ZeroMQ must have ended, because it aborts at such a socket. */
-        (void)shutdown(link->listener_fd.fd, SHUT_RDWR);
+        (void)shutdown(link->acceptor.listener.fd, SHUT_RDWR);
     }
-    trp_listener_close(&link->listener_fd);
+    trp_listener_close(&link->acceptor.listener);
     if (link->epoll_fd >= 0) {
         (void)close(link->epoll_fd);
         link->epoll_fd = -1;

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/tsan.h"
+#include "net/link/dial/dialler.h"
 #include "net/link/direct/direct.h"
 #include "net/link/link.h"
 #include "net/link/peer/credit.h"

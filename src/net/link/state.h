@@ -21,11 +21,11 @@
 #include "base/unpack.h"
 #include "base/wheel.h"
 #include "net/link/deadline_hook.h"
+#include "net/link/dial/dial_queue.h"
 #include "net/link/internal_types.h"
 #include "net/link/peer/peer_table.h"
 #include "net/link/send/frame.h"
 #include "net/link/socket/connection_slots.h"
-#include "net/link/socket/dial_queue.h"
 #include "net/link/socket/listener.h"
 #include "net/link/socket/names.h"
 #include "net/link/task_retry.h"
@@ -73,6 +73,46 @@ typedef struct trp_log_budget {
     uint64_t full_ns; /* When the whole burst is available again. */
     uint64_t suppressed;
 } trp_log_budget_t;
+
+/* The rate limits on log lines and on events that a peer can cause (events.c). The link thread owns it. */
+typedef struct trp_log_limits {
+    trp_log_limit_t other; /* For the lines that have no subject. */
+    trp_log_budget_t subjects[TRP_LINK_LOG_SUBJECTS];
+    trp_log_budget_t total;     /* Shared by all subjects. */
+    uint64_t refusals_since_ns; /* Start of the second that `refusals` counts. */
+    uint32_t refusals;
+} trp_log_limits_t;
+
+/* The addresses that this node dials, their names, and the pace of attempts (dial/dialler.h). The link thread owns it. */
+typedef struct trp_dialler {
+    trp_link_names_t names;
+    trp_timer_t names_timer;
+    trp_list_t dials; /* The dials by address alone. A peer embeds its own. */
+    uint32_t dials_len;
+    bool had_session;                                /* A session has begun at some time. */
+    uint64_t busy_until_ns;                          /* Until then the host counts as overloaded. */
+    trp_dial_queue_t queue;                          /* Dials that wait for a slot in `attempts`. */
+    trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* NULL: a free slot. */
+    trp_timer_t pace_timer;
+} trp_dialler_t;
+
+/* The connections that other nodes make to this one, and the limits on those that are not verified yet. The link thread
+ * owns it. */
+typedef struct trp_acceptor {
+    /* The listening socket and its TCP connections (socket/router_socket.h). */
+    trp_listener_fd_t listener;
+    void *monitor; /* The ROUTER's. */
+    trp_watch_t monitor_watch;
+    trp_connection_slots_t slots;
+    trp_timer_t slots_timer, reserve_timer, intake_timer;
+    uint32_t intake_reads; /* Messages to read before unverified connections are checked again. */
+    /* The connections that have named their peer (socket/inbound.h). */
+    trp_table_t inbounds;      /* By routing id. */
+    trp_list_t inbounds_order; /* Oldest first. */
+    /* The peers whose dial-back is pending (peer/handshake.h). */
+    uint32_t unverified_max;
+    trp_timer_t unverified_timer;
+} trp_acceptor_t;
 
 struct trp_link {
     /* ---- fixed after create and start ---- */
@@ -132,10 +172,8 @@ struct trp_link {
     /* The ROUTER was read until it was empty, so its descriptor signals the next message. Every other call that moves
      * messages or connections of the ROUTER may swallow that signal, and must clear this. */
     bool is_router_drained;
-    void *listener; /* The ROUTER's monitor. */
     void *zap;
-    trp_listener_fd_t listener_fd;
-    trp_watch_t waker_watch, router_watch, listener_watch, zap_watch;
+    trp_watch_t waker_watch, router_watch, zap_watch;
     int epoll_fd;
     trp_direct_t *direct; /* NULL without direct lanes. */
     trp_shm_t *shm;       /* NULL without shared memory. */
@@ -150,36 +188,18 @@ struct trp_link {
     trp_list_t conns;
     trp_list_t closed_conns; /* Closed, to be freed at the end of the round. */
     trp_list_t unread; /* Connections whose control lane must be read before the thread sleeps. */
-    trp_link_names_t names;
-    trp_timer_t names_timer;
-    trp_list_t dials;
-    uint32_t dials_len;
-    uint64_t busy_until_ns;                          /* Until then the host counts as overloaded. */
-    trp_dial_queue_t dial_queue;                     /* Dials that wait for a slot in `attempts`. */
-    trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* NULL: a free slot. */
-    trp_timer_t pace_timer;
+    trp_dialler_t dialler;
+    trp_acceptor_t acceptor;
     uint64_t frames_size;  /* The sum of the peers' `queued_size`, */
     uint64_t charged_size; /* and the part of it that is charged to the ceiling. */
-    trp_table_t inbounds;
-    trp_list_t inbounds_order;
-    trp_list_t transmit; /* Peers with something to send. */
+    trp_list_t transmit;   /* Peers with something to send. */
     trp_received_t *received_free;
     uint32_t received_out; /* Frames that dispatchers hold. */
     uint64_t
         bulk_mark; /* Queued bytes of large bodies at which senders to a distant peer are parked. */
     uint64_t chunk_ns; /* When a chunk of any peer was last taken. */
     trp_bulk_budget_t budget;
-    trp_connection_slots_t connection_slots; /* Inbound TCP connections. */
-    trp_timer_t connection_slots_timer, reserve_timer, intake_timer;
-    uint32_t intake_reads; /* Messages to read before unverified connections are checked again. */
-    trp_log_limit_t log_limit; /* For debug lines. */
-    trp_log_budget_t log_budgets[TRP_LINK_LOG_SUBJECTS];
-    trp_log_budget_t log_budget; /* Shared by all subjects. */
-    bool had_session;            /* A session has begun at some time. */
-    uint64_t refusals_since_ns;  /* Start of the second that `refusals` counts. */
-    uint32_t refusals;
-    uint32_t unverified_max;
-    trp_timer_t unverified_timer;
+    trp_log_limits_t log_limits;
     trp_buf_t scratch; /* For writing handshakes. */
     /* For parsing handshakes. A WELCOME is sent only once, so parsing must work when memory is short. */
     trp_unpack_zone_t *zone;

@@ -10,8 +10,6 @@
 
 #include <troupe/meter.h>
 
-#include "node/monitor/prometheus.h"
-
 struct troupe_meter {
     _Atomic double value;
     _Atomic uint64_t buckets[TROUPE_METER_BOUNDS_MAX + 1]; /* Not cumulative. */
@@ -24,9 +22,5 @@ struct troupe_meter {
         char value[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
     } labels[TROUPE_METER_LABELS_MAX];
 };
-
-/* Writes the series. With `help`, it begins their family. */
-void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help,
-                          const troupe_meter_t *meter);
 
 #endif

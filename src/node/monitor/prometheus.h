@@ -13,6 +13,8 @@
 
 #include <stdbool.h>
 
+#include <troupe/meter.h>
+
 #include "node/monitor/counters.h"
 
 /* For each table. The last row is "other", and has the rest. */
@@ -39,6 +41,10 @@ void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const cha
 /* `labels` are names and values in turn, ended by an empty name. */
 void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels,
                              uint64_t value);
+
+/* Writes a meter's series. With `help`, it begins their family. */
+void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help,
+                          const troupe_meter_t *meter);
 
 /* Adds a record to the row of that table in which `label` has the value `key`. Both are "" for no label. */
 void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label,

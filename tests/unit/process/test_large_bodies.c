@@ -472,7 +472,7 @@ static size_t inbound_len(const party_t *reader)
 {
     trp_link_t *link = trp_node_of(reader->node)->link;
     trp_thread_lock_begin(&link->thread_lock);
-    const size_t len = trp_table_len(&link->inbounds);
+    const size_t len = trp_table_len(&link->acceptor.inbounds);
     trp_thread_lock_end(&link->thread_lock);
     trp_waker_wake(link->work_queue.waker);
     return len;

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "net/link/dial/dialler.h"
 #include "net/link/events.h"
 #include "net/link/peer/session.h"
 #include "net/link/socket/curve.h"
@@ -180,7 +181,7 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
 
 void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, const char *why)
 {
-    trp_inbound_t *in = trp_inbound_find_nonce(link, conn->partner);
+    trp_inbound_t *in = trp_inbound_find_nonce(&link->acceptor, conn->partner);
     if (in == NULL || in->session != 0) {
         return;
     }
@@ -327,7 +328,7 @@ static void handshake_match(trp_link_t *link, trp_inbound_t *in)
 
 void trp_handshake_match_again(trp_link_t *link, uint64_t nonce)
 {
-    trp_inbound_t *in = trp_inbound_find_nonce(link, nonce);
+    trp_inbound_t *in = trp_inbound_find_nonce(&link->acceptor, nonce);
     if (in != NULL && in->session == 0 && !link->is_ending &&
         trp_peer_state(in->peer) != TRP_LINK_DEAD) {
         handshake_match(link, in);
@@ -340,7 +341,7 @@ static void handshake_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_
                             const trp_hello_pair_t *theirs)
 {
     trp_inbound_t *old_partner =
-        conn->partner != in->nonce ? trp_inbound_find_nonce(link, conn->partner) : NULL;
+        conn->partner != in->nonce ? trp_inbound_find_nonce(&link->acceptor, conn->partner) : NULL;
     if (conn->peer == NULL) {
         conn->peer = trp_peer_ref(in->peer);
     }
@@ -367,7 +368,7 @@ static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn,
 {
     if (conn->is_session || (conn->peer != NULL && conn->peer != in->peer) ||
         conn->nonce == in->nonce ||
-        trp_inbound_is_taken(link, conn->nonce ^ in->nonce, in->nonce)) {
+        trp_inbound_is_taken(&link->acceptor, conn->nonce ^ in->nonce, in->nonce)) {
         return false; /* The session id (both nonces XORed) must be nonzero and unique. */
     }
     /* Any holder of an allowed key can claim a uid. A new key counts only if it answers at the peer's address. */
@@ -440,9 +441,9 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
 void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_view_t body)
 {
     trp_hello_t hello;
-    if (trp_inbound_find(link, sender->routing_id) != NULL ||
+    if (trp_inbound_find(&link->acceptor, sender->routing_id) != NULL ||
         trp_hello_get(link->zone, body, &hello) != TROUPE_OK || hello.pair.nonce == 0 ||
-        trp_inbound_find_nonce(link, hello.pair.nonce) != NULL) {
+        trp_inbound_find_nonce(&link->acceptor, hello.pair.nonce) != NULL) {
         return;
     }
     if (link->is_ending) {
@@ -465,7 +466,7 @@ void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_vi
 
 void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender)
 {
-    if (trp_inbound_find(link, sender->routing_id) == NULL) {
+    if (trp_inbound_find(&link->acceptor, sender->routing_id) == NULL) {
         handshake_refuse(link, sender->routing_id, TROUPE_EVERSION,
                          "your frames have another layout than this node's");
     }
@@ -492,7 +493,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
     if (link->is_ending || trp_hello_get_pair(link->zone, body, &pair) != TROUPE_OK) {
         return;
     }
-    trp_inbound_t *control = trp_inbound_find_nonce(link, pair.nonce);
+    trp_inbound_t *control = trp_inbound_find_nonce(&link->acceptor, pair.nonce);
     trp_outbound_t *conn = trp_outbound_find(link, pair.echo);
     if (control == NULL && conn == NULL && lane != TRP_LANE_CONTROL) {
         /* A load balancer has routed another node's lane here. */
@@ -506,7 +507,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
                   : !handshake_may_pair(link, conn, control)) {
         return;
     }
-    trp_inbound_t *in = trp_inbound_find(link, sender->routing_id);
+    trp_inbound_t *in = trp_inbound_find(&link->acceptor, sender->routing_id);
     if (lane == TRP_LANE_CONTROL ? in != control : in != NULL) {
         return;
     }
@@ -622,7 +623,7 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
 /* Refuses the peer's pending handshakes, so that it retries soon. */
 static void unverified_dismiss(trp_link_t *link, const trp_peer_t *peer)
 {
-    TRP_LIST_FOREACH (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH (at, &link->acceptor.inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->peer == peer) {
             trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size),
@@ -636,7 +637,7 @@ static void unverified_forget(trp_link_t *link, uint64_t until_ns)
 {
     trp_peer_t *peer = NULL;
     while ((peer = trp_link_peer_table_unverified(&link->registry, until_ns,
-                                                  link->unverified_max)) != NULL) {
+                                                  link->acceptor.unverified_max)) != NULL) {
         unverified_dismiss(link, peer);
         (void)trp_session_drop_peer(link, peer);
         trp_peer_unref(&peer);
@@ -650,16 +651,18 @@ static void unverified_on_timer(trp_link_t *link, void *owner)
     unverified_forget(link, link->now > timeout_ns ? link->now - timeout_ns : 0);
     trp_peer_t *next = trp_link_peer_table_unverified(&link->registry, UINT64_MAX, 0);
     if (next != NULL) {
-        trp_timer_set(link, &link->unverified_timer, next->hello_ns + timeout_ns - link->now);
+        trp_timer_set(link, &link->acceptor.unverified_timer,
+                      next->hello_ns + timeout_ns - link->now);
     }
     trp_peer_unref(&next);
 }
 
 void trp_unverified_init(trp_link_t *link)
 {
-    uint32_t share = link->connection_slots.len_max / UNVERIFIED_SHARE;
-    link->unverified_max = share < TRP_LINK_UNVERIFIED_MIN ? TRP_LINK_UNVERIFIED_MIN : share;
-    trp_timer_init(&link->unverified_timer, unverified_on_timer, NULL);
+    uint32_t share = link->acceptor.slots.len_max / UNVERIFIED_SHARE;
+    link->acceptor.unverified_max =
+        share < TRP_LINK_UNVERIFIED_MIN ? TRP_LINK_UNVERIFIED_MIN : share;
+    trp_timer_init(&link->acceptor.unverified_timer, unverified_on_timer, NULL);
 }
 
 /* Finds or adds the sender of a HELLO, evicting the oldest unverified peer if necessary. ESTOPPED; EFULL: too many
@@ -671,8 +674,8 @@ static troupe_err_t unverified_on_hello(trp_link_t *link, uint64_t uid, trp_peer
     if (err == TROUPE_OK) {
         unverified_forget(link, 0);
     }
-    if (err == TROUPE_OK && !trp_timer_is_set(&link->unverified_timer)) {
-        trp_timer_set(link, &link->unverified_timer, link->unverified_peer_ns);
+    if (err == TROUPE_OK && !trp_timer_is_set(&link->acceptor.unverified_timer)) {
+        trp_timer_set(link, &link->acceptor.unverified_timer, link->unverified_peer_ns);
     }
     return err;
 }

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "net/link/dial/dialler.h"
 #include "net/link/direct/direct.h"
 #include "net/link/events.h"
 #include "net/link/peer/credit.h"
@@ -136,7 +137,7 @@ static void session_install(trp_link_t *link, trp_peer_t *peer, const trp_sessio
     peer->generation = session->generation;
     trp_outbound_t *conn = session->conn;
     conn->is_session = true;
-    link->had_session = true;
+    link->dialler.had_session = true;
     trp_timer_cancel(link, &conn->deadline);
     if (conn->dial != NULL) {
         trp_dial_settle(link, conn->dial, peer);
@@ -199,7 +200,7 @@ static void session_replace(trp_link_t *link, const trp_peer_t *peer)
 /* Notifies the peer, which may not have noticed the failure. */
 static void session_dismiss(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason)
 {
-    const trp_inbound_t *in = trp_inbound_find_nonce(link, peer->session.peer_nonce);
+    const trp_inbound_t *in = trp_inbound_find_nonce(&link->acceptor, peer->session.peer_nonce);
     if (in != NULL) {
         trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size), reason);
     }

@@ -391,8 +391,8 @@ void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id,
     if (trp_task_retry_post(&link->task_retry, mask, &task) == TROUPE_OK) {
         return;
     }
-    TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_ERROR,
-                    "link.bulk.lost", "bulk=%llu", (unsigned long long)bulk_id);
+    TRP_LOG_LIMITED(link->log, &link->log_limits.other, link->now, TROUPE_LOG_LINK,
+                    TROUPE_LOG_ERROR, "link.bulk.lost", "bulk=%llu", (unsigned long long)bulk_id);
     for (uint32_t i = 0; i < len; i++) {
         trp_deliver_bulk_t lost = bulk;
         deliver_bulk_fini(&lost);

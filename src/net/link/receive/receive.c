@@ -360,7 +360,7 @@ static void receive_bound(trp_link_t *link, trp_inbound_t *in, receive_parts_t *
 /* Counts an unknown or malformed frame. */
 static void receive_skip(trp_link_t *link, trp_view_t routing_id)
 {
-    const trp_inbound_t *in = trp_inbound_find(link, routing_id);
+    const trp_inbound_t *in = trp_inbound_find(&link->acceptor, routing_id);
     if (in != NULL) {
         trp_counter_add(&in->peer->stats.unknown_frames, 1);
     }
@@ -395,7 +395,7 @@ static void receive_message(trp_link_t *link, receive_parts_t *parts)
         }
         return;
     }
-    trp_inbound_t *in = trp_inbound_find(link, sender.routing_id);
+    trp_inbound_t *in = trp_inbound_find(&link->acceptor, sender.routing_id);
     if (in != NULL) {
         receive_bound(link, in, parts, &header);
     } else if (header.kind == TRP_FRAME_PING) {
@@ -460,7 +460,8 @@ static size_t receive_router(trp_link_t *link, size_t budget)
         (void)zmq_msg_init(&parts.bytes);
         bool is_there = receive_parts(link, &parts);
         link->is_router_drained = !is_there;
-        link->intake_reads = is_there && link->intake_reads > 0 ? link->intake_reads - 1 : 0;
+        link->acceptor.intake_reads =
+            is_there && link->acceptor.intake_reads > 0 ? link->acceptor.intake_reads - 1 : 0;
         if (is_there) {
             taken += receive_cost(&parts);
             receive_message(link, &parts);

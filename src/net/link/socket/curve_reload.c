@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <string.h>
 
+#include "net/link/dial/dialler.h"
 #include "net/link/peer/session.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
@@ -32,10 +33,10 @@ static bool reload_is_revoked(const trp_link_t *link, const trp_outbound_t *conn
 /* Closes the connections that were made with a key which is no longer in force. */
 static void reload_close(trp_link_t *link, bool has_new_key)
 {
-    TRP_LIST_FOREACH (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH (at, &link->acceptor.inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session != 0 && !trp_curve_is_allowed(link, in->user_id)) {
-            trp_listener_refuse(&link->listener_fd, in->fd);
+            trp_listener_refuse(&link->acceptor.listener, in->fd);
         }
     }
     TRP_LIST_FOREACH_SAFE (at, &link->conns) {
@@ -66,7 +67,7 @@ troupe_err_t trp_curve_reload(trp_link_t *link, trp_key_set_t **keys_p)
     trp_key_set_t *old = link->keys;
     const bool has_new_key = strcmp(old->secret_key.text, (*keys_p)->secret_key.text) != 0;
     /* The only step that can fail comes first. */
-    const int fd = has_new_key ? fcntl(link->listener_fd.fd, F_DUPFD_CLOEXEC, 0) : -1;
+    const int fd = has_new_key ? fcntl(link->acceptor.listener.fd, F_DUPFD_CLOEXEC, 0) : -1;
     if (has_new_key && fd < 0) {
         return TROUPE_ESYSTEM;
     }

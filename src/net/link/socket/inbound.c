@@ -13,15 +13,16 @@
 #include "base/text.h"
 #include "net/link/socket/router_socket.h"
 
-trp_inbound_t *trp_inbound_find(trp_link_t *link, trp_view_t routing_id)
+trp_inbound_t *trp_inbound_find(trp_acceptor_t *acceptor, trp_view_t routing_id)
 {
-    trp_table_entry_t *entry = trp_table_find(&link->inbounds, routing_id.data, routing_id.size);
+    trp_table_entry_t *entry =
+        trp_table_find(&acceptor->inbounds, routing_id.data, routing_id.size);
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_inbound_t, entry) : NULL;
 }
 
-static trp_inbound_t *inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
+static trp_inbound_t *inbound_find_lane(trp_acceptor_t *acceptor, uint64_t nonce, uint8_t lane)
 {
-    TRP_LIST_FOREACH (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH (at, &acceptor->inbounds_order) {
         trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->nonce == nonce && in->lane == lane) {
             return in;
@@ -30,14 +31,14 @@ static trp_inbound_t *inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_
     return NULL;
 }
 
-trp_inbound_t *trp_inbound_find_nonce(trp_link_t *link, uint64_t nonce)
+trp_inbound_t *trp_inbound_find_nonce(trp_acceptor_t *acceptor, uint64_t nonce)
 {
-    return inbound_find_lane(link, nonce, TRP_LANE_CONTROL);
+    return inbound_find_lane(acceptor, nonce, TRP_LANE_CONTROL);
 }
 
-bool trp_inbound_is_taken(trp_link_t *link, uint64_t session_id, uint64_t nonce)
+bool trp_inbound_is_taken(trp_acceptor_t *acceptor, uint64_t session_id, uint64_t nonce)
 {
-    TRP_LIST_FOREACH (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH (at, &acceptor->inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session == session_id && in->nonce != nonce) {
             return true;
@@ -60,7 +61,7 @@ void trp_inbound_join(trp_link_t *link, trp_inbound_t *in, uint64_t session_id)
 static void inbound_drop(trp_link_t *link, trp_inbound_t *in)
 {
     trp_router_release(link, in);
-    trp_table_remove(&link->inbounds, &in->entry);
+    trp_table_remove(&link->acceptor.inbounds, &in->entry);
     trp_list_remove(&in->link);
     trp_peer_unref(&in->peer);
     trp_free(in);
@@ -70,7 +71,7 @@ static void inbound_drop(trp_link_t *link, trp_inbound_t *in)
 static void inbounds_sweep(trp_link_t *link)
 {
     uint64_t old = trp_clock_from_ms(2 * (uint64_t)TRP_LINK_HANDSHAKE_MS);
-    TRP_LIST_FOREACH_SAFE (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH_SAFE (at, &link->acceptor.inbounds_order) {
         trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (link->now - in->since_ns < old) {
             return;
@@ -103,20 +104,20 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
     in->nonce = nonce;
     in->since_ns = link->now;
     troupe_err_t err =
-        trp_table_add(&link->inbounds, &in->entry, in->routing_id, in->routing_id_size);
+        trp_table_add(&link->acceptor.inbounds, &in->entry, in->routing_id, in->routing_id_size);
     if (err != TROUPE_OK) {
         trp_free(in);
         return err;
     }
     in->peer = trp_peer_ref(peer);
-    trp_list_push_back(&link->inbounds_order, &in->link);
+    trp_list_push_back(&link->acceptor.inbounds_order, &in->link);
     *ret_in = in;
     return TROUPE_OK;
 }
 
 void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 {
-    trp_inbound_t *in = inbound_find_lane(link, nonce, lane);
+    trp_inbound_t *in = inbound_find_lane(&link->acceptor, nonce, lane);
     if (in != NULL) {
         inbound_drop(link, in);
     }
@@ -124,7 +125,7 @@ void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 
 void trp_inbound_drop_peer(trp_link_t *link, const trp_peer_t *peer)
 {
-    TRP_LIST_FOREACH_SAFE (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH_SAFE (at, &link->acceptor.inbounds_order) {
         trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (peer == NULL || in->peer == peer) {
             inbound_drop(link, in);
@@ -135,7 +136,7 @@ void trp_inbound_drop_peer(trp_link_t *link, const trp_peer_t *peer)
 void trp_inbound_drop_session(trp_link_t *link, uint64_t session_id)
 {
     TRP_ASSERT(session_id != 0);
-    TRP_LIST_FOREACH_SAFE (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH_SAFE (at, &link->acceptor.inbounds_order) {
         trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session == session_id) {
             inbound_drop(link, in);
@@ -145,7 +146,7 @@ void trp_inbound_drop_session(trp_link_t *link, uint64_t session_id)
 
 void trp_inbound_retire_session(trp_link_t *link, uint64_t session_id)
 {
-    TRP_LIST_FOREACH (at, &link->inbounds_order) {
+    TRP_LIST_FOREACH (at, &link->acceptor.inbounds_order) {
         trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session == session_id) {
             in->session = 0;

@@ -1,9 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Outbound connections: attempts, timeouts and retries.
- *
- *     dial --attempt--> conn --session--> peer (dials for itself when the session is lost)
+/* Outbound connections: opening, timeouts, failure and closing. dial/dialler.h decides when to open one.
  *
  * Thread rule: the link thread. */
 
@@ -11,10 +9,6 @@
 #define TROUPE_LINK_SOCKET_OUTBOUND_H
 
 #include "net/link/state.h"
-
-/* ---- connections ----------------------------------------------------------------------------- */
-
-void trp_outbound_init(trp_link_t *link, uint64_t seed);
 
 /* Arguments of trp_outbound_open, which connects and sends HELLO. A dial-back has no `dial`, but has `peer` (a
  * reference is taken) and the peer's nonce in `echo`. */
@@ -41,6 +35,8 @@ void trp_outbound_free_closed(trp_link_t *link);
  * be static. */
 void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reason,
                        const char *text);
+/* Fails an attempt that has had no answer. */
+void trp_outbound_time_out(trp_link_t *link, trp_outbound_t *conn);
 
 /* The open connection with that nonce, or the first to that address that could become the peer's partner. */
 trp_outbound_t *trp_outbound_find(trp_link_t *link, uint64_t nonce);
@@ -68,32 +64,5 @@ void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket);
 bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket);
 /* The same for all control lanes on which something was sent since they were last read. */
 bool trp_outbound_read_sent(trp_link_t *link);
-
-/* ---- dialling -------------------------------------------------------------------------------- */
-
-void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint64_t expect);
-
-/* Start an attempt now, or after the back-off. Both do nothing during an attempt. */
-void trp_dial_start(trp_link_t *link, trp_dial_t *dial);
-void trp_dial_later(trp_link_t *link, trp_dial_t *dial);
-/* Records a failed or refused attempt. A lasting failure is logged once. */
-void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason,
-                           trp_view_t text);
-/* Gives up the attempt in progress, and makes no more. */
-void trp_dial_stop(trp_link_t *link, trp_dial_t *dial);
-/* Like trp_dial_stop, but a lost peer is kept for as long as if it were still dialled. */
-void trp_dial_hang_up(trp_link_t *link, trp_dial_t *dial);
-
-/* Records that the address led to a session with `peer`. The dial is idle until that peer is gone. */
-void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer);
-
-/* Redials the addresses that led to a removed peer. */
-void trp_dials_release(trp_link_t *link, trp_peer_t *peer);
-
-/* Commands. */
-void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid, const trp_link_key_t *key);
-void trp_dials_remove(trp_link_t *link, const char *address);
-void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck);
-void trp_dials_close(trp_link_t *link);
 
 #endif

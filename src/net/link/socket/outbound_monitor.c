@@ -4,6 +4,7 @@
 /* Reads the events of ZeroMQ's socket monitor, which tell why an outbound connection has failed. */
 
 #include "base/clock.h"
+#include "net/link/dial/dialler.h"
 #include "net/link/receive/receive.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/outbound.h"

@@ -76,12 +76,12 @@ static bool router_listen(trp_link_t *link, int fd)
 troupe_err_t trp_router_bind(trp_link_t *link)
 {
     int fd = -1;
-    troupe_err_t err = trp_listener_open(&link->listener_fd, link->listen, &fd, link->bound);
+    troupe_err_t err = trp_listener_open(&link->acceptor.listener, link->listen, &fd, link->bound);
     if (err != TROUPE_OK) {
         return err;
     }
     if (!router_listen(link, fd)) {
-        trp_listener_close(&link->listener_fd);
+        trp_listener_close(&link->acceptor.listener);
         return TROUPE_EINVAL;
     }
     const char *port = strrchr(link->bound, ':') + 1;
@@ -103,8 +103,8 @@ troupe_err_t trp_router_rebind(trp_link_t *link, int fd)
     }
     /* ZeroMQ closes the old listener's connections without events. */
     trp_router_take_events(link);
-    trp_connection_slots_fini(&link->connection_slots);
-    trp_connection_slots_init(&link->connection_slots, link->connection_slots.len_max);
+    trp_connection_slots_fini(&link->acceptor.slots);
+    trp_connection_slots_init(&link->acceptor.slots, link->acceptor.slots.len_max);
     return router_listen(link, fd) ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
@@ -126,9 +126,9 @@ static uint32_t router_connections_max(uint32_t wanted)
  * shut down. */
 static void router_end_first(trp_link_t *link)
 {
-    int fd = trp_connection_slots_end_first(&link->connection_slots);
+    int fd = trp_connection_slots_end_first(&link->acceptor.slots);
     if (fd >= 0) {
-        trp_listener_refuse(&link->listener_fd, fd);
+        trp_listener_refuse(&link->acceptor.listener, fd);
     }
 }
 
@@ -137,20 +137,20 @@ static void router_on_timer(trp_link_t *link, void *owner)
     const uint64_t timeout_ns = link->unverified_peer_ns;
     (void)owner;
     trp_router_take_events(link); /* A descriptor may have been reused. */
-    uint64_t end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), timeout_ns);
+    uint64_t end = trp_clock_add(trp_connection_slots_first(&link->acceptor.slots), timeout_ns);
     while (end <= link->now) {
         router_end_first(link);
-        end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), timeout_ns);
+        end = trp_clock_add(trp_connection_slots_first(&link->acceptor.slots), timeout_ns);
     }
     if (end != TRP_CLOCK_NEVER) {
-        trp_timer_set(link, &link->connection_slots_timer, end - link->now);
+        trp_timer_set(link, &link->acceptor.slots_timer, end - link->now);
     }
 }
 
 static void router_watch_connection_slots(trp_link_t *link)
 {
-    if (!trp_timer_is_set(&link->connection_slots_timer)) {
-        trp_timer_set(link, &link->connection_slots_timer, link->unverified_peer_ns);
+    if (!trp_timer_is_set(&link->acceptor.slots_timer)) {
+        trp_timer_set(link, &link->acceptor.slots_timer, link->unverified_peer_ns);
     }
 }
 
@@ -158,9 +158,10 @@ static void router_watch_connection_slots(trp_link_t *link)
  * retries on a timer. */
 static bool router_reopen_reserve(trp_link_t *link)
 {
-    bool has_reserve = trp_listener_reopen_reserve(&link->listener_fd);
-    if (!has_reserve && !trp_timer_is_set(&link->reserve_timer)) {
-        trp_timer_set(link, &link->reserve_timer, trp_clock_from_ms(ROUTER_REOPEN_RESERVE_MS));
+    bool has_reserve = trp_listener_reopen_reserve(&link->acceptor.listener);
+    if (!has_reserve && !trp_timer_is_set(&link->acceptor.reserve_timer)) {
+        trp_timer_set(link, &link->acceptor.reserve_timer,
+                      trp_clock_from_ms(ROUTER_REOPEN_RESERVE_MS));
     }
     return has_reserve;
 }
@@ -179,35 +180,37 @@ static void router_on_intake_timer(trp_link_t *link, void *owner)
 {
     (void)owner;
     const uint64_t interval = trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS);
-    if (link->intake_reads > 0) {
-        trp_timer_set(link, &link->intake_timer, interval);
+    if (link->acceptor.intake_reads > 0) {
+        trp_timer_set(link, &link->acceptor.intake_timer, interval);
         return;
     }
     trp_router_take_events(link); /* A descriptor may have been reused. */
-    uint32_t len = trp_connection_slots_check(&link->connection_slots, &link->listener_fd);
+    uint32_t len = trp_connection_slots_check(&link->acceptor.slots, &link->acceptor.listener);
     if (len > 0) {
         trp_zmq_refresh(link->router);
         link->is_router_drained = false;
-        link->intake_reads = 2 * link->connection_slots.len;
-        trp_timer_set_aligned(link, &link->intake_timer, interval * (1 + len / ROUTER_CHECKS_MAX));
+        link->acceptor.intake_reads = 2 * link->acceptor.slots.len;
+        trp_timer_set_aligned(link, &link->acceptor.intake_timer,
+                              interval * (1 + len / ROUTER_CHECKS_MAX));
     }
 }
 
 static void router_accepted(trp_link_t *link, int fd)
 {
-    if (trp_connection_slots_add(&link->connection_slots, fd, link->now) != TROUPE_OK) {
-        trp_listener_refuse(&link->listener_fd, fd);
+    if (trp_connection_slots_add(&link->acceptor.slots, fd, link->now) != TROUPE_OK) {
+        trp_listener_refuse(&link->acceptor.listener, fd);
         return;
     }
     router_watch_connection_slots(link);
-    if (!trp_timer_is_set(&link->intake_timer)) {
-        trp_timer_set(link, &link->intake_timer, trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
+    if (!trp_timer_is_set(&link->acceptor.intake_timer)) {
+        trp_timer_set(link, &link->acceptor.intake_timer,
+                      trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
     }
-    if (trp_connection_slots_is_full(&link->connection_slots)) {
+    if (trp_connection_slots_is_full(&link->acceptor.slots)) {
         router_end_first(link); /* The new connection, if all others have sessions. */
         TRP_LINK_WARN(
-            link, "link.full", "", "connections=%u max=%u text=%s", link->connection_slots.len,
-            link->connection_slots.len_max,
+            link, "link.full", "", "connections=%u max=%u text=%s", link->acceptor.slots.len,
+            link->acceptor.slots.len_max,
             "the limit is link.connections_max, and at most half of the file descriptors");
     }
     if (!router_reopen_reserve(link)) {
@@ -242,13 +245,13 @@ static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
         }
         TRP_LINK_WARN(link, "link.accept.failed", "", "text=%s", TRP_SYSTEM_NO_DESCRIPTORS);
         /* Evict connections without a session until the backlog is empty. */
-        if (!trp_listener_reject_pending(&link->listener_fd)) {
+        if (!trp_listener_reject_pending(&link->acceptor.listener)) {
             router_end_first(link);
         }
         (void)router_reopen_reserve(link);
         break;
     case ZMQ_EVENT_DISCONNECTED:
-        trp_connection_slots_remove(&link->connection_slots, (int)event->value);
+        trp_connection_slots_remove(&link->acceptor.slots, (int)event->value);
         break;
     case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
     case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
@@ -263,7 +266,7 @@ static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
 void trp_router_take_events(trp_link_t *link)
 {
     trp_monitor_event_t event;
-    while (trp_monitor_next(link->listener, &event)) {
+    while (trp_monitor_next(link->acceptor.monitor, &event)) {
         router_on_event(link, &event);
     }
 }
@@ -271,20 +274,20 @@ void trp_router_take_events(trp_link_t *link)
 void trp_router_hold(trp_link_t *link, const trp_inbound_t *in)
 {
     trp_router_take_events(link); /* The ACCEPTED event may still be pending. */
-    trp_connection_slots_hold(&link->connection_slots, in->fd, in);
+    trp_connection_slots_hold(&link->acceptor.slots, in->fd, in);
 }
 
 void trp_router_release(trp_link_t *link, const trp_inbound_t *in)
 {
-    trp_connection_slots_release(&link->connection_slots, in->fd, in, link->now);
+    trp_connection_slots_release(&link->acceptor.slots, in->fd, in, link->now);
     router_watch_connection_slots(link);
 }
 
 void trp_router_init(trp_link_t *link)
 {
-    trp_connection_slots_init(&link->connection_slots,
+    trp_connection_slots_init(&link->acceptor.slots,
                               router_connections_max(link->options.connections_max));
-    trp_timer_init(&link->connection_slots_timer, router_on_timer, NULL);
-    trp_timer_init(&link->intake_timer, router_on_intake_timer, NULL);
-    trp_timer_init(&link->reserve_timer, router_on_reserve_timer, NULL);
+    trp_timer_init(&link->acceptor.slots_timer, router_on_timer, NULL);
+    trp_timer_init(&link->acceptor.intake_timer, router_on_intake_timer, NULL);
+    trp_timer_init(&link->acceptor.reserve_timer, router_on_reserve_timer, NULL);
 }

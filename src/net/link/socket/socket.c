@@ -424,11 +424,11 @@ troupe_err_t trp_router_open(trp_link_t *link)
     if (err != TROUPE_OK) {
         return err;
     }
-    link->listener = socket_monitor(link, link->router, router_events);
+    link->acceptor.monitor = socket_monitor(link, link->router, router_events);
     link->router_watch = (trp_watch_t){TRP_WATCH_ROUTER, NULL};
-    link->listener_watch = (trp_watch_t){TRP_WATCH_LISTENER, NULL};
-    if (link->listener == NULL ||
-        trp_watch_add(link, link->listener, &link->listener_watch) != TROUPE_OK) {
+    link->acceptor.monitor_watch = (trp_watch_t){TRP_WATCH_LISTENER, NULL};
+    if (link->acceptor.monitor == NULL ||
+        trp_watch_add(link, link->acceptor.monitor, &link->acceptor.monitor_watch) != TROUPE_OK) {
         return TROUPE_ESYSTEM;
     }
     return trp_watch_add(link, link->router, &link->router_watch);
@@ -436,9 +436,9 @@ troupe_err_t trp_router_open(trp_link_t *link)
 
 void trp_router_close(trp_link_t *link)
 {
-    if (link->listener != NULL) {
+    if (link->acceptor.monitor != NULL) {
         (void)zmq_socket_monitor(link->router, NULL, 0);
-        (void)zmq_close(link->listener);
+        (void)zmq_close(link->acceptor.monitor);
     }
     if (link->router != NULL) {
         (void)zmq_close(link->router);
@@ -450,7 +450,7 @@ void trp_router_close(trp_link_t *link)
         while (zmq_ctx_term(link->context) != 0 && errno == EINTR) {
         }
     }
-    link->listener = NULL;
+    link->acceptor.monitor = NULL;
     link->router = NULL;
     link->zap = NULL;
     link->context = NULL;

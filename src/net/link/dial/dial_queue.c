@@ -3,7 +3,7 @@
 
 /* The order in which peers are dialled. */
 
-#include "net/link/socket/dial_queue.h"
+#include "net/link/dial/dial_queue.h"
 
 #include "base/assert.h"
 

@@ -5,8 +5,8 @@
  *
  * Thread rule: the link thread. */
 
-#ifndef TROUPE_LINK_SOCKET_DIAL_QUEUE_H
-#define TROUPE_LINK_SOCKET_DIAL_QUEUE_H
+#ifndef TROUPE_LINK_DIAL_DIAL_QUEUE_H
+#define TROUPE_LINK_DIAL_DIAL_QUEUE_H
 
 #include "base/random.h"
 #include "net/link/peer/peer.h"

@@ -1,0 +1,425 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Decides when an address is dialled: retries, the pace of attempts, and the lookups of names. */
+
+#include "net/link/dial/dialler.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/link/events.h"
+#include "net/link/peer/session.h"
+#include "net/link/socket/curve.h"
+#include "net/link/socket/outbound.h"
+#include "net/link/socket/socket.h"
+
+#define DIAL_COLLECT_MS 100u /* Between checks of lookups for which no attempt waits. */
+#define DIAL_RENEW_MS 1000u  /* A redial ends a TCP connect at this age. */
+/* An attempt gives up its slot in `attempts` after this long, so that a silent name server or address, or a distant
+ * peer, does not block others. */
+#define DIAL_PACE_LOOKUP_MS 20u
+#define DIAL_PACE_CONNECT_MS 250u
+#define DIAL_PACE_HANDSHAKE_MS 1000u
+#define DIAL_PACE_POLL_MS 20u
+/* CURVE handshakes are costly. If the link thread wakes this late, more concurrent handshakes would all time out.
+ * For a while there are then fewer slots, and attempts keep them longer. */
+#define DIAL_LATE_MS 10u
+#define DIAL_BUSY_MS 2000u
+#define DIAL_BUSY_ATTEMPTS 2u
+#define DIAL_BUSY_HOLD_FACTOR 8u
+#define DIAL_JITTER 0.5 /* The random share of a delay, so that nodes don't dial in step. */
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+static bool dialler_warn_of_name(void *context, const char *address, const char *problem)
+{
+    trp_link_t *link = context;
+    uint64_t suppressed = 0;
+    bool may_log =
+        trp_events_may_log(&link->log_limits, link->now, "node.name_unknown", address, &suppressed);
+    TRP_LOG(may_log ? link->log : NULL, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.name_unknown",
+            "address=%s reason=%s", address, problem);
+    return may_log;
+}
+
+void trp_dialler_watch_lookups(trp_link_t *link)
+{
+    if (link->dialler.names.busy_len > 0 && !trp_timer_is_set(&link->dialler.names_timer)) {
+        trp_timer_set(link, &link->dialler.names_timer, trp_clock_from_ms(DIAL_COLLECT_MS));
+    }
+}
+
+static void dialler_on_names_timer(trp_link_t *link, void *owner)
+{
+    (void)owner;
+    trp_link_names_collect(&link->dialler.names, link->now);
+    trp_dialler_watch_lookups(link);
+}
+
+/* ---- dialling -------------------------------------------------------------------------------- */
+
+/* The peer that embeds the dial, or NULL for an entry of the dialler's `dials`. */
+static trp_peer_t *dial_owner(trp_dial_t *dial)
+{
+    return dial->expect != 0 ? TRP_CONTAINER_OF(dial, trp_peer_t, dial) : NULL;
+}
+
+/* Drops a peer after `tries_max` retry periods, unless a higher module wants it. */
+static void dial_on_retry(trp_link_t *link, void *owner)
+{
+    trp_dial_t *dial = owner;
+    trp_peer_t *peer = dial_owner(dial);
+    bool is_exhausted = peer != NULL && dial->backoff.attempts > link->options.tries_max;
+    if (is_exhausted && (trp_session_drop_peer(link, peer) || dial->is_hung_up)) {
+        return;
+    }
+    trp_dial_start(link, dial);
+}
+
+void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint64_t expect)
+{
+    (void)link;
+    memset(dial, 0, sizeof(*dial));
+    trp_list_link_init(&dial->link);
+    (void)trp_text_copy(dial->address, sizeof(dial->address), address);
+    dial->expect = expect;
+    dial->is_wanted = true;
+    trp_backoff_init(&dial->backoff, trp_clock_from_ms(TRP_LINK_BACKOFF_MIN_MS),
+                     trp_clock_from_ms(TRP_LINK_BACKOFF_MAX_MS), DIAL_JITTER);
+    trp_timer_init(&dial->retry, dial_on_retry, dial);
+}
+
+void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, trp_view_t text)
+{
+    dial->failing_ns = dial->failing_ns != 0 ? dial->failing_ns : link->now;
+    /* An unknown name is logged where it is looked up. */
+    if (!dial->is_logged && reason != TROUPE_ENOENT &&
+        link->now - dial->failing_ns >= trp_clock_from_ms(TRP_LINK_UNREACHABLE_LOG_MS)) {
+        /* A node that has found its cluster also dials seeds that have left permanently. */
+        bool is_needed = dial->expect != 0 || !link->dialler.had_session;
+        dial->is_logged = trp_events_log_unreachable(link, dial->address, reason, text, is_needed);
+    }
+}
+
+void trp_dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text)
+{
+    if (dial->last_failure != text) {
+        dial->last_failure = text;
+        trp_events_failed(link, dial->address, reason, trp_view_from_string(text));
+    }
+    trp_dial_note_failure(link, dial, reason, trp_view_from_string(text));
+}
+
+/* Returns an available slot in `attempts`, or NULL. */
+static trp_outbound_t **dial_find_slot(trp_dialler_t *dialler, uint64_t now)
+{
+    static const uint32_t hold_ms[] = {[TRP_OUTBOUND_LOOKUP] = DIAL_PACE_LOOKUP_MS,
+                                       [TRP_OUTBOUND_CONNECT] = DIAL_PACE_CONNECT_MS,
+                                       [TRP_OUTBOUND_HANDSHAKE] = DIAL_PACE_HANDSHAKE_MS};
+    const bool is_busy = now < dialler->busy_until_ns;
+    const uint64_t factor = is_busy ? DIAL_BUSY_HOLD_FACTOR : 1;
+    const uint32_t len = is_busy ? DIAL_BUSY_ATTEMPTS : TRP_LINK_ATTEMPTS_MAX;
+    for (uint32_t i = 0; i < len; i++) {
+        const trp_outbound_t *conn = dialler->attempts[i];
+        if (conn == NULL || conn->is_session ||
+            now - conn->begun_ns >= factor * trp_clock_from_ms(hold_ms[conn->step])) {
+            return &dialler->attempts[i];
+        }
+    }
+    return NULL;
+}
+
+void trp_dialler_free_slot(trp_dialler_t *dialler, const trp_outbound_t *conn)
+{
+    for (uint32_t i = 0; i < TRP_LINK_ATTEMPTS_MAX; i++) {
+        if (dialler->attempts[i] == conn) {
+            dialler->attempts[i] = NULL;
+        }
+    }
+}
+
+static void dial_on_pace(trp_link_t *link, void *owner)
+{
+    trp_dialler_t *dialler = &link->dialler;
+    (void)owner;
+    if (link->has_curve &&
+        link->now > dialler->pace_timer.timer.deadline_ns + trp_clock_from_ms(DIAL_LATE_MS)) {
+        dialler->busy_until_ns = link->now + trp_clock_from_ms(DIAL_BUSY_MS);
+    }
+    while (trp_dial_queue_has_any(&dialler->queue) && dial_find_slot(dialler, link->now) != NULL) {
+        trp_dial_t *next = trp_dial_queue_next(&dialler->queue, &link->random);
+        trp_list_unlink(&next->link);
+        next->is_urgent = false;
+        if (trp_outbound_count_dial_backs(link, dial_owner(next)) > 0) {
+            trp_dial_later(link, next); /* A dial-back is already in progress. */
+        } else {
+            trp_dial_start(link, next);
+        }
+    }
+    if (trp_dial_queue_has_any(&dialler->queue)) {
+        trp_timer_set_aligned(link, &dialler->pace_timer, trp_clock_from_ms(DIAL_PACE_POLL_MS));
+    }
+}
+
+static void dial_wait(trp_link_t *link, trp_dial_t *dial)
+{
+    trp_dial_queue_add(&link->dialler.queue, dial);
+    if (!trp_timer_is_set(&link->dialler.pace_timer)) {
+        trp_timer_set(link, &link->dialler.pace_timer, trp_clock_from_ms(DIAL_PACE_POLL_MS));
+    }
+}
+
+void trp_dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
+{
+    if (!dial->is_wanted || dial->conn != NULL || dial->address[0] == '\0' || link->is_ending) {
+        return;
+    }
+    if (dial->is_hung_up) {
+        trp_dial_later(link, dial);
+        return;
+    }
+    trp_timer_cancel(link, &dial->retry);
+    trp_outbound_t **place = dial->expect != 0 ? dial_find_slot(&link->dialler, link->now) : NULL;
+    if (dial->expect != 0 && key == NULL && (place == NULL || trp_list_is_linked(&dial->link))) {
+        dial_wait(link, dial);
+        return;
+    }
+    trp_outbound_plan_t plan = {
+        .address = dial->address, .dial = dial, .expect = dial->expect, .server_key = key};
+    troupe_err_t err = trp_outbound_open(link, &plan, &dial->conn);
+    if (err == TROUPE_OK) {
+        if (place != NULL) {
+            *place = dial->conn;
+        }
+        return;
+    }
+    trp_dial_failed(link, dial, err, trp_socket_problem(err));
+    trp_dial_later(link, dial);
+}
+
+void trp_dial_start(trp_link_t *link, trp_dial_t *dial)
+{
+    trp_dial_start_with(link, dial, NULL);
+}
+
+void trp_dial_later(trp_link_t *link, trp_dial_t *dial)
+{
+    if (dial->is_wanted && dial->conn == NULL && !trp_timer_is_set(&dial->retry) &&
+        !link->is_ending) {
+        trp_timer_set(link, &dial->retry, trp_backoff_next(&dial->backoff, &link->random));
+    }
+}
+
+/* Gives up the current attempt. If the peer waits for it as a partner, it goes on as a dial-back. */
+static void dial_drop(trp_link_t *link, trp_dial_t *dial)
+{
+    trp_outbound_t *conn = dial->conn;
+    if (conn == NULL) {
+        return;
+    }
+    dial->conn = NULL;
+    conn->dial = NULL;
+    if (conn->partner == 0) {
+        trp_outbound_close(link, conn);
+    }
+}
+
+void trp_dial_stop(trp_link_t *link, trp_dial_t *dial)
+{
+    dial->is_wanted = false;
+    if (dial->expect != 0) {
+        trp_list_unlink(&dial->link);
+    }
+    trp_timer_cancel(link, &dial->retry);
+    dial_drop(link, dial);
+}
+
+void trp_dial_hang_up(trp_link_t *link, trp_dial_t *dial)
+{
+    const trp_peer_t *peer = dial_owner(dial);
+    if (peer == NULL) {
+        trp_dial_stop(link, dial);
+        return;
+    }
+    dial->is_hung_up = true;
+    dial_drop(link, dial);
+    if (!peer->session.is_up) {
+        trp_dial_later(link, dial);
+    }
+}
+
+void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
+{
+    trp_timer_cancel(link, &dial->retry);
+    trp_backoff_reset(&dial->backoff);
+    dial->last_failure = NULL;
+    dial->failing_ns = 0;
+    dial->is_logged = false;
+    (void)trp_text_copy(dial->key.text, sizeof(dial->key.text), peer->user_id);
+    if (dial == &peer->dial) {
+        trp_list_unlink(&dial->link);
+        return;
+    }
+    peer->dial.is_hung_up = false;
+    if (dial->peer != peer) {
+        trp_peer_unref(&dial->peer);
+        dial->peer = trp_peer_ref(peer);
+        trp_events_dialled(link, dial->address, peer->uid);
+    }
+}
+
+void trp_dials_release(trp_link_t *link, trp_peer_t *peer)
+{
+    TRP_LIST_FOREACH (at, &link->dialler.dials) {
+        trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
+        if (dial->peer == peer) {
+            trp_peer_unref(&dial->peer);
+            dial->expect = 0;
+            trp_dial_later(link, dial);
+        }
+    }
+}
+
+void trp_dialler_init(trp_link_t *link, uint64_t seed)
+{
+    trp_dialler_t *dialler = &link->dialler;
+    trp_link_names_init(&dialler->names, seed, dialler_warn_of_name, link);
+    trp_timer_init(&dialler->names_timer, dialler_on_names_timer, NULL);
+    trp_timer_init(&dialler->pace_timer, dial_on_pace, NULL);
+    trp_list_init(&dialler->dials);
+    trp_dial_queue_init(&dialler->queue);
+}
+
+/* ---- commands -------------------------------------------------------------------------------- */
+
+static trp_dial_t *dials_find(trp_dialler_t *dialler, const char *address)
+{
+    TRP_LIST_FOREACH (at, &dialler->dials) {
+        trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
+        if (strcmp(dial->address, address) == 0) {
+            return dial;
+        }
+    }
+    return NULL;
+}
+
+/* A peer with a known uid uses its embedded dial. */
+static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid,
+                           const trp_link_key_t *key)
+{
+    trp_peer_t *peer = NULL;
+    if (trp_link_peer_table_want(&link->registry, link, uid, &peer) != TROUPE_OK) {
+        return;
+    }
+    trp_session_prepare(link, peer);
+    if (!peer->session.is_up) {
+        trp_session_set_address(link, peer, trp_view_from_string(address));
+        if (link->has_curve && peer->dial.key.text[0] == '\0' &&
+            trp_curve_is_allowed(link, key->text)) {
+            peer->dial.key = *key;
+            trp_curve_learn(link, key->text, address);
+        }
+        peer->dial.is_hung_up = false;
+        peer->dial.is_urgent = trp_list_is_linked(&peer->dial.link);
+        trp_dial_start(link, &peer->dial);
+    }
+    trp_peer_unref(&peer);
+}
+
+void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid, const trp_link_key_t *key)
+{
+    if (uid != 0) {
+        dials_add_peer(link, address, uid, key);
+        return;
+    }
+    if (dials_find(&link->dialler, address) != NULL || strcmp(address, link->advertise) == 0) {
+        return;
+    }
+    trp_dial_t *dial =
+        link->dialler.dials_len < TRP_LINK_DIALS_MAX ? trp_alloc(sizeof(*dial)) : NULL;
+    if (dial == NULL) {
+        bool is_full = link->dialler.dials_len >= TRP_LINK_DIALS_MAX;
+        trp_events_failed(link, address, is_full ? TROUPE_EFULL : TROUPE_ENOMEM,
+                          trp_view_from_string("it is not dialled"));
+        return;
+    }
+    trp_dial_init(link, dial, address, 0);
+    trp_list_push_back(&link->dialler.dials, &dial->link);
+    link->dialler.dials_len++;
+    trp_dial_start(link, dial);
+}
+
+static void dial_free(trp_link_t *link, trp_dial_t *dial)
+{
+    trp_dial_stop(link, dial);
+    trp_peer_unref(&dial->peer);
+    trp_list_remove(&dial->link);
+    link->dialler.dials_len--;
+    trp_free(dial);
+}
+
+typedef struct dials_hangup {
+    trp_link_t *link;
+    const char *address;
+} dials_hangup_t;
+
+static void dials_hangup_peer(trp_peer_t *peer, void *context)
+{
+    const dials_hangup_t *hangup = context;
+    if (strcmp(peer->dial.address, hangup->address) == 0) {
+        trp_dial_hang_up(hangup->link, &peer->dial);
+    }
+}
+
+static void dials_hangup_peers(trp_link_t *link, const char *address)
+{
+    dials_hangup_t hangup = {link, address};
+    trp_link_peer_table_visit(&link->registry, dials_hangup_peer, &hangup);
+}
+
+void trp_dials_remove(trp_link_t *link, const char *address)
+{
+    trp_dial_t *dial = dials_find(&link->dialler, address);
+    if (dial != NULL) {
+        dial_free(link, dial);
+    }
+    dials_hangup_peers(link, address);
+}
+
+/* Keeps the reported failure and the next key. Also keeps a connected attempt, which with a distant peer can outlast
+ * the redial interval. */
+void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck)
+{
+    trp_dial_t *dial = dials_find(&link->dialler, address);
+    dials_hangup_peers(link, address);
+    if (dial == NULL) {
+        trp_dials_add(link, address, 0, NULL);
+        return;
+    }
+    if (dial->conn != NULL && dial->conn->step == TRP_OUTBOUND_CONNECT) {
+        const uint64_t end_ns = dial->conn->begun_ns + trp_clock_from_ms(DIAL_RENEW_MS);
+        if (link->now >= end_ns) {
+            trp_outbound_time_out(link, dial->conn);
+        } else {
+            trp_timer_set(link, &dial->conn->deadline, end_ns - link->now);
+        }
+    }
+    trp_peer_unref(&dial->peer);
+    trp_backoff_reset(&dial->backoff);
+    dial->is_wanted = true;
+    dial->is_recheck = is_recheck;
+    dial->expect = 0;
+    trp_dial_start(link, dial);
+}
+
+void trp_dials_close(trp_link_t *link)
+{
+    TRP_LIST_FOREACH_SAFE (at, &link->dialler.dials) {
+        dial_free(link, TRP_CONTAINER_OF(at, trp_dial_t, link));
+    }
+    TRP_ASSERT(link->dialler.dials_len == 0);
+}
