@@ -8,7 +8,7 @@ import re
 
 CORE = "src/actor/"
 INTERFACE = CORE + "api/"
-INTERFACE_HEADERS_MAX = 14
+INTERFACE_HEADERS_MAX = 16
 BALANCE = INTERFACE + "balance.h"
 BALANCE_READER = CORE + "stats.c"
 

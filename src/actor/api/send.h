@@ -86,32 +86,6 @@ troupe_err_t trp_object_from_bytes(trp_runtime_t *runtime, trp_body_t **body);
  * do this themselves. Call it only if trp_is_throttled. */
 void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender);
 
-/* ---- the relay ------------------------------------------------------------------------------- */
-
-/* A publish to many subscribers can wait, unexpanded, in the mailbox of its dispatcher's relay. That is an actor, so
- * flow control limits the topic, and a stop waits for it. The subscribers get TRP_CELL_RELAYED, and their later mail from
- * the same sender waits behind the publish. */
-
-/* Takes over a new message, and counts it. In its turn, the task runs with it as `d->message`. Without memory, frees
- * the message and returns false. */
-bool trp_relay_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arrival_t *arrival,
-                   const trp_task_t *task);
-/* In that task: runs it again after a moment. */
-void trp_relay_retry(trp_dispatcher_t *d);
-
-/* Whether messages wait in the relay, and the caller is not one of its tasks. */
-bool trp_relay_is_ahead(const trp_dispatcher_t *d);
-/* If the relay is ahead, runs the task behind its messages. Otherwise, or without memory, returns false. */
-bool trp_relay_post(trp_dispatcher_t *d, const trp_task_t *task);
-
-static inline void trp_relay_add_receiver(trp_dispatcher_t *d, uint64_t id)
-{
-    troupe_actor_t *cell = trp_cell_find(d, id);
-    if (cell != NULL) {
-        cell->flags |= TRP_CELL_RELAYED;
-    }
-}
-
 /* ---- short messages -------------------------------------------------------------------------- */
 
 /* Most messages fit one cache line. Making one calls no function, and so saves no register. */

@@ -6,6 +6,7 @@
 #include "actor/flow/state.h"
 
 #include "actor/api/budget.h"
+#include "actor/api/relay.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/lifecycle/spawn.h"

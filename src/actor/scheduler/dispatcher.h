@@ -152,4 +152,17 @@ static inline troupe_actor_t *trp_parking_cell(trp_dispatcher_t *d, uint32_t slo
     return entry != NULL ? entry->actor : NULL;
 }
 
+/* ---- steps of a round (loop.c), for a borrower (borrow.c) ------------------------------------ */
+
+/* Delivers the injector's next message. */
+void trp_round_take_injected(trp_dispatcher_t *d);
+/* The next message from the channel set `from`. NULL if there is none, or if it must wait. */
+trp_message_t *trp_round_peek_channel(trp_dispatcher_t *d, uint32_t from);
+/* Delivers the message that trp_round_peek_channel has returned. */
+void trp_round_take_channel(trp_dispatcher_t *d, uint32_t from);
+/* Publishes the pending messages to other dispatchers, and wakes their receivers. */
+void trp_round_publish(trp_dispatcher_t *d);
+/* Whether a round would find work. */
+bool trp_round_has_work(trp_dispatcher_t *d);
+
 #endif

@@ -15,6 +15,7 @@
 #include <stdint.h>
 
 #include "actor/api/balance.h"
+#include "actor/api/channel_set.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "base/space_wait.h"

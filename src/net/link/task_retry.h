@@ -17,6 +17,7 @@
 
 #include <troupe/error.h>
 
+#include "actor/api/channel_set.h"
 #include "actor/api/threads.h"
 #include "net/link/topic_hooks.h"
 

@@ -3,6 +3,7 @@
 
 #include "pubsub/subscribe/flush.h"
 
+#include "actor/api/relay.h"
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/subscribe/mediator.h"
 
