@@ -67,8 +67,11 @@ void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Whether the backlog has reached 1/divisor of the limit of flow control, or is at its bound. */
 bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor);
-/* Whether memory is getting short, and this actor is slow and holds more than its share. Lossy mail must then go. */
+
+/* Whether memory is getting short, and this actor is slow and holds more than its share. Mail that may be dropped must
+ * then go, before it makes the node's other senders wait. */
 bool trp_mailbox_is_over_share(troupe_actor_t *cell);
+
 /* Whether one more message would cause a drop. The stash counts too. */
 bool trp_mailbox_is_full(const troupe_actor_t *cell);
 
