@@ -344,7 +344,7 @@ static bool pubsub_hooks_deliver_once(void *context, trp_dispatcher_t *d, trp_vi
                                     .type = in->type};
     trp_balance_expand_many(d, 1);
     trp_message_t *message =
-        trp_publish_cell(shard, &what, 1, TRP_PUBLISHED_NAME_EXTRA + name.size);
+        trp_publish_block(shard, &what, 1, TRP_PUBLISHED_NAME_EXTRA + name.size);
     if (message != NULL) {
         trp_published_mark(message, 0, TRP_SPACE_TOPIC, name, id);
         message->target = cell->id;

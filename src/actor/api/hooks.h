@@ -179,7 +179,7 @@ typedef struct trp_attach_port {
 typedef struct trp_effect {
     /* Called once, with a copy of the struct. Unless `loss` is OK, the commit has failed or is in doubt. */
     void (*fn)(trp_dispatcher_t *d, const struct trp_effect *effect, troupe_err_t loss);
-    uint32_t size;   /* The whole struct's. It must fit a message's cell. */
+    uint32_t size;   /* The whole struct's. It must fit a message's block. */
     uint32_t weight; /* Further bytes that the effect keeps in memory. */
 } trp_effect_t;
 

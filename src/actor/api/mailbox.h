@@ -200,7 +200,7 @@ typedef struct trp_incoming {
 } trp_incoming_t;
 
 /* Makes the message, and counts nothing. NULL at the memory limit. */
-trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system);
+trp_message_t *trp_incoming_block(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system);
 /* Makes, counts and delivers a message, or drops it. */
 void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in);
 /* A system message of another node: watch, unwatch, terminated, poison, kill, ask failures. Unknown

@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The message cell: the unit of mailboxes, channels and pools.
+/* The message block: the unit of mailboxes, channels and pools.
  *
  *   0        8        16       24     28   30    31    32              32 + 8 * words
  *   | next   | target | sender | size |type|flags|shape| extension ... | body (inline or pointer)
  *
- * A cell with a body of up to 32 bytes and no extension is one cache line, so that a message that
- * crosses threads moves one line. Thread rule: whoever holds the cell owns it. */
+ * A block with a body of up to 32 bytes and no extension is one cache line, so that a message that
+ * crosses threads moves one line. Thread rule: whoever holds the block owns it. */
 
 #ifndef TROUPE_ACTOR_API_MESSAGE_H
 #define TROUPE_ACTOR_API_MESSAGE_H
@@ -46,7 +46,7 @@ typedef struct trp_message {
     uint8_t shape; /* Bits 0 to 3: pool class; 4 to 6: extension words; 7: TRP_SHAPE_HEADERS. */
 } trp_message_t;
 
-_Static_assert(sizeof(trp_message_t) == 32, "the header of a message cell is half a cache line");
+_Static_assert(sizeof(trp_message_t) == 32, "the header of a message block is half a cache line");
 
 static inline uint32_t trp_message_words(const trp_message_t *message)
 {
@@ -126,7 +126,7 @@ static inline bool trp_id_is_ask(uint64_t id)
 
 /* ---- allocation ------------------------------------------------------------------------------ */
 
-/* Bodies up to this size are stored in the cell, and larger ones in a shared body. */
+/* Bodies up to this size are stored in the block, and larger ones in a shared body. */
 #define TRP_INLINE_SIZE_MAX (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - 2 * sizeof(uint64_t))
 
 /* Allocates a message with `words` of extension and `size` bytes of body, which together must fit
@@ -162,7 +162,7 @@ static inline void trp_message_free(trp_pool_t *pool, trp_message_t *message)
 
 /* ---- deadlines ------------------------------------------------------------------------------- */
 
-/* The deadline that a request carries is one word, in the last 8 bytes of the message's cell:
+/* The deadline that a request carries is one word, in the last 8 bytes of the message's block:
  *
  *     | the whole timeout: 32 bits | its end: the low 32 bits of this node's clock |      in milliseconds; 0: none */
 typedef uint64_t trp_deadline_t;
@@ -184,7 +184,7 @@ static inline uint32_t trp_deadline_left_ms(trp_deadline_t deadline, uint64_t no
     return left <= INT32_MAX ? left : 0;
 }
 
-/* The bytes that a cell needs for it. */
+/* The bytes that a block needs for it. */
 static inline size_t trp_deadline_size(trp_deadline_t deadline)
 {
     return deadline != 0 ? sizeof(deadline) : 0;
@@ -216,14 +216,14 @@ static inline void trp_message_set_deadline(trp_message_t *message, trp_deadline
 
 /* ---- headers --------------------------------------------------------------------------------- */
 
-/* A shared body holds its own headers. The headers of an inline body are at the end of the cell:
+/* A shared body holds its own headers. The headers of an inline body are at the end of the block:
  *
  *     | ... | headers | their size u16 | deadline, or unused |                                                     */
 #define TRP_SHAPE_HEADERS 0x80u
 /* Inline headers do not count in a mailbox, so larger ones need a shared body. */
 #define TRP_INLINE_HEADERS_MAX 2048u
 
-/* The bytes that a cell needs for headers of this size and a deadline. */
+/* The bytes that a block needs for headers of this size and a deadline. */
 static inline size_t trp_message_headers_space(size_t size)
 {
     return size + sizeof(uint16_t) + sizeof(trp_deadline_t);

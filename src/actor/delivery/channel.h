@@ -6,10 +6,10 @@
  *     producer's outbox (list, only when the ring is full)
  *        |
  *        v          tail (published at the end of an activation, or every few messages)
- *     [ .. | m | m | m | m | .. ]   ring of TRP_CHANNEL_LEN cells
+ *     [ .. | m | m | m | m | .. ]   ring of TRP_CHANNEL_LEN blocks
  *            ^ head
  *
- * Single producer, single consumer. A ring of pointers lets the consumer prefetch the next cells, whereas a list
+ * Single producer, single consumer. A ring of pointers lets the consumer prefetch the next blocks, whereas a list
  * costs one cache miss after another. The ring holds about as many messages as stay in the cache. Senders are
  * parked at the high mark, and messages that do not fit wait in the outbox.
  *
@@ -75,7 +75,7 @@ static inline uint32_t trp_channel_len(trp_channel_t *channel)
 {
     uint32_t len = channel->tail - channel->head_seen;
     if (len >= TRP_CHANNEL_HIGH) {
-        /* Acquire: pairs with the release in trp_channel_release; the cells are free to reuse. */
+        /* Acquire: pairs with the release in trp_channel_release; the blocks are free to reuse. */
         channel->head_seen = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
         len = channel->tail - channel->head_seen;
     }
@@ -90,7 +90,7 @@ static inline bool trp_channel_publish(trp_channel_t *channel)
     }
     channel->published = channel->tail;
     trp_tsan_give(channel);
-    /* Release: pairs with the acquire in trp_channel_poll; the cells' contents come before. */
+    /* Release: pairs with the acquire in trp_channel_poll; the blocks' contents come before. */
     atomic_store_explicit(&channel->tail_shared, channel->tail, memory_order_release);
     return true;
 }

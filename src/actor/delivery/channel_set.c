@@ -146,8 +146,8 @@ void trp_task_fill(trp_message_t *message, const trp_task_t *task)
     }
 }
 
-/* Tasks avoid the smallest class. A task's cell moves to another thread, so even a few would mix the dispatchers'
- * one-line cells until adjacent lines belong to different cores. Hardware prefetchers then steal those lines from
+/* Tasks avoid the smallest class. A task's block moves to another thread, so even a few would mix the dispatchers'
+ * one-line blocks until adjacent lines belong to different cores. Hardware prefetchers then steal those lines from
  * each other, which halves the rate of unrelated actors. */
 trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task)
 {

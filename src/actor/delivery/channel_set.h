@@ -38,7 +38,7 @@ bool trp_channel_set_publish(trp_channel_set_t *channel_set);
 /* Issues one fence for all publishes since the last call, and wakes receivers that fell asleep meanwhile. */
 void trp_channel_set_settle(trp_channel_set_t *channel_set);
 
-/* Turns a fresh system cell with TRP_TASK_WORDS words into the task. */
+/* Turns a fresh system block with TRP_TASK_WORDS words into the task. */
 void trp_task_fill(trp_message_t *message, const trp_task_t *task);
 /* Releases the payload of a task that will not run. */
 void trp_task_abandon(trp_dispatcher_t *d, trp_message_t *message);

@@ -344,7 +344,7 @@ TRP_NOINLINE void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_syst
 
 /* ---- from links ------------------------------------------------------------------------------ */
 
-/* A body that is too large for a cell becomes a shared body. */
+/* A body that is too large for a block becomes a shared body. */
 static trp_message_t *incoming_large(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
 {
     trp_body_t *body = trp_body_new(d->runtime->depot, in->size, is_system);
@@ -355,12 +355,12 @@ static trp_message_t *incoming_large(trp_dispatcher_t *d, const trp_incoming_t *
     body->type = in->type;
     memcpy(body->data, in->data, in->size);
     shared.shared = body;
-    trp_message_t *message = trp_incoming_cell(d, &shared, is_system);
+    trp_message_t *message = trp_incoming_block(d, &shared, is_system);
     trp_body_unref(body);
     return message;
 }
 
-trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
+trp_message_t *trp_incoming_block(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
 {
     if (TRP_UNLIKELY(in->shared == NULL && in->size > TRP_INLINE_SIZE_MAX)) {
         return incoming_large(d, in, is_system);
@@ -398,7 +398,7 @@ void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in)
 {
     trp_balance_enter(d, TRP_USER, in->origin);
     TRP_ASSERT_DEBUG(trp_id_dispatcher(in->target) == d->index);
-    trp_message_t *message = trp_incoming_cell(d, in, false);
+    trp_message_t *message = trp_incoming_block(d, in, false);
     if (TRP_UNLIKELY(message == NULL)) {
         trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, trp_dispatcher_ref(d, in->target), in->sender,
                             in->type, NULL);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Delivery: from a message cell to the mailbox, the channel, the link or the dead letters.
+/* Delivery: from a message block to the mailbox, the channel, the link or the dead letters.
  * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_DELIVERY_DELIVER_H

@@ -167,7 +167,7 @@ static TRP_ALWAYS_INLINE troupe_err_t send_with_deadline(trp_dispatcher_t *d,
                                .shared = shared,
                                .type = spec->type.id,
                                .deadline = deadline};
-    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    trp_message_t *message = trp_incoming_block(d, &in, false);
     if (message == NULL) {
         return send_refused(d);
     }

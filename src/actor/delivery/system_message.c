@@ -142,7 +142,7 @@ void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_syste
         trp_balance_drop(d, TRP_SYSTEM, TROUPE_DROP_PROTOCOL);
         return;
     }
-    trp_message_t *message = trp_incoming_cell(d, in, true);
+    trp_message_t *message = trp_incoming_block(d, in, true);
     if (message == NULL) {
         trp_balance_drop(d, TRP_SYSTEM, TROUPE_DROP_NO_MEMORY);
         return;

@@ -13,7 +13,7 @@
 
 #define BUDGET_POLL_NS TRP_NS_PER_MS
 #define BUDGET_SMALL_SIZE 512u /* Credit alone limits those who send less. */
-#define BUDGET_CELL_SIZE 64u
+#define BUDGET_BLOCK_SIZE 64u
 #define BUDGET_READER_SENDS                                                                        \
     8 /* A thread that has read a message frees memory, and may send this many. */
 #define BUDGET_HUGE_SHARE                                                                          \
@@ -289,7 +289,7 @@ static size_t budget_spend(trp_dispatcher_t *d, size_t size)
                                   << 32 |
                               (trp_balance_of(d, TRP_USER)->taken - d->turn_base);
     const size_t before = callback == waiters->callback ? waiters->sent : 0;
-    const trp_crowd_t own = {cell->behavior, before + size + BUDGET_CELL_SIZE};
+    const trp_crowd_t own = {cell->behavior, before + size + BUDGET_BLOCK_SIZE};
     waiters->callback = callback;
     waiters->sent = own.sent;
     if (budget_is_producer(&own, cell->mail_size + (d->message != NULL ? d->message->size : 0)) &&

@@ -141,7 +141,7 @@ bool trp_body_is_mapped(trp_body_t *body)
 bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)
 {
     TRP_ASSERT(body->size == 0 && !body->is_object);
-    size_t counted = weight < UINT32_MAX ? weight : UINT32_MAX; /* A cell's `size` has 32 bits. */
+    size_t counted = weight < UINT32_MAX ? weight : UINT32_MAX; /* A block's `size` has 32 bits. */
     if (!trp_depot_charge(body->depot, counted, false)) {
         return false;
     }

@@ -561,7 +561,7 @@ void trp_inline_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batc
     ret_batch->rest = d->throughput - ret_batch->left;
 }
 
-/* Copies a frame that was forwarded or stashed into a message cell. */
+/* Copies a frame that was forwarded or stashed into a message block. */
 static TRP_NOINLINE void inline_keep(trp_dispatcher_t *d, troupe_actor_t *cell,
                                      trp_message_t *header, trp_view_t body)
 {
@@ -570,7 +570,7 @@ static TRP_NOINLINE void inline_keep(trp_dispatcher_t *d, troupe_actor_t *cell,
                          .size = body.size,
                          .type = header->type,
                          .is_frame = true};
-    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    trp_message_t *message = trp_incoming_block(d, &in, false);
     if (message != NULL) {
         message_finish(d, cell, message);
         return;
@@ -634,7 +634,7 @@ static TRP_ALWAYS_INLINE trp_message_t *run_message(trp_dispatcher_t *d, const t
     return message;
 }
 
-/* Reuses one message cell for all bodies until the actor keeps it. The copy aligns the bodies, and allows stashing
+/* Reuses one message block for all bodies until the actor keeps it. The copy aligns the bodies, and allows stashing
  * and forwarding. Advances `run`. Returns false if the rest must wait. */
 static bool run_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_run_t *run,
                           uint32_t len)

@@ -32,7 +32,7 @@
 #include "base/random.h"
 #include "base/wheel.h"
 
-/* One-line cells that each dispatcher reserves for system messages. Losing a kill or a child's end would leave an
+/* One-line blocks that each dispatcher reserves for system messages. Losing a kill or a child's end would leave an
  * actor waiting for ever. */
 #define TRP_SYSTEM_RESERVE 256u
 
@@ -72,7 +72,7 @@ typedef struct trp_dispatcher_core {
     bool is_in_task;
     uint32_t spin_failures; /* In a row. */
     bool should_spin;       /* Another dispatcher has sent something since the last sleep. */
-    trp_message_t *reserve; /* Cells for system messages when there is no memory. */
+    trp_message_t *reserve; /* Blocks for system messages when there is no memory. */
     uint32_t reserve_len;
     trp_time_slices_t slices;
     uint64_t actors;

@@ -74,7 +74,7 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
     size_t inline_max = TRP_POOL_BLOCK_MAX - sizeof(trp_message_t);
     bool is_shared = letter->size > inline_max || letter->shared != NULL;
     trp_message_t *message =
-        trp_post_cell(runtime, 0, is_shared ? sizeof(void *) : letter->size, false);
+        trp_post_block(runtime, 0, is_shared ? sizeof(void *) : letter->size, false);
     if (message == NULL) {
         return TROUPE_EOVERLOAD;
     }

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Letters: received messages that a plain thread owns. A letter is one block of the depot, and refers to the message's
- * own cell.
+ * own block.
  *
  * Thread rule: any thread. */
 

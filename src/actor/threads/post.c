@@ -20,7 +20,7 @@ void trp_runtime_inject(trp_runtime_t *runtime, trp_message_t *message)
     trp_post_inject(runtime, trp_id_dispatcher(message->target), message);
 }
 
-trp_message_t *trp_post_cell(trp_runtime_t *runtime, uint32_t words, size_t size, bool is_system)
+trp_message_t *trp_post_block(trp_runtime_t *runtime, uint32_t words, size_t size, bool is_system)
 {
     size_t need = sizeof(trp_message_t) + words * sizeof(uint64_t) + size;
     uint32_t class_index = trp_pool_class(need);
@@ -40,7 +40,7 @@ static troupe_err_t post_task(trp_runtime_t *runtime, uint32_t target_index, con
         trp_runtime_is_inherited(runtime)) {
         return TROUPE_ESTOPPED;
     }
-    trp_message_t *message = trp_post_cell(runtime, TRP_TASK_WORDS, task->size, true);
+    trp_message_t *message = trp_post_block(runtime, TRP_TASK_WORDS, task->size, true);
     if (message == NULL) {
         return TROUPE_ENOMEM;
     }

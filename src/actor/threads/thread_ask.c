@@ -82,7 +82,7 @@ static void asker_take_refusal(ask_wait_t *asker, trp_dispatcher_t *d, const tro
     }
     const trp_incoming_t in = {
         .data = reply->message.body, .size = reply->message.size, .type = TROUPE_TYPE_TEXT.id};
-    trp_message_t *text = trp_incoming_cell(d, &in, false);
+    trp_message_t *text = trp_incoming_block(d, &in, false);
     troupe_letter_t *letter = text != NULL ? trp_pool_take(&d->pool, 0, true) : NULL;
     if (letter != NULL) {
         trp_runtime_ref_letters(d->runtime, 1);

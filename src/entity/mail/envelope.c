@@ -172,7 +172,7 @@ static TRP_NOINLINE trp_message_t *envelope_open_slowly(trp_local_t *local,
     } else if (!trp_types_fits(d->types, (troupe_type_t){in.type}, in.size)) {
         reason = in.size > type->size_max ? TROUPE_DROP_OVERSIZE : TROUPE_DROP_BAD_BODY;
     }
-    trp_message_t *message = reason == TROUPE_DROP_LEN ? trp_incoming_cell(d, &in, false) : NULL;
+    trp_message_t *message = reason == TROUPE_DROP_LEN ? trp_incoming_block(d, &in, false) : NULL;
     troupe_body_unref(&in.shared);
     if (message == NULL) {
         trp_envelope_drop(local, envelope,

@@ -108,7 +108,7 @@ typedef struct control_task {
     uint8_t data[];
 } control_task_t;
 
-/* The memory charged for a queued message, including its cell. */
+/* The memory charged for a queued message, including its block. */
 static size_t control_cost(const control_task_t *task)
 {
     return sizeof(*task) + TRP_CACHE_LINE + task->size;

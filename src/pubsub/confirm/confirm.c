@@ -5,7 +5,7 @@
  * out reports how many subscribers took it, and the publisher's dispatcher adds the reports up.
  *
  *     publisher's shard: confirm {what each node owes, taken, missed}
- *        |  cell with token                                   ^
+ *        |  block with token                                  ^
  *        v                                                    | answer {token, taken, missed, parts}
  *     each dispatcher with subscribers, here and on other nodes (there: every dispatcher answers,
  *     `parts` is how many they are)

@@ -116,7 +116,7 @@ bool trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
         waiting->held_size >= TRP_MAILBOX_SIZE_MAX) {
         return false;
     }
-    trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
+    trp_message_t *message = trp_publish_block(shard, what, TRP_ROUTING_WORDS, 0);
     if (message == NULL) { /* It is counted as refused. */
         trp_waiting_put(topic);
         if ((words->route & TRP_ROUTE_CONFIRM) != 0) {

@@ -142,7 +142,7 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
     const bool is_marked = is_lossy || (subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0;
     const uint32_t words =
         (may_move ? TRP_JOB_WORDS : 0) + (is_marked ? trp_slow_subscriber_words(is_lossy) : 0);
-    trp_message_t *message = trp_publish_cell(
+    trp_message_t *message = trp_publish_block(
         shard, what, words, is_marked ? TRP_PUBLISHED_NAME_EXTRA + topic->name->size : 0);
     if (message == NULL) {
         return FANOUT_MISSED;
@@ -199,7 +199,7 @@ static TRP_ALWAYS_INLINE fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
                    ? FANOUT_TAKEN
                    : fanout_special(shard, topic, subscriber, what, NULL);
     }
-    trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
+    trp_message_t *message = trp_publish_block(shard, what, 0, 0);
     if (TRP_UNLIKELY(message == NULL)) {
         return FANOUT_MISSED;
     }
@@ -351,7 +351,7 @@ static bool fanout_relay(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *top
     }
     const trp_arrival_t arrival = {.by = trp_topic_destination(topic, TROUPE_TO_SUBSCRIBERS)};
     const trp_task_t task = {fanout_on_relayed, fanout_release, &relayed, sizeof(relayed)};
-    trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
+    trp_message_t *message = trp_publish_block(shard, what, 0, 0);
     if (message == NULL || !trp_relay_put(d, message, &arrival, &task)) {
         fanout_release(d, &relayed, sizeof(relayed));
         return false;

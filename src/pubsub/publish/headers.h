@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The encoding of headers, in a cell, in a shared body and on the wire:
+/* The encoding of headers, in a block, in a shared body and on the wire:
  *
  *     | name size u8 | value size u16 | name | value | ...
  *

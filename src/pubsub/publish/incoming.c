@@ -49,7 +49,7 @@ void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
     }
 }
 
-/* The only subscriber takes the cell itself. */
+/* The only subscriber takes the block itself. */
 static TRP_ALWAYS_INLINE bool incoming_reuse(trp_pubsub_shard_t *shard,
                                              trp_route_cache_topic_t *topic, trp_message_t *message)
 {

@@ -16,7 +16,7 @@ void trp_incoming_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *to
 /* Delivers the topic's held publishes. One that still finds only pending subscriptions is held again. */
 void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);
 
-/* The runtime's hook for a cell with TRP_MESSAGE_TOPIC. */
+/* The runtime's hook for a block with TRP_MESSAGE_TOPIC. */
 void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message);
 
 troupe_actor_t *trp_incoming_row_fn(void *context, trp_dispatcher_t *d, uint64_t target,

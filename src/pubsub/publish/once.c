@@ -65,7 +65,7 @@ bool trp_once_publish(trp_pubsub_shard_t *shard, trp_view_t name, const trp_publ
         place.has_other_nodes) {
         return false;
     }
-    once_task_t task = {trp_publish_cell(shard, what, 1, TRP_PUBLISHED_NAME_EXTRA + name.size),
+    once_task_t task = {trp_publish_block(shard, what, 1, TRP_PUBLISHED_NAME_EXTRA + name.size),
                         place.pattern};
     if (task.message == NULL) {
         return true;

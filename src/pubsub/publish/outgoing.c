@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Builds the cells and envelopes of publishes, and drops publishes that have no receiver. */
+/* Builds the blocks and envelopes of publishes, and drops publishes that have no receiver. */
 
 #include "pubsub/publish/outgoing.h"
 
@@ -16,7 +16,7 @@
 /* The copies of one body may take the memory limit divided by this. */
 #define OUTGOING_COPIES_SHARE 1024u
 
-/* ---- cells ----------------------------------------------------------------------------------- */
+/* ---- blocks ---------------------------------------------------------------------------------- */
 
 trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what,
                                    uint32_t words, size_t spare)
@@ -93,7 +93,7 @@ void trp_publish_near(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                       const trp_publication_t *what)
 {
     TRP_ASSERT_DEBUG(cache != shard->d->index);
-    trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
+    trp_message_t *message = trp_publish_block(shard, what, 0, 0);
     if (TRP_LIKELY(message != NULL)) {
         trp_publish_put(shard, topic, cache, message);
     }
@@ -132,7 +132,7 @@ bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
                         const trp_routing_words_t *words)
 {
     TRP_ASSERT_DEBUG(cache != shard->d->index);
-    trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
+    trp_message_t *message = trp_publish_block(shard, what, TRP_ROUTING_WORDS, 0);
     if (message == NULL) {
         return false;
     }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Publications on their way: in cells to other dispatchers, in envelopes to other nodes.
+/* Publications on their way: in blocks to other dispatchers, in envelopes to other nodes.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -49,7 +49,7 @@ typedef struct trp_publish_reach {
     uint32_t taken; /* Those that took it. The others have counted a drop. */
 } trp_publish_reach_t;
 
-/* How a cell with TRP_MESSAGE_TOPIC is to be expanded, in extension words behind that of a foreign
+/* How a block with TRP_MESSAGE_TOPIC is to be expanded, in extension words behind that of a foreign
  * sender. A plain publish has none of them. The number crosses links: 4 bits. */
 typedef enum trp_route {
     TRP_ROUTE_PLAIN = 0,        /* To all plain subscribers here. */
@@ -63,7 +63,7 @@ _Static_assert(TRP_ROUTE_WAIT == TRP_LINK_ROUTE_TRAILER &&
                    TRP_ROUTE_CONFIRM == TRP_LINK_ROUTE_NO_TRAILER,
                "only a confirmed publish waits, so WAIT alone is free to announce a trailer");
 
-/* The extension words of a routed cell. */
+/* The extension words of a routed block. */
 typedef struct trp_routing_words {
     uint32_t group; /* Id of its name. */
     uint8_t route;
@@ -81,12 +81,12 @@ _Static_assert(sizeof(trp_routing_words_t) == 24, "whole words");
 #define TRP_TOKEN_NEVER_WAIT (UINT64_C(1) << 63) /* Between nodes, without TRP_ROUTE_CONFIRM. */
 #define TRP_ROUTE_HOPS_MAX 16u
 
-/* The largest body that lies in its cell, whatever extension the cell has. */
+/* The largest body that lies in its block, whatever extension the block has. */
 #define TRP_PUBLISH_INLINE_MAX                                                                     \
     (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - (TRP_ROUTING_WORDS + 3) * sizeof(uint64_t) -     \
      TRP_PUBLISHED_NAME_EXTRA - TRP_ATOM_SIZE_MAX)
 
-/* The bytes that a cell needs for the publication. */
+/* The bytes that a block needs for the publication. */
 static TRP_ALWAYS_INLINE size_t trp_publication_space(const trp_publication_t *what)
 {
     return (what->shared != NULL ? sizeof(what->shared) : what->size) +
@@ -94,7 +94,7 @@ static TRP_ALWAYS_INLINE size_t trp_publication_space(const trp_publication_t *w
                                    : trp_deadline_size(what->deadline));
 }
 
-/* Shares a publication that is too large for a cell. False at the ceiling. */
+/* Shares a publication that is too large for a block. False at the ceiling. */
 static inline bool trp_publication_fit(trp_dispatcher_t *d, trp_publication_t *what)
 {
     return (trp_publication_space(what) <= TRP_PUBLISH_INLINE_MAX &&
@@ -102,16 +102,16 @@ static inline bool trp_publication_fit(trp_dispatcher_t *d, trp_publication_t *w
            trp_publication_share(d, what);
 }
 
-/* Shares a publication of which about `copies` cells will be made, if they would be large or memory is short. Returns
+/* Shares a publication of which about `copies` blocks will be made, if they would be large or memory is short. Returns
  * the new body, which the caller must release, or NULL. */
 trp_body_t *trp_publication_share_among(trp_dispatcher_t *d, trp_publication_t *what,
                                         size_t copies);
 
-/* The publication that a cell holds, and its routing words (all 0 for a plain one). */
+/* The publication that a block holds, and its routing words (all 0 for a plain one). */
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
                         trp_routing_words_t *ret_words);
 
-/* A topic in the low half of a cell's target: id and the low bits of its generation. */
+/* A topic in the low half of a block's target: id and the low bits of its generation. */
 #define TRP_TOPIC_ID_BITS 23u
 _Static_assert((TRP_INTERN_LEN_MAX - 1) >> TRP_TOPIC_ID_BITS == 0, "a topic's id fits its bits");
 
@@ -177,16 +177,16 @@ static inline troupe_err_t trp_publish_admit(const trp_pubsub_shard_t *shard,
     return trp_is_throttled(shard->d->runtime) ? trp_budget_admit(shard->d, size, true) : TROUPE_OK;
 }
 
-/* The ceiling has refused a cell for an accepted publish. Takes it from the reserve, or counts a drop. */
+/* The ceiling has refused a block for an accepted publish. Takes it from the reserve, or counts a drop. */
 trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what,
                                    uint32_t words, size_t spare) TRP_COLD;
 
-/* A cell with the publication's body, `words` extension words behind the sender's, and `spare` bytes behind
+/* A block with the publication's body, `words` extension words behind the sender's, and `spare` bytes behind
  * the body; target not set. NULL at the ceiling, which is counted as a drop. The caller counts it as made, unless it is
- * for a dispatcher: such a cell counts where it is expanded. */
-static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *shard,
-                                                         const trp_publication_t *what,
-                                                         uint32_t words, size_t spare)
+ * for a dispatcher: such a block counts where it is expanded. */
+static TRP_ALWAYS_INLINE trp_message_t *trp_publish_block(trp_pubsub_shard_t *shard,
+                                                          const trp_publication_t *what,
+                                                          uint32_t words, size_t spare)
 {
     trp_dispatcher_t *d = shard->d;
     bool is_foreign = what->sender_node != 0;
@@ -218,7 +218,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *sha
     return message;
 }
 
-/* Sends a cell to another dispatcher of this node, to be expanded there. Past the channel's high mark the
+/* Sends a block to another dispatcher of this node, to be expanded there. Past the channel's high mark the
  * publisher is parked after its receive. */
 static inline void trp_publish_put(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                    uint8_t cache, trp_message_t *message)
@@ -255,7 +255,7 @@ static inline bool trp_topic_has_one_node(const trp_route_cache_topic_t *topic)
            topic->targets->node_len == 1;
 }
 
-/* Sends a routed cell to a dispatcher of this node. False when there was no room for it. */
+/* Sends a routed block to a dispatcher of this node. False when there was no room for it. */
 bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                         uint8_t cache, const trp_publication_t *what,
                         const trp_routing_words_t *words);

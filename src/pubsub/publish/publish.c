@@ -94,7 +94,7 @@ static TRP_NOINLINE troupe_err_t publish_object(trp_pubsub_shard_t *shard,
     return err;
 }
 
-/* A body that is too large for a cell: written once, shared by all receivers. */
+/* A body that is too large for a block: written once, shared by all receivers. */
 static TRP_NOINLINE troupe_err_t publish_large(trp_pubsub_shard_t *shard,
                                                trp_route_cache_topic_t *topic,
                                                trp_publication_t *what)

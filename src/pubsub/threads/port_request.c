@@ -15,7 +15,7 @@
 _Static_assert(sizeof(trp_port_request_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
                "an ask's context is a smallest block");
 
-/* A cell with the reply's body. It may use the reserve above the ceiling, since the program waits for it. */
+/* A block with the reply's body. It may use the reserve above the ceiling, since the program waits for it. */
 static trp_message_t *answer_make(trp_dispatcher_t *d, trp_message_t *message,
                                   const troupe_message_t *reply, uint32_t words)
 {

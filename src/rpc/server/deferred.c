@@ -94,7 +94,7 @@ void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due)
         .type = trp_rpc_shard_of(d)->rpc->request_type.id,
         .origin = TRP_MADE,
     };
-    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    trp_message_t *message = trp_incoming_block(d, &in, false);
     /* The alarm repeats while the call is open, because the mailbox may be full. */
     trp_alarm_set(d, &due->alarm, d->now + (message != NULL ? DUE_AGAIN_NS : DUE_RETRY_NS));
     if (message != NULL) {

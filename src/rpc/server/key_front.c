@@ -165,7 +165,7 @@ static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_mess
                                    .data = shard->frame.data,
                                    .size = shard->frame.size,
                                    .type = shard->rpc->request_type.id};
-    trp_message_t *copy = err == TROUPE_OK ? trp_incoming_cell(d, &packed, false) : NULL;
+    trp_message_t *copy = err == TROUPE_OK ? trp_incoming_block(d, &packed, false) : NULL;
     trp_rpc_buffer_clear(&shard->frame, TRP_BUF_SMALL_MAX);
     if (copy == NULL) {
         trp_drop(d, request, TROUPE_DROP_OVERLOAD);

@@ -120,7 +120,7 @@ static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
                                .size = body.size,
                                .type = reader_type(session, body).id,
                                .is_frame = true};
-    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    trp_message_t *message = trp_incoming_block(d, &in, false);
     if (TRP_UNLIKELY(message == NULL)) {
         return false;
     }

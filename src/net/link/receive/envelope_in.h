@@ -17,7 +17,7 @@
 #include "net/link/topic_hooks.h"
 #include "net/link/wire/wire.h"
 
-/* Bodies up to this size are copied into a cell; larger ones into a shared body. */
+/* Bodies up to this size are copied into a block; larger ones into a shared body. */
 #define TRP_ENVELOPE_IN_INLINE_MAX                                                                 \
     (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - 2 * sizeof(uint64_t))
 

@@ -30,7 +30,7 @@ typedef struct deliver_state {
     uint64_t end_ns;
 } deliver_state_t;
 
-/* Runs the receivers periodically, so that message cells are reused while they are cached. */
+/* Runs the receivers periodically, so that message blocks are reused while they are cached. */
 static TRP_ALWAYS_INLINE void deliver_pace(deliver_state_t *delivery, uint32_t len, uint32_t size)
 {
     delivery->queued += len * (1 + size / 256);
