@@ -134,6 +134,7 @@ nav:
   - Internals:
       - source/CONTRIBUTING.md
       - The paths of a message: internals/paths.md
+      - Glossary: internals/glossary.md
       - Modules:
           - Actors: internals/actor.md
           - Links: internals/link.md
