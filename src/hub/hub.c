@@ -11,7 +11,6 @@
 #include "base/cancel.h"
 #include "base/sized.h"
 #include "base/text.h"
-#include "base/tsan.h"
 #include "hub/backplane/bridge.h"
 #include "hub/codec/broadcast_message.h"
 #include "hub/codec/envelope.h"
@@ -114,32 +113,15 @@ static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_
     return troupe_port_open(runtime->node, &hub->port);
 }
 
-troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub)
-{
-    troupe_hub_t *entered = (troupe_hub_t *)(uintptr_t)hub;
-    uint32_t users = atomic_load(&entered->users);
-    while (users != 0 && !atomic_compare_exchange_weak(&entered->users, &users, users + 1)) {
-    }
-    return users != 0 ? entered : NULL;
-}
-
-void trp_hub_leave(troupe_hub_t *const *hub_p)
-{
-    troupe_hub_t *hub = *hub_p;
-    if (hub != NULL && trp_refs_drop(&hub->users)) {
-        troupe_port_close(&hub->port);
-    }
-}
-
 void trp_hubs_release(trp_runtime_t *runtime)
 {
     /* The list keeps leak checkers from reporting these structs. */
-    static troupe_hub_t *_Atomic released;
+    static troupe_hub_t *_Atomic released_hubs;
     for (trp_node_cleanup_t *at = atomic_load(&runtime->cleanups); at != NULL; at = at->next) {
         if (at->destroy == hub_destroy) {
             troupe_hub_t *hub = TRP_CONTAINER_OF(at, troupe_hub_t, cleanup);
             hub->is_released = true;
-            hub->released_before = atomic_exchange(&released, hub);
+            hub->released_before = atomic_exchange(&released_hubs, hub);
             trp_hub_leave(&hub);
         }
     }
