@@ -197,6 +197,16 @@ def a_dead_collector_costs_only_spans_and_may_come_late():
             wait(30, "the spans arrive", lambda: len(collector.spans) == 80)
 
 
+def a_backlog_of_full_batches_arrives_whole():
+    port = free_port()
+    with Relay(f"--trace.endpoint=http://127.0.0.1:{port}", "--trace.spans_per_second_max=10000") as node:
+        for _ in range(600):
+            node.call(SAMPLED)
+        with Collector(port) as collector:
+            wait(30, "the queue is empty", lambda: node.counts()["queued"] == 0)
+            assert len(collector.spans) == 1200
+
+
 def a_collector_that_never_answers_holds_up_no_call_and_no_stop():
     with Collector() as collector:
         collector.may_answer.clear()
@@ -264,6 +274,10 @@ def https_verifies_the_collector():
             with Relay(f"--trace.endpoint={collector.url}", f"--trace.ca_file={folder}/certificate") as node:
                 node.call(SAMPLED)
                 await_tree(collector, nested(CLIENT, SERVER))
+        for name, status in ("certificate", 0), ("missing", 2):
+            done = subprocess.run([PROGRAM, "--check", f"--trace.endpoint={collector.url}",
+                                   f"--trace.ca_file={folder}/{name}"], stderr=subprocess.PIPE, text=True)
+            assert done.returncode == status and ("trace.ca_file" in done.stderr) == (status != 0), done
 
 
 def otel_tui_accepts_and_shows_the_spans():
@@ -305,6 +319,7 @@ if __name__ == "__main__":
         a_thread_continues_the_trace_of_an_entry,
         clients_that_ask_for_sampling_get_a_bounded_number_of_spans,
         a_dead_collector_costs_only_spans_and_may_come_late,
+        a_backlog_of_full_batches_arrives_whole,
         a_collector_that_never_answers_holds_up_no_call_and_no_stop,
         a_refused_batch_is_counted_and_later_ones_arrive,
         variables_fill_in_for_missing_options,

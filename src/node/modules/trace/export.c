@@ -16,7 +16,6 @@
 #define EXPORT_BACKOFF_MAX_MS 5000u
 #define EXPORT_BATCH_LEN 512u
 #define EXPORT_BODY_SIZE_MAX (2u * 1024u * 1024u)
-#define EXPORT_ANSWER_SIZE_MAX 65536u
 #define EXPORT_TIMER 1u
 #define EXPORT_STATUS_LINE "HTTP/1."
 #define OTLP_STATUS_ERROR 2u
@@ -259,7 +258,7 @@ troupe_err_t trp_export_start(trp_tracing_t *tracing)
     options.session.frame_ms = TROUPE_FRAME_FOREVER;
     options.session.framing.kind = TROUPE_FRAMING_CUSTOM;
     options.session.framing.cut = export_cut;
-    options.session.framing.frame_size_max = EXPORT_ANSWER_SIZE_MAX;
+    options.session.framing.frame_size_max = EXPORT_BODY_SIZE_MAX; /* In both directions. */
     return trp_gateway_connect_system(tracing->node->base.runtime, &options, &tracing->gate,
                                       &tracing->connector);
 }

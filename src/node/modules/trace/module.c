@@ -7,6 +7,7 @@
 
 #include "base/memory.h"
 #include "net/gateway/connector/resolve.h"
+#include "net/gateway/tls/tls_client.h"
 #include "node/admin/admin_session.h"
 #include "node/module.h"
 #include "node/modules/trace/export.h"
@@ -152,6 +153,31 @@ static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_pr
     return collector->head != NULL && collector->service_name != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
+static bool tracing_check_files(const trp_settings_t *settings, const trp_problems_t *problems)
+{
+    const trp_collector_t *collector = settings->of_modules.collector;
+    if (collector == NULL || !collector->is_secure) {
+        return true;
+    }
+    const troupe_tls_client_options_t tls = {sizeof(tls), .ca_file = collector->ca_file};
+    char text[TRP_TLS_TEXT_SIZE] = "no memory";
+    const char *problem = text;
+    trp_tls_client_t *client = NULL;
+    trp_tls_client_config_t *config = trp_alloc(sizeof(*config));
+    troupe_err_t err =
+        config != NULL ? trp_tls_client_configure(&tls, config, &problem) : TROUPE_ENOMEM;
+    if (err == TROUPE_OK) {
+        problem = text;
+        err = trp_tls_client_create(config, "collector", text, &client);
+    }
+    if (err != TROUPE_OK) {
+        problems->add(problems, "trace.ca_file", problem);
+    }
+    trp_tls_client_destroy(&client);
+    trp_free(config);
+    return err == TROUPE_OK;
+}
+
 /* ---- the log --------------------------------------------------------------------------------- */
 
 static void tracing_log(const troupe_log_record_t *record, void *user)
@@ -273,6 +299,7 @@ static void tracing_destroy(trp_node_t *node)
 
 const trp_module_t trp_trace_module = {
     .check_options = tracing_check_options,
+    .check_files = tracing_check_files,
     .create = tracing_create,
     .start[TRP_START_BEFORE_LINKS] = tracing_start,
     .phases[TRP_PHASE_CLOSE] = tracing_flush,
