@@ -185,8 +185,8 @@ static void the_loss_of_a_write_that_was_never_confirmed_stops_nothing(void)
     scene_end();
 }
 
-/* The second node is younger than the backup, and reaches the database only after the first has been resumed. */
-static void a_node_whose_writer_the_restore_has_removed_stores_its_stop(void)
+/* The second node is younger than the backup. Neither node reaches the database afterwards. */
+static void restore_under_two_nodes(void)
 {
     scene_prepare(2, true);
     scene_begin();
@@ -197,13 +197,44 @@ static void a_node_whose_writer_the_restore_has_removed_stores_its_stop(void)
     troupe_sim_sleep(scene.sim, 5000);
     set_outage(2, true);
     REQUIRE_OK(troupe_sim_store_restore(scene.sim));
-    for (uint32_t node = 0; node < 2; node++) {
-        REQUIRE_OK(troupe_sim_store_outage(scene.sim, node, false));
-        troupe_sim_sleep(scene.sim, 4000);
-        CHECK(is_stopped(node));
-        CHECK_OK(node == 0 ? troupe_store_resume(node_at(0)) : TROUPE_OK);
-    }
+}
+
+static void reach_the_database_and_stop(uint32_t node)
+{
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, node, false));
+    troupe_sim_sleep(scene.sim, 4000);
+    CHECK(is_stopped(node));
+}
+
+static void restart_the_first_node(void)
+{
+    scene_stop(0);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 0, false));
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 10000);
+}
+
+static void a_node_whose_writer_the_restore_has_removed_stores_its_stop(void)
+{
+    restore_under_two_nodes();
+    reach_the_database_and_stop(1);
+    restart_the_first_node();
     CHECK_NOT_NULL(strstr(store_info(0).problem, "nobody has resumed"));
+    scene_end();
+}
+
+static void a_node_that_finds_the_loss_after_the_resume_stops_only_itself(void)
+{
+    restore_under_two_nodes();
+    reach_the_database_and_stop(0);
+    CHECK_OK(troupe_store_resume(node_at(0)));
+    troupe_sim_sleep(scene.sim, 2000);
+    reach_the_database_and_stop(1);
+    restart_the_first_node();
+    CHECK_FALSE(is_stopped(0));
+    CHECK_OK(troupe_store_resume(node_at(0)));
+    troupe_sim_sleep(scene.sim, 2000);
+    CHECK_FALSE(is_stopped(1));
     scene_end();
 }
 
@@ -396,6 +427,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_resume_reaches_a_node_without_a_link),
     CHECK_CASE(the_loss_of_a_write_that_was_never_confirmed_stops_nothing),
     CHECK_CASE(a_node_whose_writer_the_restore_has_removed_stores_its_stop),
+    CHECK_CASE(a_node_that_finds_the_loss_after_the_resume_stops_only_itself),
     CHECK_CASE(a_member_stores_the_stop_for_a_node_that_cannot_reach_the_database),
     CHECK_CASE(a_loss_that_only_another_server_has_shown_is_not_stored),
     CHECK_CASE(a_stopped_node_shows_what_has_survived),

@@ -163,6 +163,7 @@ static void commit_confirm(trp_writer_t *writer)
     if (writer->has_unconfirmed_data) {
         commit_note_data(writer);
     }
+    writer->losses.resumed_before = writer->losses.resumed;
     if (before != 0 && before <= now) {
         atomic_store(&status->resumed_ns, trp_clock_now());
     }

@@ -119,6 +119,7 @@ typedef struct trp_writer_losses {
         missed;       /* The write by which that loss has shown; its writer is 0 if unknown. */
     uint64_t stopped; /* The last stop that this node has seen. */
     uint64_t resumed; /* As it is stored, or higher after a resume on this node. */
+    uint64_t resumed_before; /* `resumed` at this node's last confirmed commit. */
 } trp_writer_losses_t;
 
 typedef enum trp_recheck_state {

@@ -95,6 +95,13 @@ static troupe_err_t losses_commit(trp_writer_t *writer, const troupe_store_row_t
     return err;
 }
 
+/* Whether an operator has chosen this database since the node's last commit. The node then stops only itself. */
+static bool losses_is_late(const trp_writer_t *writer)
+{
+    return atomic_load(&writer->options.status->has_failed) && !trp_losses_is_stopped(writer) &&
+           writer->losses.resumed > writer->losses.resumed_before;
+}
+
 troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost)
 {
     trp_writer_losses_t *losses = &writer->losses;
@@ -108,7 +115,7 @@ troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost)
     const uint64_t number = trp_max(trp_clock_wall_ms(), highest + 1);
     const troupe_store_row_t rows[] = {losses_row(losses_names[LOSSES_WENT_BACK], number),
                                        losses_row(losses_names[LOSSES_STOPPED], number)};
-    const bool stops = losses->unstored == TRP_LOSS_STOP;
+    const bool stops = losses->unstored == TRP_LOSS_STOP && !losses_is_late(writer);
     err = losses_commit(writer, rows, stops ? 2 : 1);
     if (err != TROUPE_OK) {
         return err;

@@ -4,7 +4,7 @@
 /* The stored record of lost commits: three numbers in cells of the shard 2^62, which older releases ignore.
  *
  *     went_back   rises when a node sees that confirmed writes are lost; outdates earlier deliveries to workers
- *     stopped     rises with it, unless that node has store.resume_after_loss
+ *     stopped     rises with it, unless that node has store.resume_after_loss, or finds its loss after a resume
  *     resumed     the value of `stopped` that an operator has resumed
  *
  * The *stop* stands while `stopped` is above `resumed`. No writer then ends another node's, and a node that starts is
