@@ -349,11 +349,13 @@ static troupe_err_t node_set_up(node_program_t *program)
     if (has_thread) {
         (void)trp_latch_wait(&program->is_watching, TRP_CLOCK_NEVER);
     }
-    troupe_err_t err = program->hooks.setup(program->node, program->config, program->hooks.user);
     sigset_t wake_up;
     sigset_t blocked;
     sigemptyset(&wake_up);
     sigaddset(&wake_up, SIGPIPE);
+    (void)trp_signals_wait(&wake_up,
+                           0); /* A pending wake-up would kill a setup that unblocks it. */
+    troupe_err_t err = program->hooks.setup(program->node, program->config, program->hooks.user);
     pthread_sigmask(SIG_BLOCK, &wake_up, &blocked);
     if (has_thread) {
         node_become_signal_reader();

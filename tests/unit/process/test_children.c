@@ -583,7 +583,28 @@ static void a_setup_can_take_a_signal_over(void)
     run_in_child(run_main_with_an_own_handler);
 }
 
+static troupe_err_t reset_sigpipe(troupe_node_t *own TRP_UNUSED, troupe_config_t *config TRP_UNUSED,
+                                  void *user TRP_UNUSED)
+{
+    sigset_t mask;
+    (void)sigemptyset(&mask);
+    (void)sigaddset(&mask, SIGPIPE);
+    CHECK(signal(SIGPIPE, SIG_DFL) != SIG_ERR && pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0);
+    return kill(getpid(), SIGTERM) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+}
+
+static void run_main_with_the_default_sigpipe(void)
+{
+    run_main_with(reset_sigpipe);
+}
+
+static void a_setup_can_reset_sigpipe(void)
+{
+    run_in_child(run_main_with_the_default_sigpipe);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_setup_can_reset_sigpipe),
     CHECK_CASE(a_setup_can_take_a_signal_over),
     CHECK_CASE(under_troupe_main_a_signal_does_not_interrupt_a_job),
     CHECK_CASE(a_program_that_a_job_starts_ends_at_sigterm),
