@@ -481,7 +481,7 @@ struct Echo {
         last = self.sender();
         self.sleep(1s).then([&self, caller = last, word = call.request](troupe::result<void>) {
             if (word.text == "raise") {
-                self.fail(caller, troupe::raised(relay::hoarse{"ahem"}));
+                self.raise(caller, relay::hoarse{"ahem"});
             } else if (word.text == "fail") {
                 self.fail(caller, TROUPE_EBUSY, "not now");
             } else if (word.text == "type") {
@@ -533,6 +533,50 @@ void a_method_answers_later(troupe::node &here, troupe::node &there)
     troupe_proxy_options_t ann = TROUPE_PROXY_OPTIONS_INIT;
     ann.principal = "ann";
     here.connect<relay::echo>(ann).call(relay::echo::guarded{});
+}
+
+/* Answers a call that is another servant's, and then its own. */
+struct Meddler {
+    using service = relay::front;
+    static inline troupe::ref<> first{};
+
+    troupe::later on(context &self, service::ask call)
+    {
+        if (first) {
+            self.reply(first, relay::word{"wrong"});
+        } else {
+            first = self.sender();
+        }
+        self.reply(self.sender(), call.request);
+        return {};
+    }
+    void on(context &, service::tell) {}
+};
+
+void a_servant_cannot_mistake_the_call_of_another_for_its_own()
+{
+    troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
+    options.nodes = 1;
+    for (uint64_t seed = 1; seed <= 2; seed++) {
+        troupe_sim_t *sim = nullptr;
+        options.seed = seed;
+        troupe::check(troupe_sim_create(&options, &sim));
+        troupe::check(troupe_sim_start_all(sim));
+        {
+            troupe::node node(troupe_sim_node(sim, 0));
+            node.serve<Meddler>();
+            EXPECT(node.connect<relay::front>().call(relay::front::ask{{"own"}}).text == "own");
+        }
+        troupe_sim_destroy(&sim);
+    }
+}
+
+/* Programs of release 0.4 may write these, so no overload may make them ambiguous. */
+[[maybe_unused]] auto old_forms(troupe::node &node)
+{
+    const troupe::hub first(node, nullptr);
+    const troupe::hub second(node, {});
+    return &context::fail;
 }
 
 /* An old program has read a new value as none. */
@@ -626,4 +670,5 @@ int main()
         troupe_sim_destroy(&sim);
     }
     lambdas_with_captures_decide_who_may_call();
+    a_servant_cannot_mistake_the_call_of_another_for_its_own();
 }

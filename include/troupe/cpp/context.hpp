@@ -128,12 +128,12 @@ public:
             answer_call(caller, nullptr, false);
         }
     }
-    template <class E> TROUPE_ABI void fail(ref<> caller, const raised<E> &declared)
+    template <class E> TROUPE_ABI void raise(ref<> caller, const E &declared)
     {
         if (caller.raw().node == detail::deferred_node) {
-            answer_call(caller, declared.data, true);
+            answer_call(caller, declared, true);
         } else {
-            fail(caller, TROUPE_EFAILED, declared.what());
+            fail(caller, TROUPE_EFAILED, raised<E>(declared).what());
         }
     }
 

@@ -55,7 +55,10 @@ public:
     }
     /* A client without a token is anonymous. */
     hub(node &host, authenticator authenticate) : hub(host, with(authenticate)) {}
-    hub(node &host, expiring_authenticator authenticate) : hub(host, with(authenticate)) {}
+    template <class = void> /* As a template, it leaves a null pointer to the constructor above. */
+    hub(node &host, expiring_authenticator authenticate) : hub(host, with(authenticate))
+    {
+    }
     /* Either of these as a function object, such as a lambda with captures. It is kept until the node stops. */
     template <class F>
     requires(std::is_invocable_v<const F &, std::string_view> &&

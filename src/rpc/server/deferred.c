@@ -6,6 +6,7 @@
 #include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "rpc/server/servant.h"
 
@@ -35,7 +36,8 @@ static trp_due_t *dues_take_fresh(trp_rpc_shard_t *shard)
     uint32_t index = shard->due_fresh++;
     trp_due_t *due = dues_at(shard, index);
     due->index = index;
-    due->generation = 1;
+    /* Each dispatcher of each node counts from another number, so that a foreign id finds no call. */
+    due->generation = 1 + (uint32_t)(trp_hash_u64(shard->d->uid ^ shard->d->index) >> 33);
     return due;
 }
 
