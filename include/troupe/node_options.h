@@ -217,7 +217,6 @@ typedef struct troupe_node_options {
     troupe_string_list_t endpoint_services; /* Names; empty: all services. Since 0.5. */
 
     const char *trace_endpoint; /* These are the options trace.*. Since 0.5. */
-    const char *trace_headers;
     const char *trace_ca_file;
     const char *trace_service_name;
     uint32_t trace_sample_one_in;

@@ -49,7 +49,7 @@ poorer_desk {"size":"small"} => TROUPE_EVERSION
 shrunk_desk {"id":1} => TROUPE_EVERSION
 listing_desk {"items":[{"id":1},{"id":2}],"moods":["merry","calm"]} => TROUPE_OK {"items":[{"id":1},{"id":2}],"moods":["merry","calm"]}
 mapping_desk {"by_name":{"a":{"id":1}},"by_mood":{"merry":3}} => TROUPE_OK {"by_name":{"a":{"id":1}},"by_mood":{"merry":3}}
-guess_desk {"id":1} => TROUPE_OK shift.feeling{mood: ?0}
+guess_desk {"id":1} => TROUPE_OK {"mood":"?0"}
 stream_desk {"id":1} => TROUPE_OK {"id":1} TROUPE_OK {"id":1} TROUPE_EEND
 raising_desk {"id":1} => TROUPE_ERAISED 1 {"id":7}
 raising_desk {"id":2} => TROUPE_ERAISED 2
@@ -82,9 +82,9 @@ guess_desk {"id":1} => TROUPE_OK {"mood":"merry"}
 stream_desk {"id":1,"note":"new"} => TROUPE_OK {"id":1} TROUPE_OK {"id":1} TROUPE_EEND
 raising_desk {"id":1} => TROUPE_ERAISED 1 {"id":7}
 raising_desk {"id":2} => TROUPE_OK {"id":2}
-feeling_desk {"mood":"wild"} => TROUPE_EBODY
-listing_desk {"items":[],"moods":["merry","wild"]} => TROUPE_EBODY
-mapping_desk {"by_name":{},"by_mood":{"wild":3}} => TROUPE_EBODY
+feeling_desk {"mood":"wild"} => TROUPE_OK {"mood":"?0"}
+listing_desk {"items":[],"moods":["merry","wild"]} => TROUPE_OK {"moods":["merry","?0"]}
+mapping_desk {"by_name":{},"by_mood":{"wild":3}} => TROUPE_OK {"by_mood":{"?0":3}}
 END
 matrix new old
 

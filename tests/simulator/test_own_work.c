@@ -144,10 +144,10 @@ static void a_failed_entity_is_replaced_without_mail(void)
         scene_begin();
         (void)scene_do(0, "a", way == 2 ? "add?" : "get?");
         seen.failures = 1;
-        seen.bad_starts = 2;
+        seen.bad_starts = way == 2 ? 0 : 2;
         troupe_sim_sleep(scene.sim, 2000);
         CHECK_GE_U64(count_work(1000), 19);
-        CHECK_EQ_U64(scene.starts, 4);
+        CHECK_EQ_U64(scene.starts, way == 2 ? 2 : 4);
         CHECK_EQ_U64(scene_do(0, "a", "get?").count, way == 2);
         scene_check_balance(0);
         scene_end();

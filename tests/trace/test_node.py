@@ -243,8 +243,8 @@ def variables_fill_in_for_missing_options():
                   "OTEL_EXPORTER_OTLP_TRACES_HEADERS": "key=3"}
         assert export(**general) == ("/a/v1/traces", "Basic x==", "2", "shop")
         assert export(**general, **traces) == ("/b?c", "3", None, "shop")
-        assert export(f"--trace.endpoint={collector.url}/d", "--trace.service_name=own", TROUPE_TRACE_HEADERS="key=4",
-                      **general, **traces) == ("/d/v1/traces", "4", None, "own")
+        assert export(f"--trace.endpoint={collector.url}/d", "--trace.service_name=own",
+                      **general, **traces) == ("/d/v1/traces", "3", None, "own")
 
 
 def wrong_options_are_named_without_their_values():

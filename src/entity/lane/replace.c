@@ -48,12 +48,8 @@ static void replace_wait(trp_dispatcher_t *d, replace_record_t *record, uint32_t
 static troupe_err_t replace_start(trp_local_t *local, const replace_record_t *record)
 {
     const troupe_text_t key = {record->key, record->key_size};
-    const trp_entity_slot_t *slot = trp_instance_find(record->shard->lane, key);
     trp_entity_t *entity = NULL;
-    if (slot != NULL) { /* Mail has started it, or it has been keeping a saved state. */
-        if (slot->entity->extra != NULL) {
-            slot->entity->extra->awaits_mail = false;
-        }
+    if (trp_instance_find(record->shard->lane, key) != NULL) { /* Mail has started it. */
         return TROUPE_OK;
     }
     const troupe_err_t err = trp_instance_start(local, record->shard, key, &entity);
@@ -109,8 +105,9 @@ static void replace_plan(trp_dispatcher_t *d, trp_entity_t *entity)
     if (record != NULL) { /* Mail that its own `start` has caused must not keep the tries going. */
         entity->used_ms = record->used_ms;
     }
-    /* The shard itself starts a singleton again. */
-    if (!entity->has_failed || (!entity->has_started && record == NULL) ||
+    /* The shard itself starts a singleton again. A state in memory passes to a successor at once. */
+    if (!entity->has_failed || (extra != NULL && extra->saved.size > 0) ||
+        (!entity->has_started && record == NULL) ||
         trp_entity_config(entity)->options.is_singleton || entity->shard->state != TRP_SHARD_OPEN ||
         trp_entity_is_unused(d, entity)) {
         replace_forget(d, record);

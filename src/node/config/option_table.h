@@ -304,9 +304,6 @@
     X("trace.endpoint", TEXT, node.trace_endpoint, "", 0, 0, "",                                   \
       "Collector of spans (OTLP over HTTP), such as http://127.0.0.1:4318. It turns tracing on. "  \
       "Without it: OTEL_EXPORTER_OTLP_ENDPOINT.")                                                  \
-    X("trace.headers", SECRET, node.trace_headers, "", 0, 0, "",                                   \
-      "HTTP headers for the collector: name=value,name=value. Without it: "                        \
-      "OTEL_EXPORTER_OTLP_HEADERS.")                                                               \
     X("trace.ca_file", PATH, node.trace_ca_file, "", 0, 0, "",                                     \
       "Authorities in PEM for an https collector. Without it: the system's.")                      \
     X("trace.service_name", TEXT, node.trace_service_name, "", 0, 0, "",                           \

@@ -125,8 +125,7 @@ static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_pr
     const tracing_choice_t url = tracing_choose("trace.endpoint", own->trace_endpoint, whole_url,
                                                 "OTEL_EXPORTER_OTLP_ENDPOINT");
     const tracing_choice_t headers =
-        tracing_choose("trace.headers", own->trace_headers, "OTEL_EXPORTER_OTLP_TRACES_HEADERS",
-                       "OTEL_EXPORTER_OTLP_HEADERS");
+        tracing_choose("", NULL, "OTEL_EXPORTER_OTLP_TRACES_HEADERS", "OTEL_EXPORTER_OTLP_HEADERS");
     const char *name = tracing_choose("", own->trace_service_name, NULL, "OTEL_SERVICE_NAME").value;
     uint8_t bytes[TRACING_HEAD_SIZE_MAX];
     trp_buf_t head = trp_buf_fixed(bytes, sizeof(bytes));
