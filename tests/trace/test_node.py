@@ -184,7 +184,7 @@ def clients_that_ask_for_sampling_get_a_bounded_number_of_spans():
 def fill_the_queue(node):
     """At 20 spans a second, it holds 80."""
     wait(60, "the queue is full", lambda: all(node.call(SAMPLED) for _ in range(20)) and node.counts()["lost"]["queue"])
-    assert node.counts()["queued"] == 80
+    assert 80 <= node.counts()["queued"] <= 81  # Both spans of a call may begin at 79.
 
 
 def a_dead_collector_costs_only_spans_and_may_come_late():
@@ -194,7 +194,7 @@ def a_dead_collector_costs_only_spans_and_may_come_late():
         with urllib.request.urlopen(f"http://127.0.0.1:{node.monitor}/metrics") as metrics:
             assert re.search(rb'troupe_trace_lost_spans_total{reason="queue"} [1-9]', metrics.read())
         with Collector(port) as collector:
-            wait(30, "the spans arrive", lambda: len(collector.spans) == 80)
+            wait(30, "the spans arrive", lambda: len(collector.spans) >= 80)
 
 
 def a_backlog_of_full_batches_arrives_whole():
