@@ -3,6 +3,8 @@
 
 /* Senders remember that no throttle limits a topic, and dispatchers that a channel is idle. Neither may miss a change. */
 
+#include "actor/flow/throttle.h"
+#include "actor/runtime.h"
 #include "simulator/stage.h"
 
 #define TOPICS 200u /* Enough for a subscriber to limit them as a set. */
@@ -160,7 +162,43 @@ static void a_dispatcher_hears_every_idle_channel_again(void)
     stage_end();
 }
 
+/* Each grant comes alone, as it does from slow subscribers. */
+static troupe_err_t count_settlements(troupe_actor_t *self, void *state TRP_UNUSED,
+                                      const void *args TRP_UNUSED)
+{
+    const uint32_t receivers = 3200;
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_throttles_t *throttles = &trp_runtime_core(d->runtime)->throttles;
+    trp_notice_t notice = {
+        .kind = TRP_NOTICE_CREDIT, .space = TRP_FLOW_TOPIC, .credits = 1, .lease_ms = 1000};
+    trp_throttle_waiters_t waiters;
+    trp_notice_request_t fetch;
+    for (uint32_t round = 0; round < 2; round++) {
+        scene.sent = 0;
+        for (notice.receiver = 1; notice.receiver <= receivers; notice.receiver++) {
+            (void)trp_throttles_update(throttles, d, d->uid, &notice, trp_view_from_string("news"));
+            scene.sent += trp_throttles_settle(throttles, d->now, &waiters, &fetch);
+        }
+    }
+    trp_throttles_miss_sweep(throttles);
+    return TROUPE_OK;
+}
+
+/* Their node would otherwise be too busy to send its heartbeats. */
+static void a_round_of_grants_from_many_receivers_visits_them_only_a_few_times(void)
+{
+    static const troupe_behavior_t counter = {sizeof(counter), .init = count_settlements,
+                                              .receive = flood_receive};
+    scene = (struct throttles_scene){0};
+    stage_begin(1, 64 * MIB);
+    REQUIRE_OK(troupe_node_spawn(stage_node(0), &counter, NULL, NULL));
+    stage_sleep(10);
+    CHECK(scene.sent > 0 && scene.sent <= 64);
+    stage_end();
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_round_of_grants_from_many_receivers_visits_them_only_a_few_times),
     CHECK_CASE(a_new_throttle_limits_a_sender_as_soon_as_the_first_does),
     CHECK_CASE(a_dispatcher_hears_every_idle_channel_again),
 };

@@ -18,6 +18,9 @@
 /* A thread in a cycle may send this many more messages than it has read from its inbox. */
 #define THROTTLE_CYCLE_SENDS 1024
 
+/* A settlement visits all receivers, so it waits for one grant for each so many of them, or for the sweep. */
+#define THROTTLE_RECEIVERS_PER_GRANT 64u
+
 /* How far the names of a set have been fetched. */
 typedef struct throttle_fetch {
     uint64_t set;
@@ -37,6 +40,7 @@ typedef struct throttle {
     uint32_t threads;  /* Waiting threads. */
     uint32_t turns;    /* Waiting threads that may send even if others use up the credit first. */
     uint32_t share;    /* Sends in one turn. */
+    uint32_t grants;   /* Since the last settlement. */
     uint64_t openings; /* Counts the settlements that woke threads. */
     bool has_told_of_replies;
     bool is_of_sender;
@@ -208,6 +212,7 @@ static void throttle_settle(trp_throttles_t *throttles, throttle_t *throttle, ui
 {
     uint64_t dispatchers = 0;
     trp_credits_settle(&throttle->credits, now);
+    throttle->grants = 0;
     throttle->has_told_of_replies = false;
     if (throttle->threads > 0) {
         int64_t left = trp_credits_left(&throttle->credits);
@@ -321,7 +326,11 @@ bool trp_throttles_update(trp_throttles_t *throttles, trp_dispatcher_t *d, uint6
         } else {
             trp_credits_update(&throttle->credits, node, notice, now);
         }
-        throttle_unsettle(throttles, throttle);
+        const size_t receivers = trp_table_len(&throttle->credits.receivers);
+        if (notice->kind != TRP_NOTICE_CREDIT ||
+            ++throttle->grants > receivers / THROTTLE_RECEIVERS_PER_GRANT) {
+            throttle_unsettle(throttles, throttle);
+        }
     }
     const bool was_swept = throttles->is_swept;
     throttles->is_swept = true;
