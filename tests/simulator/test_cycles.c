@@ -450,6 +450,56 @@ static void a_ring_of_threads_slows_its_feeders(void)
     stage_end();
 }
 
+/* The coordinator passes each job on at once. The worker is slow, and sends each job back as its result. */
+static void coordinate_or_work(troupe_node_t *node, void *user)
+{
+    const uint32_t index = *(const uint32_t *)user;
+    troupe_port_t *port = NULL;
+    REQUIRE_OK(troupe_port_open(node, &port));
+    for (troupe_letter_t *letter = NULL;
+         troupe_inbox_receive(stage.inboxes[index], 60000, &letter) == TROUPE_OK;) {
+        const bool is_result = troupe_letter_message(letter)->size > RING_SIZE;
+        troupe_letter_free(&letter);
+        if (index == 1) {
+            stage_sleep(2);
+            ring_pass(port, 2, RING_SIZE + 1);
+        } else if (is_result) {
+            cycle.handled++;
+        } else {
+            ring_pass(port, 0, RING_SIZE - 1);
+        }
+    }
+    troupe_port_close(&port);
+}
+
+static void feed_the_coordinator(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
+{
+    while (!stage.is_over) {
+        ring_pass(stage.ports[0], 2, RING_SIZE);
+    }
+}
+
+static void a_coordinator_that_gets_its_results_back_slows_its_feeder(void)
+{
+    static uint32_t indexes[] = {0, 1};
+    cycle = (struct cycle){0};
+    stage_begin(2, 64 * MIB);
+    for (uint32_t i = 0; i < 2; i++) {
+        (void)stage_inbox(i, ring_topics[i]);
+    }
+    for (uint32_t i = 0; i < 2; i++) {
+        REQUIRE_OK(troupe_sim_thread(stage.sim, i, coordinate_or_work, &indexes[i]));
+    }
+    REQUIRE_OK(troupe_sim_thread(stage.sim, 0, feed_the_coordinator, NULL));
+    for (uint32_t i = 0; i < 8; i++) {
+        const uint64_t handled = cycle.handled;
+        stage_sleep(3000);
+        CHECK_LT_U64(handled, cycle.handled);
+    }
+    CHECK(strstr(stage.warnings, "memory.") == NULL && strstr(stage.warnings, "stalled") == NULL);
+    stage_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_subscriber_can_ask_its_publisher_in_any_way),
     CHECK_CASE(a_publisher_that_feeds_itself_runs_only_to_answer),
@@ -459,6 +509,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_publisher_that_has_overdrawn_gets_mail_beside_a_rival),
     CHECK_CASE(the_log_names_the_members_of_a_hidden_cycle),
     CHECK_CASE(a_ring_of_threads_slows_its_feeders),
+    CHECK_CASE(a_coordinator_that_gets_its_results_back_slows_its_feeder),
 };
 
 CHECK_MAIN("simulator.cycles", cases)

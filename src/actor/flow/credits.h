@@ -38,8 +38,8 @@ typedef struct trp_payer {
 typedef enum trp_credit_verdict {
     TRP_CREDIT_GO,
     TRP_CREDIT_WAIT,
-    TRP_CREDIT_CYCLE,    /* It goes on, because a receiver waits for its credit. */
-    TRP_CREDIT_OVERDRAW, /* A receiver waits for the payer's answer. See trp_congestion_overdraw. */
+    TRP_CREDIT_CYCLE, /* It goes on, because a receiver waits for its credit. */
+    TRP_CREDIT_OVERDRAW, /* It goes on, but passes the limit on to its senders. See trp_congestion_overdraw. */
 } trp_credit_verdict_t;
 
 void trp_credits_init(trp_credits_t *credits, uint64_t seed, uint64_t now);
