@@ -8,6 +8,7 @@ import argparse
 import hashlib
 import os
 import re
+import statistics
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -19,6 +20,8 @@ RUN_MS_MAX = 150000  # The duration of a program that did not finish.
 
 # A figure is clearly worse if it exceeds the release's figure times the factor, plus the margin.
 TOLERANCES = {"lost": (1.25, 0), "refused": (1.25, 0), "duration": (1.5, 1000), "wait": (2, 500), "gap": (2, 1500)}
+# One seed gives two libraries different timings, and many cells have a lucky and an unlucky outcome in each.
+SEEDS_TO_CONFIRM = 5
 
 Figures = dict[str, int]
 
@@ -125,25 +128,38 @@ class Release:
         return path.read_text()
 
 
+def median(lines: list[str]) -> Figures:
+    """Empty if a run has no figures."""
+    runs = [parse(line) for line in lines]
+    return {figure: statistics.median_low(run[figure] for run in runs) for figure in runs[0]} if all(runs) else {}
+
+
+def regressions(cell: str, new: Figures, old: Figures, version: str, trades: list[Trade]) -> list[str]:
+    if not new or not old:
+        return [f"no result to compare with {version}"]
+    return [f"{figure} worse than {version}" for figure in worse_figures(new, old)
+            if not any(trade.figure == figure and new[figure] <= trade.bound and re.search(trade.cells, cell)
+                       and re.fullmatch(trade.releases, version) for trade in trades)]
+
+
 def judge(cell: str, options: argparse.Namespace, releases: list[Release], trades: list[Trade]) -> tuple[bool, str]:
     """Returns whether the cell passes, and its report."""
-    lines = {"now": run_cell(options.program, cell, options.seed)}
-    new = parse(lines["now"])
-    if not new:
-        return False, f"{cell}: {lines['now']}"
-    faults = list(broken_promises(cell, new))
+    seeds = range(options.seed, options.seed + SEEDS_TO_CONFIRM)
+    runs = [run_cell(options.program, cell, options.seed)]
+    if not parse(runs[0]):
+        return False, f"{cell}: {runs[0]}"
+    faults = list(broken_promises(cell, parse(runs[0])))
+    rows = {"now": parse(runs[0])}
     for release in releases:
-        lines[release.version] = release.result(cell, options.seed)
-        old = parse(lines[release.version])
-        if not old:
-            faults.append(f"no result of {release.version}")
-            continue
-        for figure in worse_figures(new, old):
-            if not any(trade.figure == figure and new[figure] <= trade.bound and re.search(trade.cells, cell)
-                       and re.fullmatch(trade.releases, release.version) for trade in trades):
-                faults.append(f"{figure} worse than {release.version}")
-    rows = "".join(f"\n    {name:6} {line}" for name, line in lines.items())
-    return not faults, f"{cell}: {', '.join(faults) or 'ok'}{rows}"
+        old = parse(release.result(cell, options.seed))
+        if regressions(cell, rows["now"], old, release.version, trades):
+            runs += [run_cell(options.program, cell, seed) for seed in seeds[len(runs):]]
+            rows["median"], old = median(runs), median([release.result(cell, seed) for seed in seeds])
+            faults += regressions(cell, rows["median"], old, release.version, trades)
+        rows[release.version] = old
+    report = "".join(f"\n    {name:6} " + " ".join(f"{figure}={value}" for figure, value in row.items())
+                     for name, row in rows.items())
+    return not faults, f"{cell}: {', '.join(faults) or 'ok'}{report}"
 
 
 def main() -> int:
