@@ -56,7 +56,7 @@ typedef struct trp_congestion {
     uint64_t
         overdrawn_key; /* See trp_congestion_overdraw. Each is 0 if there is no such throttle. */
     uint64_t owed_key;
-    uint64_t owed_at; /* The time of the last overdraft for a question. */
+    uint64_t owed_at; /* The time of the last TRP_CREDIT_OVERDRAW. */
     /* Its jobs were moved away, so it stays busy until then or until it takes one. */
     uint64_t stuck_until;
     bool has_had_jobs; /* Jobs may still wait after the actor has left their group. */
@@ -104,7 +104,7 @@ void trp_congestion_await(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_
                           trp_wait_root_t root);
 
 /* The actor ignores a throttle because of a cycle. Its notices still name that wait, so that the others find the cycle
- * too. With TRP_CREDIT_OVERDRAW it empties its mailbox for each question, which then no longer holds its senders back.
+ * too. With TRP_CREDIT_OVERDRAW it works off its mailbox without credit, which then no longer holds its senders back.
  * So it *owes*: for as long as that throttle lasts, they get only the credit that it gets. */
 void trp_congestion_overdraw(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key,
                              trp_credit_verdict_t verdict);

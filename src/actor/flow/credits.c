@@ -193,7 +193,7 @@ trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t
     const credit_t *deepest[2] = {NULL, NULL}; /* By whether it is pooled. */
     bool is_awaited = false;
     bool is_full = false;
-    bool is_hard = false;
+    bool is_other_full = false; /* A payer that owed itself could never lift its limit. */
     bool is_pool_open = credits->pool > credits->spent;
     if (trp_credits_left(credits) > 0) {
         return TRP_CREDIT_GO;
@@ -206,7 +206,8 @@ trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t
         }
         is_awaited = credit_awaits_answer(credit, payer) || is_awaited;
         is_full = is_full || (credit->notice.flags & TRP_NOTICE_FULL) != 0;
-        is_hard = is_hard || credit_is_hard(credit);
+        is_other_full |= (credit->notice.flags & (TRP_NOTICE_HARD | TRP_NOTICE_FULL)) != 0 &&
+                         !troupe_ref_equal(credit->receiver, payer->ref);
         if (credit_is_cycle(credit, payer)) {
             is_pool_open = is_pool_open || is_pooled;
         } else if (deepest[is_pooled] == NULL ||
@@ -220,7 +221,7 @@ trp_credit_verdict_t trp_credits_judge(trp_credits_t *credits, const trp_payer_t
     const credit_t *cause = deepest[0] != NULL || is_pool_open ? deepest[0] : deepest[1];
     if (cause == NULL) {
         /* The cycle's mail gathers at the next member. Before that one overflows, the payer slows its own senders. */
-        return is_full || is_hard ? TRP_CREDIT_OVERDRAW : TRP_CREDIT_CYCLE;
+        return is_other_full ? TRP_CREDIT_OVERDRAW : TRP_CREDIT_CYCLE;
     }
     /* A root that has left a cycle would circle in it for ever. So the payer becomes the root at each
      * power of two, as in Brent's search for cycles. */

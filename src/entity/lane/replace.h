@@ -8,7 +8,7 @@
  *                    ^                                     |
  *                    `------ failure: twice the delay -----'
  *
- * Mail starts the key at any time, as it starts any other.
+ * Mail starts the key at any time, as it starts any other. A singleton and a state in memory need no record.
  *
  * Thread rule: owner dispatcher. */
 

@@ -353,8 +353,8 @@ static troupe_err_t node_set_up(node_program_t *program)
     sigset_t blocked;
     sigemptyset(&wake_up);
     sigaddset(&wake_up, SIGPIPE);
-    (void)trp_signals_wait(&wake_up,
-                           0); /* A pending wake-up would kill a setup that unblocks it. */
+    /* A pending wake-up would kill a setup that unblocks it. */
+    (void)trp_signals_wait(&wake_up, 0);
     troupe_err_t err = program->hooks.setup(program->node, program->config, program->hooks.user);
     pthread_sigmask(SIG_BLOCK, &wake_up, &blocked);
     if (has_thread) {
