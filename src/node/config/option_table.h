@@ -218,7 +218,7 @@
     X("endpoint.unbounded_pacing", BOOL, node.endpoint_unbounded_pacing, "false", 0, 1, "",        \
       "For trusted clients: their calls are forwarded at once, however long others then wait.")    \
     X("endpoint.idle_ms", U32, node.endpoint_idle_ms, "600000", 1, TRP_OPTION_MS_MAX, "",          \
-      "A client without calls is sent away when it was silent for so long.")                       \
+      "Closes a client that has no open call, and has been silent for this long.")                 \
     X("services.addresses", MAP, node.service_addresses, "", 0, 0, "",                             \
       "How services are called: by an endpoint (bank.teller: \"troupe+tls://host:port\") or in "   \
       "the cluster (bank.teller: cluster), and with which settings (bank.teller.ca_file: "         \
