@@ -446,6 +446,12 @@ def a_node_is_not_ready_before_its_store_is_verified():
             new.start()
             wait(30, "it awaits the proof", lambda: b"no older member has confirmed" in readiness())
         wait(30, "it is ready", lambda: readiness() == b"ready\n")
+        new.signal(signal.SIGTERM)
+        new.process.wait(60)
+        with cut_from_database(cluster, new):
+            new.start()
+            wait(30, "it blames its own connection", lambda: b"cannot use its database yet" in readiness())
+        wait(30, "it is ready again", lambda: readiness() == b"ready\n")
 
 
 def shard_of(key):
