@@ -34,11 +34,10 @@ EXCEPTIONS = [
     ("^hung-subscriber/actors/1/large/64M/", {"refused": ANY}),  # Mail for the hung dispatcher fills the memory.
     ("/slow-link", {"gap": ANY}),
     ("(fetch|fill-then-read).*/slow-link", {"refused": 1}),  # Their timeouts are shorter than the trouble.
-    ("-pool/threads/3/large/64M/stop", {"lost": 8}),  # Publishes that wait in another node's port.
+    ("-pool/threads/3/large/64M/stop", {"lost": 10}),  # Another node's port has two buffers of five such bodies.
     ("^stash-until-ready/.*/stop", {"cut_short": 1}),  # The source ends before it has said "ready".
     ("^(kept-letters|keep-fill|(hung-subscriber|wait-or-fail)/actors/3).*/stop", {"cut_short": 1}),
-    ("^hung-subscriber/actors/3/", {"wait": 13000}),
-    ("^worker-pool/actors/3/small/64M/", {"wait": 15000}),
+    ("^(hung-subscriber/actors/3|worker-pool/actors/3/small/64M)/", {"wait": 13000}),
     ("^absent-pool/.*/64M/", {"refused": ANY, "wait": 13000, "gap": 25000}),
     ("^wait-or-fail/threads/", {"refused": ANY, "gap": ANY}),
     ("^wait-or-fail/actors/", {"wait": ANY, "gap": ANY}),

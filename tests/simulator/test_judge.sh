@@ -16,4 +16,6 @@ judge '^(worker-pool|batch-reader|stash-until-ready|one-way-calls)/threads/3/sma
     '^two-subscribers/threads/3/small/1G/pause' '^file-splitter/threads/1/small/1G/stop'
 judge '^wait-or-fail/.*/3/large/64M/cut'
 judge '^absent-pool/threads/1/large/64M/none'
+# The link thread's cached blocks must not look like progress, which would put off the verdict on stalled memory.
+judge '^forgotten-subscriber/actors/3/small/64M/cut' '^worker-pool/actors/3/small/64M/none'
 judge --every 59

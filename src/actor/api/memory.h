@@ -71,6 +71,8 @@ typedef struct trp_pool {
 } trp_pool_t;
 
 troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot);
+/* Gives the pool's free blocks back, because each keeps a page resident. The pool keeps its magazines. */
+void trp_pool_flush(trp_pool_t *pool);
 /* Gives everything back to the depot. */
 void trp_pool_close(trp_pool_t *pool);
 void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system);

@@ -107,9 +107,6 @@ void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t le
 
 /* ---- pools ----------------------------------------------------------------------------------- */
 
-/* Gives the pool's free blocks back, because each keeps a page resident. The pool keeps its magazines. */
-void trp_pool_flush(trp_pool_t *pool);
-
 /* The block that trp_pool_pop would return, or NULL. */
 static inline const void *trp_pool_peek(const trp_pool_t *pool, uint32_t class_index)
 {

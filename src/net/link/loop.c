@@ -10,6 +10,7 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include "actor/api/budget.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -270,6 +271,10 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
     }
     trp_frame_pool_trim(&link->frames, link->now);
     trp_frame_pool_trim(&link->small_frames, link->now);
+    /* Cached blocks count as used. If tasks took them away one by one, a full node would seem to make progress. */
+    if (link->has_channel_set && trp_budget_intake_paused_at(link->runtime) != 0) {
+        trp_pool_flush(&link->pool);
+    }
 }
 
 /* ---- sleeping -------------------------------------------------------------------------------- */
