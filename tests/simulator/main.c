@@ -22,7 +22,12 @@
 #include "simulator/run.h"
 #include "simulator/scale.h"
 
-#define MAIN_CPU_S_MAX 60u   /* Of one run. */
+/* Ends a run that spins. With sanitizers and coverage, a run can take 40 times as long. */
+#ifdef __SANITIZE_ADDRESS__
+#define MAIN_CPU_S_MAX 600u
+#else
+#define MAIN_CPU_S_MAX 60u
+#endif
 #define MAIN_TWICE_EVERY 16u /* Such a seed runs again with another heap, and is torn down. */
 #define MAIN_JOBS_MAX 256u
 #define MAIN_USAGE 2
