@@ -7,6 +7,7 @@
 #include "base/memory.h"
 #include "nats/reserved.h"
 #include "nats/state.h"
+#include "net/gateway/tls/tls.h"
 
 /* The most passwords that are hashed at a time, so that unknown clients cannot fill the offload pool. */
 #define LOGIN_HASHES_MAX 2u
@@ -39,6 +40,20 @@ static void login_set_user(trp_nats_client_t *client, trp_nats_users_t *users,
     client->user = user;
 }
 
+/* Workloads may share a subject. So the user with the certificate's principal, if there is one, replaces `user`. */
+static const trp_nats_user_t *login_prefer_principal(const trp_nats_client_t *client,
+                                                     const trp_nats_users_t *users,
+                                                     const trp_nats_user_t *user)
+{
+    char principal[TROUPE_TLS_SUBJECT_SIZE];
+    const troupe_err_t err = trp_tls_get_principal(client->session->tls, principal);
+    if (err != TROUPE_OK) {
+        return err == TROUPE_ENOENT ? user : NULL;
+    }
+    const trp_nats_user_t *own = trp_nats_users_find(users, TRP_NATS_CERTIFICATE, principal);
+    return own != NULL ? own : user;
+}
+
 /* A user that loses a subject must not keep it through a request that it has sent to itself. */
 static void login_forget_requests(trp_nats_client_t *client, const trp_nats_user_t *user)
 {
@@ -57,6 +72,10 @@ void trp_nats_login_renew(trp_nats_client_t *client)
     trp_nats_users_t *users = login_users(client->nats);
     if (client->user != NULL && users != client->users) {
         const trp_nats_user_t *user = trp_nats_users_find_same(users, client->user);
+        if (user != NULL && user->kind == TRP_NATS_CERTIFICATE &&
+            user != login_prefer_principal(client, users, user)) {
+            user = NULL;
+        }
         if (user != NULL) {
             login_forget_requests(client, user);
         }
@@ -151,6 +170,7 @@ static void login_identify(trp_nats_client_t *client, const login_t *login)
         }
     } else if (troupe_session_get_tls(client->self, &tls) == TROUPE_OK) {
         user = trp_nats_users_find(login->users, TRP_NATS_CERTIFICATE, tls.subject);
+        user = login_prefer_principal(client, login->users, user);
     }
     login_set_user(client, login->users, user);
 }

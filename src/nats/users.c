@@ -311,11 +311,13 @@ static const char *users_set_credential(trp_nats_users_t *users, trp_nats_creden
     }
     /* A longer subject is cut off in the handshake, and could pass for another. */
     if (kind == TRP_NATS_CERTIFICATE &&
-        (text == NULL || strchr(text, '=') == NULL || strstr(text, " = ") != NULL ||
-         strstr(text, " #") != NULL || strchr("/\"'", text[0]) != NULL ||
-         strncmp(text, "subject=", strlen("subject=")) == 0 ||
+        (text == NULL ||
+         (strchr(text, '=') == NULL && strncmp(text, "URI:", strlen("URI:")) != 0) ||
+         strstr(text, " = ") != NULL || strstr(text, " #") != NULL ||
+         strchr("/\"'", text[0]) != NULL || strncmp(text, "subject=", strlen("subject=")) == 0 ||
          strlen(text) >= USERS_WORD_SIZE_MAX)) {
-        return "`certificate` needs only a subject such as CN=ann,O=Shop, of at most 254 bytes";
+        return "`certificate` needs only a subject such as CN=ann,O=Shop, or URI:NAME, of at most "
+               "254 bytes";
     }
     if (kind != TRP_NATS_PASSWORD && trp_nats_users_find(users, kind, text) != NULL) {
         return "an earlier user has this token or certificate";

@@ -71,11 +71,11 @@ def build_go(source, program, package="nats.go"):
     return program
 
 
-def certificate(subject="/CN=localhost"):
+def certificate(subject="/CN=localhost", names="DNS:localhost,IP:127.0.0.1"):
     """A certificate that signs itself, and its key."""
     files = scratch_file(), scratch_file()
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                    "-subj", subject, "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1", "-out", files[0],
+                    "-subj", subject, "-addext", f"subjectAltName={names}", "-out", files[0],
                     "-keyout", files[1]], check=True, capture_output=True)
     return files
 

@@ -85,6 +85,27 @@ def test_a_certificate_names_its_user():
     equal(Client(node, tls, **ANN).flush(), [])
 
 
+def test_a_spiffe_id_wins_over_a_shared_subject():
+    own, till = certificate(), certificate("/C=US/O=SPIRE", "URI:spiffe://shop/till")
+    shared = "user all\ncertificate O=SPIRE,C=US\npublish a\n"
+    path = scratch_file(shared + "user door\ncertificate URI:spiffe://shop/door\n")
+    node = Node(users_file=path, certificate_file=own[0], key_file=own[1], ca_file=till[0])
+    tls = ssl.create_default_context(cafile=own[0])
+    tls.load_cert_chain(*till)
+    client = Client(node, tls)
+    equal(client.flush(pub("a") + pub("b")), [denied("Publish to", "b")])
+    both = shared + "user till\ncertificate URI:spiffe://shop/till\npublish b\n"
+    os.replace(scratch_file(both + "subscribe c\n"), path)
+    node.process.send_signal(signal.SIGHUP)
+    equal([client.read(), client.read()], REFUSED)
+    client = Client(node, tls)
+    equal(client.flush("SUB c 1\r\n"), [])
+    os.replace(scratch_file(both), path)
+    node.process.send_signal(signal.SIGHUP)
+    equal(client.read(), denied("Subscription to", "c"))
+    equal(client.flush(pub("a") + pub("b")), [denied("Publish to", "a")])
+
+
 def test_a_reload_applies_to_connected_clients():
     path = scratch_file(USERS)
     node = Node(users_file=path)

@@ -269,6 +269,40 @@ static void different_certificates_are_different_principals(void)
     papers_free();
 }
 
+static void a_spiffe_id_replaces_a_subject_that_names_no_workload(void)
+{
+    static const struct {
+        const char *part;
+        const char *other_names;
+        const char *principal;
+    } kinds[] = {
+        {"O", "URI:spiffe://shop/ann", "URI:spiffe://shop/ann"},
+        {"O", "URI:https://shop.test/ann", "O=x,C=US"},
+        {"O", NULL, "O=x,C=US"},
+        {"CN", "URI:spiffe://shop/ann", "CN=x,C=US"},
+    };
+    booth_t booth;
+    papers_make();
+    booth_open_secret(&booth);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(kinds); i++) {
+        char seen[TROUPE_TLS_SUBJECT_SIZE];
+        X509_NAME *subject = X509_NAME_new();
+        (void)X509_NAME_add_entry_by_txt(subject, "C", MBSTRING_ASC, (const unsigned char *)"US",
+                                         -1, -1, 0);
+        (void)X509_NAME_add_entry_by_txt(subject, kinds[i].part, MBSTRING_ASC,
+                                         (const unsigned char *)"x", -1, -1, 0);
+        client_reissue(0, NULL, kinds[i].other_names);
+        (void)X509_set_subject_name(client.certificate, subject);
+        X509_NAME_free(subject);
+        REQUIRE(X509_sign(client.certificate, authority.key, EVP_sha256()) > 0);
+        paper_save(&client, "client");
+        CHECK_OK(client_ask_who(&booth, 20000, seen));
+        CHECK_EQ_STR(seen, kinds[i].principal);
+    }
+    booth_close(&booth);
+    papers_free();
+}
+
 /* The endpoint's reset may overtake its alert, so not every attempt learns the reason. */
 static bool client_hears_of_expiry(const booth_t *booth)
 {
@@ -295,6 +329,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_call_outlives_a_handshake_that_is_cut),
     CHECK_CASE(one_way_calls_over_tls_all_arrive),
     CHECK_CASE(different_certificates_are_different_principals),
+    CHECK_CASE(a_spiffe_id_replaces_a_subject_that_names_no_workload),
     CHECK_CASE(a_client_is_told_that_its_certificate_has_expired),
 };
 

@@ -162,12 +162,39 @@ static void principal_of_names(const GENERAL_NAMES *names, char ret_text[TROUPE_
     OPENSSL_free(encoded);
 }
 
+static bool names_have_spiffe_id(const GENERAL_NAMES *names)
+{
+    static const char scheme[] = "spiffe://";
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+        int kind = 0;
+        const ASN1_STRING *value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names, i), &kind);
+        if (kind == GEN_URI && (size_t)ASN1_STRING_length(value) > strlen(scheme) &&
+            memcmp(ASN1_STRING_get0_data(value), scheme, strlen(scheme)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Issuers of SPIFFE IDs give all workloads one subject, which names only an organization and its place. */
+static bool subject_names_owner(const X509_NAME *subject, const GENERAL_NAMES *names)
+{
+    for (int i = 0; i < X509_NAME_entry_count(subject); i++) {
+        const int part = OBJ_obj2nid(X509_NAME_ENTRY_get_object(X509_NAME_get_entry(subject, i)));
+        if (part != NID_organizationName && part != NID_countryName &&
+            part != NID_stateOrProvinceName && part != NID_localityName) {
+            return true;
+        }
+    }
+    return X509_NAME_entry_count(subject) > 0 && !names_have_spiffe_id(names);
+}
+
 troupe_err_t trp_tls_peer_principal(const X509 *certificate, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
 {
     const X509_NAME *subject = X509_get_subject_name(certificate);
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
     ret_text[0] = '\0';
-    if (X509_NAME_entry_count(subject) > 0) {
+    if (subject_names_owner(subject, names)) {
         trp_tls_peer_name(subject, ret_text);
     } else if (sk_GENERAL_NAME_num(names) > 0) {
         principal_of_names(names, ret_text);
