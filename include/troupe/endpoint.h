@@ -57,6 +57,8 @@ TROUPE_API void troupe_guest_expire(const troupe_guest_t *guest, uint64_t expire
 /* Authenticates a client. `ret_principal` starts empty (anonymous), is copied, and applies to all
  * of the client's calls (troupe_call_principal). An error fails this call, and the next call is
  * checked again. EAGAIN and the errors of an overload or outage do not count as refusals.
+ * If a client with a principal sends another value in a header that this function has read, the
+ * function runs again. That call passes only if it is admitted with the same principal.
  * Runs concurrently on any dispatchers, and must not block. */
 typedef troupe_err_t (*troupe_greet_fn)(void *context, const troupe_guest_t *guest,
                                         troupe_text_t *ret_principal);

@@ -298,10 +298,6 @@ static troupe_err_t rpc_request_add_own(const trp_rpc_request_t *outgoing, troup
     if (err == TROUPE_OK && key.size > 0) {
         err = trp_headers_add(headers, troupe_text_from(TRP_HEADER_KEY), key);
     }
-    if (err == TROUPE_OK && outgoing->proxy->token != NULL) {
-        err = trp_headers_add(headers, troupe_text_from(TRP_HEADER_TOKEN),
-                              troupe_text_from(outgoing->proxy->token));
-    }
     return err;
 }
 
@@ -320,7 +316,15 @@ static troupe_err_t rpc_request_add_given(const trp_rpc_request_t *outgoing,
                                           trp_headers_t *headers)
 {
     troupe_err_t err = rpc_request_add_own(outgoing, key, headers);
-    return err == TROUPE_OK ? rpc_request_add_options(request, headers) : err;
+    if (err == TROUPE_OK) {
+        err = rpc_request_add_options(request, headers);
+    }
+    /* The first token counts, and a call with its own must not run as the configured user. */
+    if (err == TROUPE_OK && outgoing->proxy->token != NULL) {
+        err = trp_headers_add(headers, troupe_text_from(TRP_HEADER_TOKEN),
+                              troupe_text_from(outgoing->proxy->token));
+    }
+    return err;
 }
 
 /* Appends the given headers to those that interceptors added, and keeps a copy for the `end` callbacks. */

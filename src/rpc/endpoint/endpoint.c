@@ -13,6 +13,7 @@
 
 #include "actor/api/actor.h"
 #include "actor/api/send.h"
+#include "base/buf.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -53,6 +54,8 @@ typedef struct endpoint_session {
     endpoint_rules_t rules;
     char *principal;         /* Owned; NULL: anonymous. */
     trp_login_times_t login; /* Zero: the client has not logged in yet. */
+    /* The headers that `greet` has read for the principal, as blocks: name and a zero, value, name and a zero, ... */
+    trp_buf_t credentials;
     uint32_t refusals;
     uint64_t taken_size; /* While the client is behind: the bytes that it has taken, */
     uint64_t taken_ns;   /* and when it took the last. */
@@ -150,20 +153,49 @@ static troupe_err_t session_on_answer(troupe_actor_t *self, void *state,
 
 /* ---- authentication ---------------------------------------------------------------------- */
 
-troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
-{
-    const troupe_text_t none = {"", 0};
-    return guest != NULL && name != NULL
-               ? trp_headers_find(trp_view_make(guest->headers, guest->headers_size), name)
-               : none;
-}
-
 /* The argument of `greet`, and what belongs to it. */
 typedef struct endpoint_login {
     troupe_guest_t guest;
     char certified[TROUPE_TLS_SUBJECT_SIZE];
     uint64_t expires_ms;
+    trp_buf_t credentials;
+    bool is_incomplete; /* There was no memory for a credential. */
 } endpoint_login_t;
+
+/* Set while `greet` runs. Programs may give troupe_guest_header a copy of the guest, or one that they have made. */
+static TRP_THREAD_LOCAL endpoint_login_t *endpoint_running_login;
+
+troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
+{
+    if (guest == NULL || name == NULL) {
+        return (troupe_text_t){"", 0};
+    }
+    const troupe_text_t value =
+        trp_headers_find(trp_view_make(guest->headers, guest->headers_size), name);
+    endpoint_login_t *login = endpoint_running_login;
+    if (login != NULL &&
+        (trp_buf_append_block(&login->credentials, name, strlen(name) + 1) != TROUPE_OK ||
+         trp_buf_append_block(&login->credentials, value.data, value.size) != TROUPE_OK)) {
+        login->is_incomplete = true;
+    }
+    return value;
+}
+
+/* A call may leave out the credentials of its login. */
+static bool session_credentials_differ(const endpoint_session_t *session, trp_view_t headers)
+{
+    trp_view_t rest = trp_buf_view(&session->credentials);
+    trp_view_t name;
+    trp_view_t known;
+    while (trp_view_take_block(&rest, rest.size, &name) == TROUPE_OK &&
+           trp_view_take_block(&rest, rest.size, &known) == TROUPE_OK) {
+        const troupe_text_t given = trp_headers_find(headers, (const char *)name.data);
+        if (given.size > 0 && !trp_view_equal(known, trp_view_make(given.data, given.size))) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static endpoint_login_t *endpoint_login_of(const troupe_guest_t *guest)
 {
@@ -204,13 +236,19 @@ static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *sess
     bool is_encrypted = troupe_session_get_tls(self, &tls) == TROUPE_OK;
     endpoint_login_t login = {
         .guest = {info.client, is_encrypted ? &tls : NULL, headers.data, headers.size}};
+    trp_buf_init(&login.credentials, TRP_BUF_SMALL_MAX);
     troupe_err_t err = troupe_session_get_principal(self, login.certified);
     if (err == TROUPE_OK || err == TROUPE_ENOENT) {
         err = troupe_session_get(self, &info);
     }
     troupe_text_t principal = troupe_text_from(session->rules.greet == NULL ? login.certified : "");
     if (err == TROUPE_OK && session->rules.greet != NULL) {
+        endpoint_running_login = &login;
         err = session->rules.greet(session->rules.greet_context, &login.guest, &principal);
+        endpoint_running_login = NULL;
+    }
+    if (login.is_incomplete) {
+        err = TROUPE_ENOMEM;
     }
     trp_login_times_t times = {0};
     if (err == TROUPE_OK) {
@@ -220,6 +258,12 @@ static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *sess
     if (err == TROUPE_OK) {
         session->login = times;
         session->refusals = 0;
+    }
+    if (err == TROUPE_OK && principal.size > 0) {
+        trp_buf_fini(&session->credentials);
+        session->credentials = login.credentials;
+    } else {
+        trp_buf_fini(&login.credentials);
     }
     return err;
 }
@@ -245,9 +289,13 @@ static void session_refuse_call(troupe_actor_t *self, endpoint_session_t *sessio
     const bool is_unchecked = trp_login_is_unchecked(error);
     troupe_err_t err = TROUPE_OK;
     if ((request->flags & TRP_REQUEST_ONEWAY) == 0) {
-        err = session_refuse(self, request->id, error,
-                             is_unchecked ? "the endpoint could not check this client; try later"
-                                          : "the endpoint doesn't let this client call");
+        const char *text = "the endpoint doesn't let this client call";
+        if (is_unchecked) {
+            text = "the endpoint could not check this client; try later";
+        } else if (self->dispatcher->now < session->login.end_ns) {
+            text = "the token is not valid for this connection's user; each user needs a proxy";
+        }
+        err = session_refuse(self, request->id, error, text);
     } else {
         trp_drop_new(self->dispatcher, TRP_MADE,
                      is_unchecked ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED, troupe_ref_none(),
@@ -260,8 +308,7 @@ static void session_refuse_call(troupe_actor_t *self, endpoint_session_t *sessio
     }
 }
 
-/* Whether the client, whose login is missing or due for renewal, may make this request. Any connected client may request
- * descriptions. */
+/* Whether the client may make this request. Any connected client may request descriptions. */
 static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t *session,
                                         trp_view_t frame)
 {
@@ -279,11 +326,16 @@ static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t
     if (request.kind != TRP_REQUEST_CALL || request.method == TRP_METHOD_DESCRIBE) {
         return true;
     }
+    /* Other credentials may be another user's, so they pass only if `greet` admits them. */
+    const bool is_logged_in = is_valid && !session_credentials_differ(session, headers);
+    if (is_logged_in && self->dispatcher->now < session->login.renew_ns) {
+        return true;
+    }
     const troupe_err_t err = session_greet(self, session, headers);
-    if (err != TROUPE_OK && !is_valid) {
+    if (err != TROUPE_OK && !is_logged_in) {
         session_refuse_call(self, session, &request, err);
     }
-    return err == TROUPE_OK || is_valid;
+    return err == TROUPE_OK || is_logged_in;
 }
 
 /* ---- the session ----------------------------------------------------------------------------- */
@@ -309,7 +361,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
         return session->guest.is_behind ? session_check_behind(self, session) : TROUPE_OK;
     }
     trp_view_t frame = trp_view_make(message->body, message->size);
-    if (TRP_UNLIKELY(self->dispatcher->now >= session->login.renew_ns) &&
+    if ((self->dispatcher->now >= session->login.renew_ns || session->credentials.size > 0) &&
         !session_admits(self, session, frame)) {
         session_pace(self, state);
         return TROUPE_OK;
@@ -342,6 +394,7 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     (void)reason;
     trp_guest_fini(&session->guest, self);
     trp_free(session->principal);
+    trp_buf_fini(&session->credentials);
 }
 
 static const troupe_behavior_t session_behavior = {

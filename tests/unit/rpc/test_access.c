@@ -322,6 +322,54 @@ static void a_login_ends_unless_it_is_renewed(void)
     node_end(&scene.node);
 }
 
+/* A token's first three letters are the user. The token is neither the first header read, nor read from the original. */
+static troupe_err_t greet_by_prefix(void *context, const troupe_guest_t *guest,
+                                    troupe_text_t *ret_principal)
+{
+    const troupe_guest_t copy = *guest;
+    (void)troupe_guest_header(guest, "key");
+    const troupe_text_t token = troupe_guest_header(&copy, "token");
+    ++*(_Atomic int *)context;
+    if (token.size < 3) {
+        return TROUPE_EPERM;
+    }
+    *ret_principal = (troupe_text_t){token.data, 3};
+    return troupe_text_equal(token, troupe_text_from("later")) ? TROUPE_EAGAIN : TROUPE_OK;
+}
+
+static void another_token_passes_only_for_the_same_user(void)
+{
+    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
+    _Atomic int greetings = 0;
+    options.greet = greet_by_prefix;
+    options.greet_context = &greetings;
+    scene_open((troupe_serve_options_t){.instances = TROUPE_INSTANCE_CALLER});
+    (void)node_endpoint(scene.node, options, scene.url);
+    troupe_proxy_t *proxy = client_open();
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann1", "k"), "1");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "bob1", "k"), "EAUTH");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "?", "k"), "EPERM");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "later", "k"), "EAGAIN");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann1", "k"), "2");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "", "k"), "3");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann2", "k"), "4");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann2", "k"), "5");
+    CHECK_EQ_I64(greetings, 5);
+    troupe_proxy_close(&proxy);
+    node_end(&scene.node);
+}
+
+static void an_anonymous_client_may_change_its_token(void)
+{
+    scene_open((troupe_serve_options_t){0});
+    (void)scene_listen(NULL);
+    troupe_proxy_t *proxy = client_open();
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "", ""), "1");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "bob", ""), "2");
+    troupe_proxy_close(&proxy);
+    node_end(&scene.node);
+}
+
 /* ---- permit ---------------------------------------------------------------------------------- */
 
 static bool permit_own(void *context, troupe_text_t principal, const char *permission,
@@ -430,6 +478,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_wrong_list_opens_no_endpoint),
     CHECK_CASE(a_client_that_is_to_try_later_stays_connected),
     CHECK_CASE(a_login_ends_unless_it_is_renewed),
+    CHECK_CASE(another_token_passes_only_for_the_same_user),
+    CHECK_CASE(an_anonymous_client_may_change_its_token),
     CHECK_CASE(a_refused_call_leaves_no_instance),
     CHECK_CASE(only_a_permitted_call_that_expires_keeps_its_instance),
     CHECK_CASE(a_call_right_behind_a_refused_one_keeps_its_state),

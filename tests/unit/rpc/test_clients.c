@@ -139,6 +139,12 @@ static void a_token_comes_from_a_file(void)
                    booth.url, path, PATIENCE_MS);
     visitor_open(&visitor, addresses);
     check_principal(visitor.proxy, "ben");
+    const troupe_header_t own = {troupe_text_from("token"), troupe_text_from("another user's")};
+    const troupe_call_options_t with_own = {
+        .size = sizeof(with_own), .headers = &own, .header_len = 1};
+    troupe_request_t ping = calc_request(visitor.proxy, CALC_PING, NULL);
+    ping.options = &with_own;
+    CHECK_ERR(troupe_proxy_call(&ping, NULL), TROUPE_EPERM);
     visitor_close(&visitor);
     booth_close(&booth);
     papers_close();
