@@ -75,7 +75,7 @@ typedef struct troupe_hub_hooks {
     void (*disconnected)(troupe_actor_t *self, void *context);
     /* A message from another actor, a topic or a timer. */
     troupe_err_t (*message)(troupe_actor_t *self, const troupe_message_t *message, void *context);
-    /* Whether the client may `@join` this group; asked again at a refresh. NULL: never. */
+    /* Whether the client may `@join` this group; asked again at a login or refresh. NULL: never. */
     bool (*may_join)(troupe_actor_t *self, troupe_text_t group, void *context);
 } troupe_hub_hooks_t;
 

@@ -85,7 +85,8 @@ typedef struct troupe_hub_client_options {
     const char *token; /* For `auth:` on each socket; NULL: none. */
     /* May overwrite the current token ("": none) before each socket and before a login expires,
      * unless the client is logged out. Runs on the offload pool, and may block, but not on this
-     * client. EAUTH disconnects, and other errors cause a new attempt. May be NULL. */
+     * client. EAUTH disconnects. Other errors cause a new attempt, and keep a login that is still
+     * valid. May be NULL. */
     troupe_err_t (*renew_token)(void *context, char token[TROUPE_HUB_TOKEN_SIZE]);
     /* Gets each event, in order, borrowed. NULL: they wait for troupe_hub_client_next. */
     void (*on_event)(void *context, const troupe_hub_event_t *event);

@@ -41,6 +41,15 @@ def only_a_check_without_a_verdict_means_try_later() -> None:
         check(gate.info()["refused"], refused)
 
 
+def check_expiry(client, notice: dict) -> None:
+    """A notice repeats only if half of its time is a second or more."""
+    check(notice["action"], "@expiring")
+    if notice["data"]["ms"] >= 2000:
+        check_expiry(client, client.event())
+    else:
+        check(client.closed(), 1008)
+
+
 def a_login_ends_unless_it_is_renewed() -> None:
     token = f"expires:{LIFE_MS}:ann"
     with Hubgate(keeps_session=1) as gate, gate.client(token=token) as renewing, gate.client(token=token) as leaving:
@@ -51,21 +60,55 @@ def a_login_ends_unless_it_is_renewed() -> None:
             notice = renewing.event()
             assert notice["action"] == "@expiring" and notice["data"]["ms"] <= LIFE_MS / 2, notice
             check(renewing.command("auth:expires:3600000:ann"), "auth:success")
-            check((idle.event()["action"], idle.closed()), ("@expiring", 1008))
+            check_expiry(idle, idle.event())
         check(renewing.call("user:whoami")["user"], "ann")
         check(leaving.command("ping"), "pong")
 
 
-def the_same_token_brings_no_second_notice() -> None:
+def the_same_token_brings_no_extra_notice() -> None:
     """Libraries for logins often return their cached token until it has expired."""
     with Hubgate() as gate:
         token = f"until:{int(time.time()) + LIFE_MS // 1000 + 1}:ann"
         with gate.client(token=token) as client:
-            check(client.event()["action"], "@expiring")
+            notice = client.event()
             check(client.command(f"auth:{token}"), "auth:success")
-            check(client.closed(), 1008)
+            check_expiry(client, notice)
+
+
+def a_renewal_asks_again_about_joined_groups() -> None:
+    with Hubgate() as gate, gate.client() as client:
+        for verb in ("auth", "renew"):
+            check(client.command(f"{verb}:ann,cleared"), "auth:success")
+            client.call("@join", {"group": "secret"})
+            check(client.command(f"{verb}:ann"), "auth:success")
+            client.call("@join", {"group": "secret"}, error="troupe:error:authorization-required")
+
+
+def a_renewal_without_a_verdict_keeps_the_session() -> None:
+    outage = f"error:{OUTAGES['EAGAIN']}"
+    with Hubgate() as gate, gate.client(token="ann") as ann, gate.client(token="bob") as bob:
+        for client, token in ((ann, outage), (bob, f"later:1:{outage}")):
+            check(client.command(f"renew:{token}"), "auth:later")
+        check(ann.call("user:whoami")["user"], "ann")
+        check(bob.command("renew:bad"), "auth:failed")
+        ann.send(f"auth:{outage}")
+        bob.send(f"renew:{outage}")
+        check((ann.closed(), bob.closed()), (1013, 1013))
+
+
+def the_notice_repeats_until_the_expiry_changes() -> None:
+    with Hubgate() as gate:
+        token = f"until:{int(time.time()) + 3 * LIFE_MS // 1000}:ann"
+        with gate.client(token=token) as client:
+            first = client.event()["data"]
+            check(first["renew"], True)
+            check(client.command(f"renew:{token}"), "auth:success")
+            check(client.command(f"renew:error:{OUTAGES['EAGAIN']}"), "auth:later")
+            second = client.event()
+            assert second["action"] == "@expiring" and second["data"]["ms"] <= first["ms"] / 2, second
 
 
 if __name__ == "__main__":
     sys.exit(run([only_a_check_without_a_verdict_means_try_later, a_login_ends_unless_it_is_renewed,
-                  the_same_token_brings_no_second_notice]))
+                  the_same_token_brings_no_extra_notice, a_renewal_asks_again_about_joined_groups,
+                  a_renewal_without_a_verdict_keeps_the_session, the_notice_repeats_until_the_expiry_changes]))

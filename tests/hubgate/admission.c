@@ -104,7 +104,6 @@ troupe_err_t admission_authenticate(troupe_hub_request_t *request)
 
 bool admission_may_join(troupe_actor_t *self, troupe_text_t group, void *context)
 {
-    (void)self;
     (void)context;
-    return !text_begins(group, "secret");
+    return !text_begins(group, "secret") || troupe_hub_is_member(self, troupe_text_from("cleared"));
 }

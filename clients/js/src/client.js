@@ -141,10 +141,10 @@ export class HubClient {
         this.#outbox.command(name, run, done, isRenewal);
     }
 
-    // If no token can be made, the hub closes at the expiry, and the next socket asks again.
-    async #renewSession() {
+    // If no token can be made, the login stays, and the hub repeats its notice.
+    async #renewSession(verb) {
         const connection = this.#connection;
-        const command = await this.#session.renew().catch((cause) => {
+        const command = await this.#session.renew(verb).catch((cause) => {
             this.#events.emit("error", new HubError("callback", "no token was made", { cause }));
         });
         const done = (error) =>
@@ -261,7 +261,7 @@ export class HubClient {
         } else if (action === "@presence") {
             this.#events.emit("presence", data);
         } else if (action === "@expiring") {
-            this.#renewSession();
+            this.#renewSession(data?.renew ? "renew" : "auth");
             this.#events.emit("expiring", data);
         } else if (action !== "@skip") {
             this.#subscribers.emit(action, data, broadcast);

@@ -9,7 +9,7 @@ import { HubError } from "./error.js";
 import { NUMBER_MAX, valueOf } from "./options.js";
 
 const MSGPACK = "troupe.msgpack";
-const COMMAND_ANSWERS = ["auth:success", "auth:failed", "logout:success"];
+const COMMAND_ANSWERS = ["auth:success", "auth:failed", "auth:later", "logout:success"];
 
 // By the kind of the error. Browsers send only 1000, and 3000 to 4999.
 const CLOSE_CODES = { timeout: 4001, protocol: 4002 };

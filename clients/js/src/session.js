@@ -9,12 +9,12 @@ import { valueOf } from "./options.js";
 // Is said to each new socket, which a cookie or the query would give the session back.
 const LOGGED_OUT = Symbol("logged out");
 
-async function commandOf(credential) {
+async function commandOf(credential, verb = "auth") {
     if (credential === LOGGED_OUT) {
         return "logout";
     }
     const token = await valueOf(credential);
-    return token ? `auth:${token}` : undefined;
+    return token ? `${verb}:${token}` : undefined;
 }
 
 function refusal() {
@@ -24,6 +24,8 @@ function refusal() {
 export class Session {
     #credential; // A token, a function that gives one, LOGGED_OUT, or none.
     #logouts = 0;
+    #renewals = 0;
+    #lastSentRenewal = 0;
 
     constructor(token) {
         this.#credential = token;
@@ -61,12 +63,16 @@ export class Session {
     }
 
     // Makes the next token while requests go on. Resolves to the command, or to nothing if the
-    // client has no token. The command does nothing if the program has changed the session.
-    async renew() {
+    // client has no token. The command does nothing if the program has changed the session,
+    // or if a later renewal has overtaken it.
+    async renew(verb) {
+        const number = ++this.#renewals;
         const credential = this.#credential;
-        const text = credential === LOGGED_OUT ? undefined : await commandOf(credential);
+        const text = credential === LOGGED_OUT ? undefined : await commandOf(credential, verb);
         const command = async (connection) => {
-            const wanted = Promise.resolve(credential === this.#credential ? text : undefined);
+            const isWanted = credential === this.#credential && number > this.#lastSentRenewal;
+            const wanted = Promise.resolve(isWanted ? text : undefined);
+            this.#lastSentRenewal = Math.max(number, this.#lastSentRenewal);
             if ((await connection.command(wanted)) === "auth:failed") {
                 throw refusal();
             }

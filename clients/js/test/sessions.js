@@ -192,3 +192,25 @@ scene("a token that cannot be renewed leaves the connection open", {}, async (st
     equal(stage.events.error[0].kind, "callback");
     equal(stage.client.state, "connected");
 });
+
+scene("a renewal that the hub cannot check fails no request", { token: "t" }, async (stage) => {
+    const peer = await loggedIn(stage);
+    await peer.say({ ...EXPIRING, data: { ms: 500, renew: true } });
+    const request = stage.client.request("a");
+    peer.hear("renew:t");
+    await peer.say("auth:later");
+    await peer.answer("a");
+    await request;
+});
+
+scene("a token that comes late does not replace a newer one", {}, async (stage) => {
+    let give;
+    const made = ["t", new Promise((resolve) => (give = resolve)), "newer"];
+    stage.client.authenticate(() => made.shift());
+    const peer = await loggedIn(stage);
+    await peer.say(EXPIRING, EXPIRING);
+    await peer.say("auth:success");
+    give("late");
+    await settle();
+    peer.hear("auth:newer");
+});

@@ -49,6 +49,11 @@ static void renewal_fail(troupe_hub_client_t *client, troupe_err_t error)
     trp_text_format(text, sizeof(text), "renew_token has failed: %s", troupe_err_name(error));
     if (error == TROUPE_EAUTH) {
         trp_hubc_halt(client, error, text);
+    } else if (client->info.state == TROUPE_HUB_CLIENT_CONNECTED) {
+        /* The login is still valid, and the hub repeats its notice. */
+        client->socket.is_renewing = false;
+        client->socket.is_greeted = true;
+        trp_hubc_pump(client);
     } else {
         trp_hubc_drop(client, text);
     }
@@ -151,6 +156,9 @@ static troupe_err_t receive_event(troupe_hub_client_t *client, const troupe_hub_
     /* A command in flight replaces the login anyway. */
     if (strcmp(event->action, "@expiring") == 0 && client->socket.command == NULL &&
         !client->socket.is_renewing) {
+        troupe_text_t offer;
+        (void)trp_hub_json_members(event->data, &(troupe_text_t)TROUPE_TEXT("renew"), 1, &offer);
+        client->socket.has_renew = troupe_text_equal(offer, troupe_text_from("true"));
         renewal_start(client);
     }
     return TROUPE_OK;

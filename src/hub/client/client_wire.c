@@ -80,6 +80,9 @@ static troupe_err_t wire_write(const trp_hubc_call_t *call, trp_buf_t *out)
     char buffer[WIRE_GROUP_SIZE];
     switch (call->kind) {
     case TROUPE_HUB_CALL_AUTHENTICATE:
+        if (trp_hubc_call_is_own(call) && call->client->socket.has_renew) {
+            return trp_buf_append_format(out, "renew:%s", call->subject);
+        }
         return trp_buf_append_format(out, "auth:%s", call->subject);
     case TROUPE_HUB_CALL_LOGOUT:
         return trp_buf_append_string(out, "logout");
@@ -235,6 +238,7 @@ static bool wire_read_word(troupe_text_t text, trp_hubc_input_t *input)
         troupe_err_t error;
     } answers[] = {
         {"auth:success", TROUPE_HUB_CALL_AUTHENTICATE, TROUPE_OK},
+        {"auth:later", TROUPE_HUB_CALL_AUTHENTICATE, TROUPE_OK}, /* Only for `renew:`. */
         {"auth:failed", TROUPE_HUB_CALL_AUTHENTICATE, TROUPE_EAUTH},
         {"logout:success", TROUPE_HUB_CALL_LOGOUT, TROUPE_OK},
     };

@@ -180,7 +180,10 @@ static void login_refuse(trp_hub_connection_t *connection)
 static troupe_err_t login_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
 {
     trp_hub_connection_t *connection = call->connection;
-    if (authenticator_has_no_verdict(connection, result->failure)) {
+    const bool is_unchecked = authenticator_has_no_verdict(connection, result->failure);
+    if (is_unchecked && connection->is_renewing) {
+        trp_hub_output_send_text(connection, "auth:later");
+    } else if (is_unchecked) {
         /* Clients of all releases know a close, and come back with their back-off. */
         trp_hub_output_close(connection, TROUPE_CLOSE_TRY_LATER, "the login could not be checked");
     } else if (call->admitted == NULL) {
@@ -188,19 +191,21 @@ static troupe_err_t login_finish(trp_hub_call_t *call, troupe_hub_result_t *resu
     } else if (connection_admit(connection, call->admitted) &&
                connection_hook(connection, "authenticated",
                                connection->hub->options.hooks.authenticated)) {
+        trp_hub_membership_review(connection); /* After the hook, which may store the new rights. */
         trp_hub_output_send_text(connection, "auth:success");
     }
     authenticator_end(connection);
     return TROUPE_OK;
 }
 
-void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token)
+void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token, bool is_renewal)
 {
     if (connection->hub->options.authenticate == NULL) {
         login_refuse(connection);
         return;
     }
     trp_hub_call_t call = trp_hub_call_make(connection, login_finish);
+    connection->is_renewing = is_renewal && connection->identity != NULL;
     authenticator_ask(&call, token);
 }
 

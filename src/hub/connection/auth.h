@@ -16,8 +16,8 @@ void trp_hub_auth_upgrade(trp_hub_connection_t *connection);
 /* Opens the connection and runs the hooks. `identity` is borrowed, and may be NULL. */
 void trp_hub_auth_open(trp_hub_connection_t *connection, trp_hub_identity_t *identity);
 
-/* The commands `auth:` and `logout`. `is_authenticating` is set until a login is answered. */
-void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token);
+/* The commands `auth:`, `renew:` and `logout`. `is_authenticating` is set until a login is answered. */
+void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token, bool is_renewal);
 void trp_hub_auth_logout(trp_hub_connection_t *connection);
 
 /* Applies the pending refresh, if there is one and the connection still has that session. */

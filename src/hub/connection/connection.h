@@ -55,6 +55,7 @@ typedef struct trp_hub_connection {
     bool is_open;    /* From the hook `connected` until `disconnected`. */
     bool is_closing; /* No more requests begin. */
     bool is_authenticating;
+    bool is_renewing; /* If the running authenticator has no verdict, the session stays. */
     bool is_woken;    /* TRP_HUB_MAIL_WAKE is on its way. */
     bool is_outdated; /* The request resumed last belongs to a previous session. */
     trp_node_link_t lagging;

@@ -6,6 +6,8 @@
 #include "base/memory.h"
 #include "hub/connection/output.h"
 
+#define EXPIRY_NOTICE_NS_MIN TRP_NS_PER_S /* A repeated notice leaves this much time to renew. */
+
 typedef struct trp_hub_expiry {
     trp_alarm_t alarm;
     trp_hub_connection_t *connection;
@@ -20,12 +22,14 @@ static void expiry_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_hub_output_abort(expiry->connection, TROUPE_SESSION_BY_ACTOR, "the login has expired");
         return;
     }
-    trp_alarm_set(d, alarm, expiry->times.end_ns);
-    trp_hub_output_notice(expiry->connection, "@expiring", "ms",
-                          (expiry->times.end_ns - now) / TRP_NS_PER_MS);
+    /* The renewal may fail, or bring a cached token. So the notice repeats after half of the time that is left. */
+    const uint64_t left_ns = expiry->times.end_ns - now;
+    trp_alarm_set(d, alarm, now + (left_ns / 2 >= EXPIRY_NOTICE_NS_MIN ? left_ns / 2 : left_ns));
+    trp_hub_output_notice(expiry->connection, "@expiring", "ms", left_ns / TRP_NS_PER_MS,
+                          ",\"renew\":true");
 }
 
-/* A client may renew with the token that it has cached. Further notices would only bring that token again. */
+/* A client may renew with the token that it has cached. The notices then keep their times. */
 troupe_err_t trp_hub_expiry_set(trp_hub_connection_t *connection, trp_login_times_t times)
 {
     if (connection->expiry != NULL && connection->expiry->times.expires_ms == times.expires_ms) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The expiry of a connection's login: first a notice, and then the end of the connection. An alarm does both, because a
+/* The expiry of a connection's login: first notices, and then the end of the connection. An alarm does both, because a
  * timer's message would wait behind the connection's mail.
  *
  * Thread rule: the connection's dispatcher. */

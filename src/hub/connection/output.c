@@ -155,12 +155,12 @@ void trp_hub_output_pong(trp_hub_connection_t *connection)
 }
 
 void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action, const char *member,
-                           uint64_t value)
+                           uint64_t value, const char *rest)
 {
-    char text[80];
+    char text[96];
     const size_t size = trp_text_format(text, sizeof(text),
-                                        "{\"id\":\"@\",\"action\":\"%s\",\"data\":{\"%s\":%llu}}",
-                                        action, member, (unsigned long long)value);
+                                        "{\"id\":\"@\",\"action\":\"%s\",\"data\":{\"%s\":%llu%s}}",
+                                        action, member, (unsigned long long)value, rest);
     trp_hub_pieces_t pieces = {.views[1] = trp_view_make(text, size), .len = 2, .size = size};
     (void)trp_hub_output_send(connection, &pieces);
 }
@@ -170,6 +170,6 @@ void trp_hub_output_tell_drain(trp_hub_connection_t *connection)
     const trp_gateway_session_t *socket = connection->socket;
     if (socket != NULL && socket->state.drain == TRP_SESSION_DRAIN_READ_OUT &&
         connection->is_open) {
-        trp_hub_output_notice(connection, "@drain", "read", socket->frames_in);
+        trp_hub_output_notice(connection, "@drain", "read", socket->frames_in, "");
     }
 }

@@ -42,9 +42,9 @@ trp_view_t trp_hub_frame_take(trp_view_t *frames);
 /* If a drain has stopped reading, tells the client how many of its messages were read. */
 void trp_hub_output_tell_drain(trp_hub_connection_t *connection);
 
-/* Sends a broadcast of the hub's own, whose data is one number. */
+/* Sends a broadcast of the hub's own, whose data is one number and the JSON members in `rest`. */
 void trp_hub_output_notice(trp_hub_connection_t *connection, const char *action, const char *member,
-                           uint64_t value);
+                           uint64_t value, const char *rest);
 
 /* Ends the connection with 1008, whatever mail waits for it. Also outside its callbacks. With
  * TROUPE_SESSION_REVOKED, its waiting one-way calls are dropped. */

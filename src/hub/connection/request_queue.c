@@ -15,11 +15,19 @@
 
 #define LOGIN_PREFIX "auth:"
 #define LOGIN_PREFIX_SIZE (sizeof(LOGIN_PREFIX) - 1)
+#define RENEW_PREFIX "renew:"
+#define RENEW_PREFIX_SIZE (sizeof(RENEW_PREFIX) - 1)
 
 #define OUTPUT_CHECK_NS (10 * TRP_NS_PER_MS)
 #define CANCEL_SIZE_MAX (2 * TRP_HUB_QUOTED_SIZE)
 
-typedef enum input_kind { INPUT_REQUEST, INPUT_PING, INPUT_LOGIN, INPUT_LOGOUT } input_kind_t;
+typedef enum input_kind {
+    INPUT_REQUEST,
+    INPUT_PING,
+    INPUT_LOGIN,
+    INPUT_RENEW,
+    INPUT_LOGOUT
+} input_kind_t;
 
 typedef struct waiter {
     trp_node_link_t link;
@@ -34,6 +42,9 @@ static input_kind_t input_kind_of(troupe_text_t text)
 {
     if (text.size >= LOGIN_PREFIX_SIZE && memcmp(text.data, LOGIN_PREFIX, LOGIN_PREFIX_SIZE) == 0) {
         return INPUT_LOGIN;
+    }
+    if (text.size >= RENEW_PREFIX_SIZE && memcmp(text.data, RENEW_PREFIX, RENEW_PREFIX_SIZE) == 0) {
+        return INPUT_RENEW;
     }
     if (troupe_text_equal(text, TRP_HUB_TEXT("ping"))) {
         return INPUT_PING;
@@ -77,9 +88,10 @@ static void input_begin(trp_hub_connection_t *connection, input_kind_t kind, tro
 {
     if (TRP_LIKELY(kind == INPUT_REQUEST)) {
         trp_hub_pipeline_run(connection, text);
-    } else if (kind == INPUT_LOGIN) {
-        trp_hub_auth_login(connection, (troupe_text_t){text.data + LOGIN_PREFIX_SIZE,
-                                                       text.size - LOGIN_PREFIX_SIZE});
+    } else if (kind == INPUT_LOGIN || kind == INPUT_RENEW) {
+        const size_t start = kind == INPUT_RENEW ? RENEW_PREFIX_SIZE : LOGIN_PREFIX_SIZE;
+        trp_hub_auth_login(connection, (troupe_text_t){text.data + start, text.size - start},
+                           kind == INPUT_RENEW);
     } else {
         trp_hub_auth_logout(connection);
     }

@@ -535,6 +535,38 @@ static void a_login_that_expires_is_renewed_on_its_socket(void)
     finish();
 }
 
+static troupe_err_t lengthen_token_or_fail(void *context, char token[TROUPE_HUB_TOKEN_SIZE])
+{
+    return ++*(_Atomic unsigned *)context == 2 ? TROUPE_ETIMEOUT : lengthen_token(NULL, token);
+}
+
+static void a_renewal_that_fails_keeps_the_socket(void)
+{
+    static const char notice[] = "{'id':'@','action':'@expiring','data':{'ms':500,'renew':true}}";
+    _Atomic unsigned calls = 0;
+    prepare();
+    options.renew_token = lengthen_token_or_fail;
+    options.context = &calls;
+    caller_open();
+    promise_t *pending = BEGIN(OF(CONNECT));
+    stand_in_welcome(&hub);
+    EXPECT("auth:+");
+    say("auth:success");
+    REPLY(pending, "");
+    say(notice);
+    CHECK_EVENTUALLY(calls == 2, 20000);
+    round_trip();
+    say(notice);
+    EXPECT("renew:++");
+    say("auth:later");
+    round_trip();
+    pending = BEGIN(OF(AUTHENTICATE), .token = "bob");
+    EXPECT("auth:bob");
+    say("auth:success");
+    REPLY(pending, "");
+    finish();
+}
+
 /* ---- events and groups ----------------------------------------------------------------------- */
 
 static void events_without_room_are_counted_in_their_place(void)
@@ -670,6 +702,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_token_is_renewed_for_each_socket),
     CHECK_CASE(a_login_that_is_to_be_tried_later_is_sent_again),
     CHECK_CASE(a_login_that_expires_is_renewed_on_its_socket),
+    CHECK_CASE(a_renewal_that_fails_keeps_the_socket),
     CHECK_CASE(events_without_room_are_counted_in_their_place),
     CHECK_CASE(numbered_broadcasts_are_seen_once_and_in_order),
     CHECK_CASE(a_group_that_is_refused_or_left_is_not_joined_again),
