@@ -95,8 +95,9 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
     if (!trp_leader_try(&connection->leader)) {
         return false;
     }
-    bool is_unused = trp_pending_table_is_unused(connection->pending) &&
-                     trp_rpc_connection_confirm(connection, trp_clock_now() + BACKGROUND_SLICE_NS);
+    bool is_unused =
+        trp_pending_table_is_unused(connection->pending) &&
+        trp_rpc_connection_confirm(connection, false, trp_clock_now() + BACKGROUND_SLICE_NS);
     (void)pthread_mutex_lock(&connection->mutex);
     is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0 &&
                 !connection->terms.is_per_caller && trp_rpc_connection_is_confirmed(connection);

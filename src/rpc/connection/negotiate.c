@@ -250,8 +250,8 @@ void trp_rpc_connection_on_control(trp_rpc_connection_t *connection, trp_view_t 
     }
     if (id == TRP_RPC_CONNECTION_NOTICE_ID && (status == TROUPE_OK || status == TROUPE_EAGAIN)) {
         (void)pthread_mutex_lock(&connection->mutex);
-        connection->is_confirming = false;
-        connection->has_oneways = connection->has_oneways || status == TROUPE_EAGAIN;
+        connection->has_progress = status == TROUPE_EAGAIN;
+        connection->is_confirming = connection->has_progress;
         connection->notices++;
         (void)pthread_mutex_unlock(&connection->mutex);
     }

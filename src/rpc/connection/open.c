@@ -174,7 +174,8 @@ void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
         trp_latch_t latch;
         trp_latch_init(&latch);
         if (trp_leader_await(&connection->leader, &latch, false, deadline)) {
-            (void)trp_rpc_connection_confirm(connection, trp_clock_now() + CONNECTION_SLICE_NS);
+            (void)trp_rpc_connection_confirm(connection, true,
+                                             trp_clock_now() + CONNECTION_SLICE_NS);
             trp_leader_pass(&connection->leader);
         }
     }

@@ -312,7 +312,8 @@ TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connecti
     return err;
 }
 
-bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, uint64_t deadline_ns)
+bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, bool is_closing,
+                                uint64_t deadline_ns)
 {
     uint8_t frame[TRP_FRAME_HEAD_SIZE + TRP_REQUEST_SIZE];
     const trp_request_t request = {.kind = TRP_REQUEST_CALL,
@@ -324,9 +325,11 @@ bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, uint64_t deadl
     (void)pthread_mutex_lock(&connection->mutex);
     if (!trp_rpc_connection_is_confirmed(connection)) {
         const uint64_t epoch = atomic_load(&connection->epoch);
-        if (!connection->is_confirming &&
+        if ((!connection->is_confirming || (is_closing && connection->has_progress)) &&
             trp_buf_append(&connection->out, frame, sizeof(frame)) == TROUPE_OK) {
-            connection->has_oneways = false;
+            /* The answer to an open request may be in transit, and does not cover later calls. */
+            connection->has_oneways = connection->has_oneways && connection->is_confirming;
+            connection->has_progress = false;
             connection->is_confirming = true;
         }
         (void)!trp_rpc_connection_flush(connection); /* The read notices a broken socket. */

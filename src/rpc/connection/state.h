@@ -93,7 +93,8 @@ struct trp_rpc_connection {
     uint32_t burst; /* Calls in the coarse tick `burst_ns`; reset when a thread waits. */
     bool is_flood;
     bool has_oneways;   /* One-way calls need a new request for a confirmation. */
-    bool is_confirming; /* That request has no answer yet. */
+    bool is_confirming; /* That request has no final answer yet. */
+    bool has_progress;  /* It has had its one notice of progress. */
     uint32_t notices;   /* The answers to such requests. Each shows progress. */
     char text[TRP_RPC_CONNECTION_TEXT_SIZE]; /* Why there is no connection. */
     /* For the background thread: see background.c. */
@@ -189,8 +190,11 @@ troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view
 /* Writes as much of `out` as the kernel accepts. With the mutex held. */
 troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection);
 
-/* Whether the endpoint has passed on all one-way calls. If that is not known, asks it, and reads once. Leader only. */
-bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, uint64_t deadline_ns);
+/* Whether the endpoint has passed on all one-way calls. If that is not known, asks it, and reads once. Leader only.
+ * With `is_closing`, it repeats an open request for a further notice of progress. The endpoint may then confirm twice,
+ * so no call may follow. */
+bool trp_rpc_connection_confirm(trp_rpc_connection_t *connection, bool is_closing,
+                                uint64_t deadline_ns);
 /* With the mutex held. A socket that is lost or suspended has nothing to confirm. */
 static inline bool trp_rpc_connection_is_confirmed(const trp_rpc_connection_t *connection)
 {

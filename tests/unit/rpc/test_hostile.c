@@ -18,6 +18,7 @@
 #include "rpc/frame.h"
 
 #define PATIENCE_MS 20000u
+#define URL_SIZE 64
 
 /* ---- hostile clients ------------------------------------------------------------------------- */
 
@@ -273,17 +274,22 @@ static void *villain_run(void *context)
     return NULL;
 }
 
-static troupe_proxy_t *villain_begin(villain_t *villain)
+static void villain_listen(villain_t *villain, char ret_url[URL_SIZE])
 {
     struct sockaddr_in address = {.sin_family = AF_INET};
     socklen_t size = sizeof(address);
-    char url[64];
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     villain->listener = socket(AF_INET, SOCK_STREAM, 0);
     REQUIRE(bind(villain->listener, (struct sockaddr *)&address, size) == 0 &&
             listen(villain->listener, 8) == 0 &&
             getsockname(villain->listener, (struct sockaddr *)&address, &size) == 0);
-    (void)snprintf(url, sizeof(url), "troupe+tcp://127.0.0.1:%u", ntohs(address.sin_port));
+    (void)snprintf(ret_url, URL_SIZE, "troupe+tcp://127.0.0.1:%u", ntohs(address.sin_port));
+}
+
+static troupe_proxy_t *villain_begin(villain_t *villain)
+{
+    char url[URL_SIZE];
+    villain_listen(villain, url);
     REQUIRE(pthread_create(&villain->thread, NULL, villain_run, villain) == 0);
     troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
     troupe_proxy_t *proxy = NULL;
@@ -428,6 +434,67 @@ static void who_is_sent_away_does_not_run_in_circles(void)
     booth_close(&booth);
 }
 
+/* ---- an endpoint that is slow to pass one-way calls on --------------------------------------- */
+
+/* The method of the next request, or -1 at the end of the connection. */
+static int receive_method(int fd)
+{
+    uint8_t size[4];
+    uint8_t request[256];
+    const bool is_there = fd_receive(fd, size, sizeof(size)) &&
+                          trp_load_le32(size) <= sizeof(request) &&
+                          fd_receive(fd, request, trp_load_le32(size));
+    return is_there ? trp_load_le16(request + 2) : -1;
+}
+
+static void send_notice(int fd, troupe_err_t status)
+{
+    uint8_t notice[4 + TRP_ANSWER_SIZE];
+    trp_store_le32(notice, TRP_ANSWER_SIZE);
+    trp_answer_put(notice + 4, &(trp_answer_t){.status = (uint16_t)status});
+    fd_send(fd, notice, sizeof(notice));
+}
+
+static void *send_note(void *proxy)
+{
+    const calc_pair_t pair = {1, 2};
+    const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pair);
+    CHECK_OK(troupe_proxy_send(&note));
+    return NULL;
+}
+
+/* A second confirmation would reset the closed socket, or pass for that of later calls. */
+static void an_idle_proxy_asks_for_each_confirmation_once(void)
+{
+    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+    troupe_proxy_t *proxy = NULL;
+    villain_t villain = {0};
+    char url[URL_SIZE];
+    villain_listen(&villain, url);
+    options.service = &calc_desk_service;
+    options.address = url;
+    options.dispatch_timeout_ms = PATIENCE_MS;
+    options.idle_ms = 50;
+    REQUIRE_OK(troupe_proxy_open(NULL, &options, &proxy));
+    REQUIRE(pthread_create(&villain.thread, NULL, send_note, proxy) == 0);
+    int fd = -1;
+    do { /* A connection can be idle before its first call. */
+        REQUIRE((fd = accept(villain.listener, NULL, NULL)) >= 0);
+        villain_answer(fd, false);
+    } while (receive_method(fd) < 0 && fd_ends(fd));
+    CHECK_EQ_I64(receive_method(fd), TRP_METHOD_DESCRIBE);
+    send_notice(fd, TROUPE_EAGAIN);
+    check_pause(6 * options.idle_ms);
+    (void)send_note(proxy);
+    CHECK_EQ_I64(receive_method(fd), calc_desk_service.methods[CALC_NOTE].number);
+    send_notice(fd, TROUPE_OK);
+    CHECK_EQ_I64(receive_method(fd), TRP_METHOD_DESCRIBE);
+    send_notice(fd, TROUPE_OK);
+    CHECK_EQ_I64(receive_method(fd), -1);
+    (void)close(fd);
+    villain_end(&villain, &proxy);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(what_is_no_request_ends_the_connection),
     CHECK_CASE(odd_requests_are_answered),
@@ -438,6 +505,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(who_is_no_endpoint_is_found_out),
     CHECK_CASE(an_endpoint_that_stops_as_it_greets_costs_no_call),
     CHECK_CASE(who_is_sent_away_does_not_run_in_circles),
+    CHECK_CASE(an_idle_proxy_asks_for_each_confirmation_once),
 };
 
 CHECK_MAIN("rpc.hostile", cases)
