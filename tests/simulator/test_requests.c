@@ -242,6 +242,13 @@ static void a_backlog_that_can_be_answered_in_time_loses_nothing(void)
     }
 }
 
+/* Deadlines are rounded to the timers' ticks, and this caller asks at all distances from a tick. */
+static void rounding_adds_at_most_a_millisecond_to_the_time_left(void)
+{
+    run_load(ACTOR, 1, 7, 100, 1);
+    CHECK_EQ_U64(world.answered, world.asked);
+}
+
 /* ---- through a relay on the other node ------------------------------------------------------- */
 
 static void check_header(const troupe_actor_t *self, const troupe_message_t *message)
@@ -384,6 +391,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(at_ten_times_its_capacity_a_server_answers_half_of_it_in_time),
     CHECK_CASE(callers_that_loop_get_half_of_the_capacity_too),
     CHECK_CASE(a_backlog_that_can_be_answered_in_time_loses_nothing),
+    CHECK_CASE(rounding_adds_at_most_a_millisecond_to_the_time_left),
     CHECK_CASE(headers_deadlines_and_late_failures_cross_a_forward),
 };
 

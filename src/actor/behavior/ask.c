@@ -435,8 +435,9 @@ trp_deadline_t trp_ask_deadline(trp_dispatcher_t *d, uint64_t id)
 {
     const uint64_t end_ns =
         trp_ask_table_find(&trp_core(d)->asks, id & ~TRP_ASK_MARKS)->alarm.timer.deadline_ns;
-    return trp_deadline_make(
-        end_ns, (uint32_t)(end_ns > d->now ? (end_ns - d->now) / TRP_NS_PER_MS : 0) + 1);
+    /* The end is rounded up to a tick already. */
+    const uint64_t left_ms = end_ns > d->now ? (end_ns - d->now) / TRP_NS_PER_MS : 0;
+    return trp_deadline_make(end_ns, (uint32_t)trp_max(left_ms, 1));
 }
 
 uint32_t troupe_time_left_ms(const troupe_actor_t *self)
