@@ -17,6 +17,9 @@ import sys
 import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.append(os.path.join(HERE, "peers", "topics"))
+from compare import LAST_RELEASE  # noqa: E402
+
 COLUMNS = ("group", "name", "command", "select", "field", "bound")
 SPREAD = ("median", "min", "max")
 FIELDS = (*SPREAD, "ratio", "excess", "allocs_per_msg", "lost")
@@ -44,7 +47,7 @@ def read_figures(path):
     figures = []
     with open(path, encoding="utf-8") as table:
         for number, line in enumerate(table, 1):
-            line = line.rstrip("\n")
+            line = line.rstrip("\n").replace("{release}", LAST_RELEASE)
             if not line or line.startswith("#"):
                 continue
             values = line.split("\t")

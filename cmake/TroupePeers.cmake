@@ -13,7 +13,9 @@ configure_file("${PROJECT_SOURCE_DIR}/bench/peers/ws/server.js" troupe-bench-ws 
 # The programs of `scripts/bench peers`: a harness, and a source for each system. Each links a shared library.
 set(ZENOH_PREFIX "" CACHE PATH "Where zenoh-c is installed, for the peer benchmark")
 set(TROUPE_RELEASES "" CACHE PATH "Has the source of each release, built in its folder 'optimized'")
-set(troupe_last_release 0.4.0)
+file(GLOB troupe_releases CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/compat/*/commit")
+list(SORT troupe_releases COMPARE NATURAL)
+string(REGEX REPLACE ".*/([^/]+)/commit$" "\\1" troupe_last_release "${troupe_releases}")
 set(troupe_last_build "${TROUPE_RELEASES}/${troupe_last_release}/optimized")
 add_custom_target(bench-topic-peers)
 
@@ -43,7 +45,6 @@ function(troupe_add_own_peers harness source)
         set(name troupe-${harness}-${troupe_last_release})
         troupe_add_peer(${harness} ${troupe_last_release} ${source} "${troupe_last_build}/libtroupe.so")
         target_include_directories(${name} PRIVATE "${troupe_last_build}/../include")
-        target_compile_definitions(${name} PRIVATE PEER_LAST_RELEASE)
         set_target_properties(${name} PROPERTIES BUILD_RPATH "${troupe_last_build}")
     endif()
 endfunction()

@@ -72,7 +72,8 @@ def independent_publishers_deliver_every_message():
 
 
 def rounds_alternate_and_the_manual_shows_their_spread():
-    rates = [("troupe", 8), ("0.4.0", 10), ("0.4.0", 20), ("troupe", 14), ("troupe", 36), ("0.4.0", 30)]
+    last = compare.LAST_RELEASE
+    rates = [("troupe", 8), (last, 10), (last, 20), ("troupe", 14), ("troupe", 36), (last, 30)]
 
     def run_program(_folder, system, _harness, _flags):
         expected, rate = rates.pop(0)

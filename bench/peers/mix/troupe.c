@@ -48,11 +48,7 @@ static void transport_start_node(bool is_first)
     }
     options.dispatchers = mix_options.dispatchers;
     options.link_direct = mix_options.direct != 0;
-#ifdef PEER_LAST_RELEASE
-    peer_require(mix_options.shared == 0, "this release has no shared memory");
-#else
     options.link_shared_memory = mix_options.shared != 0;
-#endif
     options.log_level = TROUPE_LOG_ERROR;
     type.name = "mix";
     type.size_max = mix_options.size > TROUPE_BODY_SIZE_MAX ? MIX_BODY_SIZE_MAX : 0;

@@ -40,7 +40,9 @@ ICEORYX_DAEMON = shutil.which("iox-roudi")
 # The size and the number of the chunks in each pool. They suffice for full queues in ../mix/iceoryx.c.
 ICEORYX_POOLS = {128: 32768, 2048: 2048, 1 << 20: 16, 4 << 20: 16}
 MIX_PROCESSES_MAX = 8  # As in ../mix/mix.h.
-LAST_RELEASE = "0.4.0"
+SOURCE = pathlib.Path(__file__).resolve().parents[3]
+LAST_RELEASE = max((path.parent.name for path in SOURCE.glob("tests/compat/*/commit")),
+                   key=lambda version: [int(number) for number in version.split(".")])
 MISSING = {
     "troupe": "its program is not built",
     LAST_RELEASE: f"release {LAST_RELEASE} is not built; that needs the git history",
