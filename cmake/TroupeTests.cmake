@@ -72,7 +72,7 @@ endfunction()
 set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|stop)" "sim.(cluster_scale|registry)"
                "cluster.(busy|exit|joining|links|pubsub|seeds)" "edges.rules" "gateway.(hostile|soak)" "nats.cluster"
                "cli.(backup|bench|bench_long|figures|scripts|states|sweep)" "fuzz.(config|link_session|rpc_client|troupec)"
-               "compat.leases" "unit[.].*[.].*[.]direct")
+               "compat.(leases|recovery)" "unit[.].*[.].*[.]direct")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random"
                     "docs.sessions")
 # They need programs that `scripts/bootstrap --test` does not install.
@@ -380,6 +380,7 @@ troupe_contract(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/simulator/load.troupe"
 troupe_add_driven_program(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/programs/stored.c")
 troupe_contract(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/programs/stored.troupe")
 troupe_add_driven_program(troupe-entries "${PROJECT_SOURCE_DIR}/tests/compat/programs/entries.c")
+troupe_add_driven_program(troupe-alarms "${PROJECT_SOURCE_DIR}/tests/compat/programs/alarms.c")
 
 if(TARGET troupe_sim)
     include(TroupeSimTests)

@@ -77,7 +77,7 @@ def nodes():
             with socket.create_connection(("127.0.0.1", port)):
                 keys = tool(a.admin, "pub news one --confirm --wait 20000", "topics", "pub news two", "info", "members",
                             "links", "stats", "stats --rates 50", "sessions", "tree", "ping", f"ping {b.address}",
-                            "log info", "dump --off")
+                            "log info", "dump --off", "ready")
             keys |= tool(None, "version", "keygen", "config", f"node --check --admin.socket={fleet.folder}/free.sock")
             return keys | printed(subscriber)
 
@@ -139,7 +139,7 @@ def stored_data():
             return tool(node.admin, "pub --durable log one --id a --header trace=1", "pub --durable log two",
                         "sub log --consumer audit --count 1", "durable", "durable log", "durable log read",
                         "durable log retain --age 7d --size 1MiB --yes", "entities troupe.topics --keys",
-                        "resume entities", "entities troupe.topics log --show",
+                        "resume entities", "resume store", "entities troupe.topics log --show",
                         f"backup {node.folder}/{time.monotonic_ns()}.db")
 
         yield look

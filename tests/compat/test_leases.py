@@ -57,11 +57,11 @@ def lease_member(url):
 
 # ---- Recording ----
 
-def node_of_the_future(store):
+def node_of_the_future(store, program=(TOOL, "node")):
     """A delay ends at a time of day. The writer's clock is a century ahead, so the record does not expire."""
     library, = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
     clock = f"LD_PRELOAD={library}", "FAKETIME=+100y", "DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"
-    return Node(f"--store.url={store}", program=("env", *clock, TOOL, "node"))
+    return Node(f"--store.url={store}", program=("env", *clock, *program))
 
 
 def write_topics(store, end):
@@ -180,8 +180,9 @@ def test_postgres_keeps_them_and_the_lease_of_the_cluster():
     check_topics(["postgres.sql", "backup.db"], server)
 
 
-if sys.argv[1:2] == ["--record"]:
-    with postgres() as recording_server, CLEANUP[0]:
-        record(Path(sys.argv[2], "leases"), recording_server)
-else:
-    run(globals())
+if __name__ == "__main__":
+    if sys.argv[1:2] == ["--record"]:
+        with postgres() as recording_server, CLEANUP[0]:
+            record(Path(sys.argv[2], "leases"), recording_server)
+    else:
+        run(globals())
