@@ -89,7 +89,7 @@ typedef struct troupe_websocket_options {
     const char *origins;
     const troupe_http_file_t *files;
     size_t file_len;
-    /* Is answered with 200 if the node is ready, and otherwise with 503. NULL: "/healthz"; "": none. */
+    /* Is answered with 200 if this listener takes clients, and otherwise with 503. NULL: "/healthz"; "": none. */
     const char *health_path;
 
     /* For connectors. Read for each connection, on the connector's dispatcher. */

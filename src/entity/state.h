@@ -178,8 +178,8 @@ typedef struct trp_proof {
 
 /* See placement/notice.h. */
 typedef struct trp_down_notice {
-    bool is_found;    /* This node is down. */
-    uint64_t look_at; /* TRP_CLOCK_NEVER: a read is in flight. */
+    _Atomic bool is_found; /* This node is down. Any thread may read this. */
+    uint64_t look_at;      /* TRP_CLOCK_NEVER: a read is in flight. */
     uint64_t posted_for;
     uint64_t post_at; /* When to repeat the notice for that node. */
 } trp_down_notice_t;

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""/ready, a listener's /healthz, the service manager and `troupe ready` agree on whether a node is ready."""
+"""/ready, the service manager and `troupe ready` agree on whether a node is ready. /healthz speaks for one listener."""
 
 import contextlib
 import http.client
@@ -71,7 +71,7 @@ class Edge(Node):
     def await_obstacle(self, start: str) -> None:
         def all_agree() -> bool:
             status, reason = get(self.monitor, "/ready")
-            return (status == 503 and reason.startswith(start) and get(self.plain_hub, "/healthz") == (503, reason)
+            return (status == 503 and reason.startswith(start) and get(self.plain_hub, "/healthz") == (200, "ok")
                     and self.tool("ready") == (1, reason))
         wait(20, f"all say {start}", all_agree)
 
@@ -88,6 +88,7 @@ def a_joining_edge_is_unready_and_turns_away_only_clients_that_need_the_cluster(
         assert edge.tool("ready")[0] == edge.tool("ready", "--wait", "1")[0] == 3
         edge.start().await_obstacle("joining: ")
         assert get(edge.hub, "/", **UPGRADE)[0] == 503
+        assert get(edge.hub, "/healthz") == (503, "joining: the hub cannot call its services yet")
         assert get(edge.plain_hub, "/", **UPGRADE)[0] == 101
         seed.start()
         wait(20, "the probes do not wait for the setup", lambda: get(edge.monitor, "/ready")[0] == 200)
@@ -111,7 +112,9 @@ def a_node_that_is_refused_its_store_is_up_but_not_ready() -> None:
         edge.hear("STATUS=up, but store: the database")
         edge.hear("EXTEND_TIMEOUT_USEC=")
         assert "READY=1" not in edge.heard, edge.heard
-        assert "still does not work:\nan older member" in edge.tool("resume", "store", "--timeout", "500")[1]
+        assert get(edge.hub, "/healthz") == (200, "ok") and get(edge.hub, "/", **UPGRADE)[0] == 101
+        code, answer = edge.tool("resume", "store", "--timeout", "500")
+        assert code == 1 and "still does not work:\nan older member" in answer
         assert seed.tool("resume", "store") == (0, "this node had not stopped; any member that had was told to go on")
 
 

@@ -3,6 +3,7 @@
 
 /* Durable entities on whole nodes, with faults of the nodes and of the store. */
 
+#include "node/monitor/readiness.h"
 #include "simulator/counter.h"
 
 static void restart(uint32_t nodes, uint64_t pause_ms)
@@ -401,6 +402,19 @@ static void a_downed_node_that_reaches_the_store_frees_its_shards(void)
     troupe_sim_sleep(scene.sim, 9500);
     CHECK_OK(scene_ask(0, key, "add?", 500, NULL));
     CHECK_EQ_U64(scene_info(2).shards, 0);
+    scene_end();
+}
+
+static void a_node_that_reads_that_it_is_downed_is_not_ready(void)
+{
+    char text[TRP_READINESS_SIZE];
+    scene_prepare(3, true);
+    scene_begin();
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (uint32_t[]){2}, 1));
+    troupe_sim_sleep(scene.sim, 10000);
+    CHECK_NULL(trp_readiness_obstacle(troupe_sim_node(scene.sim, 0), text));
+    CHECK_STR(trp_readiness_obstacle(troupe_sim_node(scene.sim, 2), text),
+              "down: the other members have downed this node");
     scene_end();
 }
 
@@ -805,6 +819,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_second_cluster_on_the_database_owns_nothing),
     CHECK_CASE(a_second_cluster_takes_no_singleton_whose_owner_has_crashed),
     CHECK_CASE(a_downed_node_that_reaches_the_store_frees_its_shards),
+    CHECK_CASE(a_node_that_reads_that_it_is_downed_is_not_ready),
     CHECK_CASE(a_missing_link_strands_no_key),
     CHECK_CASE(a_node_that_alone_loses_the_store_is_taken_over),
     CHECK_CASE(a_singleton_answers_again_after_its_stop_and_after_an_outage),

@@ -79,8 +79,9 @@ tool_exit_t tool_run_resume(const tool_args_t *args)
             (void)puts("");
         }
     }
+    const bool is_stopped = code == TOOL_OK && cJSON_HasObjectItem(reply, "problem");
     cJSON_Delete(reply);
-    return code;
+    return is_stopped ? TOOL_FAILED : code;
 }
 
 tool_exit_t tool_run_log(const tool_args_t *args)

@@ -288,6 +288,7 @@ const tool_command_t tool_commands[] = {
      1, 2, tool_store_flags, true, true, IF_WHOLE(tool_run_store)},
     {"resume", "WHAT", "go on after an alarm, in the whole cluster: store, entities",
      "store lets nodes that have stopped after lost commits go on with the database as it is.\n"
+     "It exits with 1 if this node's store still does not work when the timeout is over.\n"
      "entities gives quarantined entities one more try.\n",
      1, 1, tool_no_flags, false, false, tool_run_resume},
     {"durable", "[TOPIC [ACTION]]", "durable topics, their consumers and dead letters",

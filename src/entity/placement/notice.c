@@ -67,7 +67,9 @@ uint64_t trp_down_notice_step(trp_entities_t *entities, uint64_t now)
     TRP_PEERS_FOREACH (peer, entities) {
         has_unreachable |= peer->state != 0 && peer->is_unreachable;
     }
-    notice->is_found &= has_unreachable; /* An operator may have kept this side alive. */
+    if (!has_unreachable) { /* An operator may have kept this side alive. */
+        notice->is_found = false;
+    }
     if (writer == NULL || !has_unreachable || notice->is_found) {
         return TRP_CLOCK_NEVER;
     }

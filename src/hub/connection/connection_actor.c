@@ -12,6 +12,7 @@
 #include "hub/connection/pipeline.h"
 #include "hub/connection/request_queue.h"
 #include "hub/expose/proxies.h"
+#include "hub/expose/service.h"
 #include "hub/history/resume.h"
 #include "net/gateway/websocket/websocket.h"
 
@@ -178,6 +179,17 @@ troupe_behavior_t trp_hub_connection_behavior(size_t state_size)
         .signal = connection_signal,
         .stop = connection_stop,
     };
+}
+
+const char *trp_hub_connection_obstacle(const troupe_behavior_t *behavior, const void *args)
+{
+    if (behavior == NULL || behavior->receive != connection_receive) {
+        return NULL;
+    }
+    trp_hub_connection_args_t own;
+    memcpy(&own, args, sizeof(own));
+    return trp_hub_awaits_services(own.hub) ? "joining: the hub cannot call its services yet"
+                                            : NULL;
 }
 
 troupe_err_t trp_hub_connection_find(troupe_actor_t *self, trp_hub_connection_t **ret_connection)

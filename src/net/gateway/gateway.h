@@ -16,8 +16,6 @@
 #include "net/gateway/listener/trusted_proxies.h"
 #include "net/gateway/output/slow_clients.h"
 
-#define TRP_GATEWAY_OBSTACLE_SIZE 512u
-
 typedef struct trp_gateway_listener trp_gateway_listener_t;
 struct troupe_protocol;
 
@@ -39,8 +37,8 @@ typedef struct trp_gateway {
     /* The name under which a session's client has logged in, or "". Set before the start; may be NULL. */
     const char *(*user_of)(const troupe_actor_t *session);
     const char *(*name_of)(const troupe_actor_t *session); /* Likewise, what it calls itself. */
-    /* Why the node is not ready, or NULL, for health pages. Set before the start; may be NULL. */
-    const char *(*obstacle)(troupe_node_t *node, char out[TRP_GATEWAY_OBSTACLE_SIZE]);
+    /* Why sessions with this behavior refuse every client now, or NULL. Set before the start; may be NULL. */
+    const char *(*obstacle)(const troupe_behavior_t *behavior, const void *args);
 } trp_gateway_t;
 
 /* Create before the runtime starts, and destroy after it stops. */

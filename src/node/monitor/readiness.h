@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Whether a node should get traffic. /ready, the health pages of listeners, the service manager and `troupe ready` all
- * ask here (docs/operate/monitoring.md#readiness).
+/* Whether a node should get traffic. /ready, the service manager and `troupe ready` all ask here
+ * (docs/operate/monitoring.md#readiness).
  *
  * Thread rule: each function says. */
 

@@ -196,9 +196,9 @@ static void guard_begin(trp_gateway_session_t *session)
 static void server_send_file(trp_gateway_session_t *session, const troupe_http_file_t *file)
 {
     const trp_gateway_t *gateway = session->shard->gateway;
-    char text[TRP_GATEWAY_OBSTACLE_SIZE];
+    const trp_session_rules_t *rules = &session->source->rules;
     const char *obstacle = file == &trp_ws_health_page && gateway->obstacle != NULL
-                               ? gateway->obstacle(gateway->runtime->node, text)
+                               ? gateway->obstacle(rules->behavior, rules->args)
                                : NULL;
     if (obstacle != NULL) {
         upgrade_refuse(session, 503, obstacle);

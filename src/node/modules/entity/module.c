@@ -196,6 +196,9 @@ static void entity_write_metrics(trp_node_t *node, trp_prometheus_t *writer)
 /* An outage of the database is no obstacle: it hits all nodes, whose plain actors and topics keep working. */
 static const char *entity_obstacle(trp_node_t *node)
 {
+    if (atomic_load(&node->modules.entities->notice.is_found)) {
+        return "down: the other members have downed this node";
+    }
     troupe_store_info_t store = {.size = sizeof(store)};
     if (troupe_store_info(&node->base, &store) == TROUPE_OK && store.has_failed) {
         return "store: the database has lost commits, is corrupt, or is not this cluster's";

@@ -21,7 +21,6 @@
 #include "node/admin/admin_frame.h"
 #include "node/admin/admin_session.h"
 #include "node/monitor/prometheus.h"
-#include "node/monitor/readiness.h"
 
 #define METRICS_TRAFFIC_WAIT_MS 500u
 
@@ -461,8 +460,6 @@ static troupe_err_t gateway_create(trp_node_t *node)
         return err;
     }
     trp_gateway_t *gateway = node->modules.gateway;
-    _Static_assert(TRP_GATEWAY_OBSTACLE_SIZE == TRP_READINESS_SIZE, "the hook's buffer fits");
-    gateway->obstacle = trp_readiness_obstacle;
     gateway->read_protocol = gateway_read_protocol;
     gateway->drain_gate.connections_max = own->gateway_connections_max;
     gateway->gather_ns_max = own->gateway_gather_us * TRP_NS_PER_US;

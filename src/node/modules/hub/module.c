@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The module of hubs. Programs create their hubs themselves, so it only counts and releases them. */
+/* The module of hubs. Programs create their hubs themselves, so it only reports on them and releases them. */
 
 #include <troupe/backplane.h>
 
@@ -10,7 +10,9 @@
 #include "node/monitor/prometheus.h"
 
 #ifndef TRP_WITHOUT_HUB
+#include "hub/connection/connection_actor.h"
 #include "hub/state.h"
+#include "net/gateway/gateway.h"
 
 #define RECORD troupe_hub_info_t
 static const trp_field_t hub_counters[] = {
@@ -128,6 +130,12 @@ static troupe_err_t hub_write_stats(trp_admin_session_t *session,
 }
 
 #ifndef TRP_WITHOUT_HUB
+static troupe_err_t hub_create(trp_node_t *node)
+{
+    node->modules.gateway->obstacle = trp_hub_connection_obstacle;
+    return TROUPE_OK;
+}
+
 static void hub_release(trp_node_t *node)
 {
     trp_hubs_release(node->base.runtime);
@@ -137,6 +145,7 @@ static void hub_release(trp_node_t *node)
 const trp_module_t trp_hub_module = {
     .write_stats = hub_write_stats,
 #ifndef TRP_WITHOUT_HUB
+    .create = hub_create,
     .release = hub_release,
     .write_metrics = metrics_hubs,
 #endif
