@@ -220,7 +220,9 @@ void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, t
         is_raised = trp_log_limit_pass(&trp_runtime_core(runtime)->events->incident_limits[kind],
                                        cell->dispatcher->now, TRP_LOG_LIMIT_NS, &(uint64_t){0});
     }
-    TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, is_raised ? levels[kind] : TROUPE_LOG_INFO, names[kind],
+    /* No supervisor ends an entity's failures, and entity.handler_failed counts them. */
+    const troupe_log_level_t low = trp_cell_is_stateful(cell) ? TROUPE_LOG_DEBUG : TROUPE_LOG_INFO;
+    TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, is_raised ? levels[kind] : low, names[kind],
             "path=%s error=%s", name, troupe_err_name(error));
 }
 

@@ -13,15 +13,27 @@
 #define ENTRIES 1000u
 #define SLOW_MS 16000u
 
-typedef enum source { EVERY, AGAIN, DURABLE_TIMER, TOPICS, CONSUMER, SOURCES } source_t;
+typedef enum source {
+    EVERY,
+    AGAIN,
+    DURABLE_TIMER,
+    TOPICS,
+    CONSUMER,
+    SOURCES,
+    NONE,
+    SLEEPS
+} source_t;
 
 static struct own_work_seen {
     source_t source;
-    uint32_t work_ms;    /* 0: the handler does not wait. */
-    uint32_t slow_ms;    /* For the command "slow". */
-    uint32_t failures;   /* So many further handlers fail, */
-    uint32_t bad_starts; /* and so many further starts. */
-    bool tells_itself;   /* In each start. */
+    uint32_t work_ms;     /* 0: the handler does not wait. */
+    uint32_t slow_ms;     /* For the command "slow". */
+    uint32_t failures;    /* So many further handlers fail, */
+    uint32_t bad_starts;  /* and so many further starts. */
+    bool tells_itself;    /* In each start. */
+    bool hears_news;      /* Each start subscribes to TOPIC. */
+    uint32_t fails_every; /* One in so many handlers fails; 0: none. */
+    uint64_t log_records;
     uint64_t begun;
     uint64_t ended;
 } seen;
@@ -46,11 +58,23 @@ static troupe_err_t work_begin(troupe_actor_t *self)
         seen.failures--;
         return TROUPE_ETIMEOUT;
     }
+    if (seen.fails_every != 0 && seen.begun % seen.fails_every == 0) {
+        troupe_abort(self, TROUPE_ABORT_CRASH, TROUPE_EFAILED, NULL);
+        return TROUPE_EFAILED;
+    }
     if (seen.work_ms == 0) {
         return TROUPE_OK;
     }
     CHECK_OK(troupe_hold(self, UINT32_MAX));
     return troupe_sleep(self, seen.work_ms, work_end, NULL);
+}
+
+static troupe_err_t work_after_sleep(troupe_actor_t *self, void *state TRP_UNUSED,
+                                     const troupe_reply_t *reply TRP_UNUSED,
+                                     void *context TRP_UNUSED)
+{
+    CHECK_OK(troupe_sleep(self, 50, work_after_sleep, NULL));
+    return work_begin(self);
 }
 
 static troupe_err_t slow_end(troupe_actor_t *self, void *state TRP_UNUSED,
@@ -95,7 +119,14 @@ static troupe_err_t worker_start(troupe_actor_t *self, void *state TRP_UNUSED)
     if (seen.tells_itself) {
         CHECK_OK(troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "get", 3));
     }
+    if (seen.hears_news) {
+        CHECK_OK(troupe_subscribe_pattern(self, TOPIC, strlen(TOPIC), NULL));
+    }
     switch (seen.source) {
+    case SLEEPS:
+        return troupe_sleep(self, 50, work_after_sleep, NULL);
+    case NONE:
+        return TROUPE_OK;
     case DURABLE_TIMER:
         return troupe_entity_timer_every(self, 1, 50, TROUPE_TYPE_TEXT, "work", 4);
     case TOPICS:
@@ -132,6 +163,27 @@ static uint64_t count_work(uint32_t time_ms)
 {
     const uint64_t before = seen.begun;
     troupe_sim_sleep(scene.sim, time_ms);
+    return seen.begun - before;
+}
+
+/* Publishes ten jobs a second, and returns how many handlers have begun meanwhile. */
+static uint64_t feed(uint32_t len)
+{
+    troupe_node_t *node = troupe_sim_node(scene.sim, 0);
+    troupe_producer_t *producer = NULL;
+    troupe_port_t *port = NULL;
+    const uint64_t before = seen.begun;
+    REQUIRE_OK(seen.source == CONSUMER ? troupe_producer_open(node, TOPIC, 0, &producer)
+                                       : troupe_port_open(node, &port));
+    for (uint32_t i = 0; i < len; i++) {
+        CHECK_OK(
+            port != NULL
+                ? troupe_port_publish(port, TOPIC, TROUPE_TYPE_TEXT, "work", 4, PATIENCE_MS)
+                : troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "job", 3, PATIENCE_MS, NULL));
+        troupe_sim_sleep(scene.sim, 100);
+    }
+    troupe_producer_close(&producer);
+    troupe_port_close(&port);
     return seen.begun - before;
 }
 
@@ -186,6 +238,92 @@ static void an_entity_that_always_fails_still_stops_when_idle(void)
         CHECK_EQ_U64(scene.alive, 0);
         scene_end();
     }
+}
+
+static void begin_failing(source_t source, uint32_t fails_every)
+{
+    prepare(1, true, source);
+    seen.hears_news = source == NONE;
+    seen.fails_every = fails_every;
+    scene.kind.idle_ms = 20000;
+    scene_begin();
+    (void)scene_do(0, "a", "get?");
+}
+
+static void an_entity_that_works_between_failures_keeps_working(void)
+{
+    static const source_t sources[] = {NONE, EVERY, AGAIN, DURABLE_TIMER, CONSUMER};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sources); i++) {
+        begin_failing(sources[i], 4);
+        seen.work_ms = sources[i] == NONE ? 0 : 10;
+        /* With only a plain timer, even a healthy entity is idle after 20 s. */
+        (void)feed(sources[i] == EVERY || sources[i] == AGAIN ? 80 : 400);
+        CHECK_GE_U64(feed(100), 30);
+        scene_end();
+    }
+}
+
+static void an_entity_that_is_fed_outlasts_a_long_row_of_failures(void)
+{
+    for (uint32_t is_consumer = 0; is_consumer <= 1; is_consumer++) {
+        begin_failing(is_consumer ? CONSUMER : NONE, 1);
+        (void)feed(600);
+        CHECK_LE_U64(scene.starts, is_consumer ? 70 : 12);
+        seen.fails_every = 0;
+        CHECK_GE_U64(feed(200), 70);
+        scene_end();
+    }
+}
+
+static void a_row_of_answers_goes_on_only_if_some_succeed(void)
+{
+    for (uint32_t fails_every = 1; fails_every <= 2; fails_every++) {
+        begin_failing(SLEEPS, fails_every);
+        troupe_sim_sleep(scene.sim, 60000);
+        CHECK((count_work(30000) > 0) == (fails_every > 1));
+        scene_end();
+    }
+}
+
+static void failures_keep_no_entity_from_being_idle(void)
+{
+    for (uint32_t fails_every = 1; fails_every <= 2; fails_every++) {
+        begin_failing(EVERY, fails_every);
+        seen.tells_itself = true;
+        seen.hears_news = true; /* The subscription's acknowledgement is mail too. */
+        troupe_sim_sleep(scene.sim, 45000);
+        CHECK_EQ_U64(count_work(30000), 0);
+        scene_end();
+    }
+}
+
+static void count_record(const troupe_log_record_t *record, void *user TRP_UNUSED)
+{
+    seen.log_records += record->level >= TROUPE_LOG_INFO;
+}
+
+static void configure_counting(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->log = count_record;
+    options->log_level = TROUPE_LOG_INFO;
+}
+
+static void failing_entities_do_not_flood_the_log(void)
+{
+    char key[KEY_SIZE];
+    prepare(1, true, EVERY);
+    scene.options.configure = configure_counting;
+    scene_begin();
+    seen.failures = UINT32_MAX;
+    seen.log_records = 0;
+    for (uint32_t i = 0; i < 100; i++) {
+        (void)snprintf(key, sizeof(key), "key%u", i);
+        scene_tell(0, key, "get");
+    }
+    CHECK_GE_U64(count_work(3000), 300);
+    CHECK(seen.log_records > 0 && seen.log_records < 30);
+    scene_end();
 }
 
 static void an_entity_with_a_state_in_memory_is_replaced_at_once(void)
@@ -302,16 +440,43 @@ static void an_entity_that_was_slow_for_a_caller_keeps_its_timers_while_it_stays
     scene_end();
 }
 
+static void one_slow_handler_costs_a_moving_entity_no_publishes(void)
+{
+    char key[KEY_SIZE];
+    prepare(2, true, NONE);
+    seen.hears_news = true;
+    seen.slow_ms = SLOW_MS;
+    scene_begin();
+    scene_stop(1);
+    for (uint32_t i = 0; i < KEYS; i++) {
+        (void)snprintf(key, KEY_SIZE, "key%u", i);
+        (void)scene_do(0, key, "get?");
+        scene_tell(0, key, "slow");
+    }
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    (void)feed(80);
+    REQUIRE(scene_info(1).shards < scene_info(1).shards_wanted);
+    CHECK_EQ_U64(count_work(SLOW_MS), KEYS * 80);
+    CHECK_EQ_U64(scene_info(1).shards, scene_info(1).shards_wanted);
+    scene_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_failed_entity_is_replaced_without_mail),
     CHECK_CASE(replacements_slow_down_and_speed_up_again),
     CHECK_CASE(an_entity_that_always_fails_still_stops_when_idle),
+    CHECK_CASE(an_entity_that_works_between_failures_keeps_working),
+    CHECK_CASE(an_entity_that_is_fed_outlasts_a_long_row_of_failures),
+    CHECK_CASE(a_row_of_answers_goes_on_only_if_some_succeed),
+    CHECK_CASE(failures_keep_no_entity_from_being_idle),
+    CHECK_CASE(failing_entities_do_not_flood_the_log),
     CHECK_CASE(an_entity_with_a_state_in_memory_is_replaced_at_once),
     CHECK_CASE(an_entity_that_has_stopped_itself_is_not_replaced),
     CHECK_CASE(entities_that_wait_for_their_replacement_hold_up_no_other),
     CHECK_CASE(a_timeout_is_counted_but_not_listed_as_an_incident),
     CHECK_CASE(an_entity_that_is_being_moved_begins_no_work_of_its_own),
     CHECK_CASE(an_entity_that_was_slow_for_a_caller_keeps_its_timers_while_it_stays),
+    CHECK_CASE(one_slow_handler_costs_a_moving_entity_no_publishes),
 };
 
 CHECK_MAIN("simulator.own_work", cases)

@@ -72,7 +72,7 @@ void trp_instance_stop_each(trp_local_t *local, trp_shard_t *shard,
 /* Removes an entity whose last transaction is settled. */
 void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 
-/* The hook `settle`. */
+/* Serves the hook `settle`. */
 void trp_instance_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 #endif

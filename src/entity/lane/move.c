@@ -97,6 +97,14 @@ static bool move_is_held_up_by(const trp_local_t *local, const trp_entity_t *ent
            (entity->shard->reopenings_left == 0 || !trp_handler_has_caller(entity->cell));
 }
 
+/* A single handler from before the move is no sign of endless work. Timers and entries can wait for the next owner, but
+ * publishes would be lost. */
+static bool move_spares_subscriptions(const trp_entity_t *entity)
+{
+    return entity->shard->reopenings_left == MOVE_REOPENINGS_MAX &&
+           trp_handler_since(entity->cell) <= entity->shard->until_ns - MOVE_CLOSE_NS;
+}
+
 /* This cannot be undone, so it is limited to the entities whose own work may be what holds up the move. */
 static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_handlers)
 {
@@ -108,7 +116,7 @@ static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_h
             continue;
         }
         entity->extra->holds_up_move = true;
-        if (topics->ended != NULL) {
+        if (topics->ended != NULL && !move_spares_subscriptions(entity)) {
             topics->ended(topics->context, local->d, entity->cell->id);
         }
     }

@@ -11,7 +11,8 @@
  *
  * An entity's own work could keep a handler open for ever. So no timer fires in a closing shard. An entity that is still
  * busy with such work after 100 ms also loses its subscriptions and consumers, and its timers stay off if the shard
- * reopens. An entity that is slow for a caller loses nothing while the shard can reopen.
+ * reopens. An entity that is slow for a caller loses nothing while the shard can reopen. A handler from before the move
+ * costs no subscriptions.
  *
  * Thread rule: owner dispatcher, outside callbacks. */
 

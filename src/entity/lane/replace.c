@@ -5,9 +5,12 @@
 
 #include <string.h>
 
+#include <troupe/pubsub.h>
+
 #include "base/memory.h"
 #include "base/number.h"
 #include "entity/lane/instance.h"
+#include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
 
@@ -16,6 +19,13 @@
 /* Entries are waiting for a consumer, and those that fail have a back-off of their own. */
 #define REPLACE_CONSUMER_DELAY_MAX_MS 1000u
 
+/* The message that a replacement is handling. */
+typedef enum replace_input {
+    REPLACE_NONE,   /* Also a notice or a message from itself, which its `start` may have caused. */
+    REPLACE_ANSWER, /* It may belong to `start`, or to an endless row of asks. */
+    REPLACE_WORK,   /* A timer, or a message from another sender. */
+} replace_input_t;
+
 typedef struct replace_record {
     trp_table_entry_t entry;
     trp_alarm_t alarm;
@@ -23,10 +33,24 @@ typedef struct replace_record {
     uint64_t epoch;
     uint32_t delay_ms;
     uint32_t used_ms; /* As in the entity. A replacement does not make its key less idle. */
+    replace_input_t input;
     bool is_waiting;
     uint8_t key_size;
     char key[];
 } replace_record_t;
+
+static replace_record_t *replace_find(const trp_entity_t *entity)
+{
+    const troupe_text_t key = trp_entity_key(entity);
+    trp_table_entry_t *entry = trp_table_find(&entity->shard->lane->failures, key.data, key.size);
+    return entry != NULL ? TRP_CONTAINER_OF(entry, replace_record_t, entry) : NULL;
+}
+
+/* Whether the entity has replaced a failed one without mail, and its key may still have a record. */
+static bool replace_is_unproven(const trp_entity_t *entity)
+{
+    return entity->extra != NULL && entity->extra->keeps_idle_time;
+}
 
 static void replace_forget(trp_dispatcher_t *d, replace_record_t *record)
 {
@@ -98,11 +122,9 @@ static replace_record_t *replace_add(const trp_entity_t *entity)
 static void replace_plan(trp_dispatcher_t *d, trp_entity_t *entity)
 {
     const trp_entity_extra_t *extra = entity->extra;
-    const troupe_text_t key = trp_entity_key(entity);
-    trp_table_entry_t *entry = trp_table_find(&entity->shard->lane->failures, key.data, key.size);
-    replace_record_t *record =
-        entry != NULL ? TRP_CONTAINER_OF(entry, replace_record_t, entry) : NULL;
-    if (record != NULL) { /* Mail that its own `start` has caused must not keep the tries going. */
+    replace_record_t *record = replace_find(entity);
+    /* Mail that its own `start` has caused must not keep the tries going. */
+    if (record != NULL && replace_is_unproven(entity)) {
         entity->used_ms = record->used_ms;
     }
     /* The shard itself starts a singleton again. A state in memory passes to a successor at once. */
@@ -116,12 +138,67 @@ static void replace_plan(trp_dispatcher_t *d, trp_entity_t *entity)
     if (record == NULL && (record = replace_add(entity)) == NULL) {
         return;
     }
+    record->input = REPLACE_NONE;
     record->epoch = entity->shard->epoch;
     record->used_ms = trp_or(entity->used_ms, trp_entity_now_ms(d));
     if (!record->is_waiting) {
         replace_wait(d, record,
                      extra != NULL && extra->is_consumer ? REPLACE_CONSUMER_DELAY_MAX_MS
                                                          : REPLACE_DELAY_MAX_MS);
+    }
+}
+
+static bool replace_is_from_others(const troupe_actor_t *cell, const trp_message_t *mail)
+{
+    const bool is_notice = (mail->flags & TRP_MESSAGE_SYSTEM) != 0 ||
+                           mail->type == TROUPE_TYPE_PUBSUB_ACK.id ||
+                           mail->type == TROUPE_TYPE_PUBLISHED.id;
+    return !is_notice && (mail->sender != cell->id || (mail->flags & TRP_MESSAGE_FOREIGN) != 0);
+}
+
+static TRP_NOINLINE bool replace_may_run_unproven(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_entity_t *entity = trp_entity_of(cell);
+    replace_record_t *record = replace_find(entity);
+    const trp_message_t *mail = cell->head;
+    const bool may_run = trp_lease_may_run(d, cell);
+    if (!may_run || mail == NULL || (cell->flags & TRP_CELL_BLOCKED) != 0) {
+        return may_run;
+    }
+    if (record == NULL) {
+        entity->extra->keeps_idle_time = false;
+    } else if (trp_id_is_ask(mail->target)) {
+        record->input = REPLACE_ANSWER;
+    } else if ((mail->flags & TRP_MESSAGE_TIMER) != 0) {
+        record->input = REPLACE_WORK;
+        entity->used_ms = record->used_ms;
+    } else if (replace_is_from_others(cell, mail)) {
+        record->input = REPLACE_WORK;
+        record->used_ms = trp_entity_now_ms(d); /* The key is in use, even if the handler fails. */
+    }
+    trp_activation_request_settle(d);
+    return true;
+}
+
+bool trp_replace_may_run(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    return TRP_UNLIKELY(replace_is_unproven(trp_entity_of(cell)))
+               ? replace_may_run_unproven(d, cell)
+               : trp_lease_may_run(d, cell);
+}
+
+void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    const trp_entity_t *entity = trp_entity_of(cell);
+    trp_instance_settle(d, cell);
+    replace_record_t *record = replace_is_unproven(entity) ? replace_find(entity) : NULL;
+    if (record == NULL || entity->has_failed || trp_handler_since(cell) != TRP_CLOCK_NEVER) {
+        return;
+    }
+    if (record->input == REPLACE_WORK) {
+        replace_forget(d, record);
+    } else if (record->input == REPLACE_ANSWER) {
+        record->used_ms = trp_entity_now_ms(d);
     }
 }
 

@@ -4,9 +4,12 @@
 /* Replaces an entity that has failed, even if no mail comes, because its subscriptions, plain timers and consumers have
  * ended with it. The lane keeps a record for each such key:
  *
- *     failure --> waiting --the delay is over: start--> running --no failure for a while--> no record
+ *     failure --> waiting --the delay is over: start--> running --work, or no failure for a while--> no record
  *                    ^                                     |
  *                    `------ failure: twice the delay -----'
+ *
+ * Work is a handler that succeeds, for a timer or for another sender's message. Only the first message of each activation
+ * is looked at, so that entities without a failure pay nothing for each message.
  *
  * Mail starts the key at any time, as it starts any other. A singleton and a state in memory need no record.
  *
@@ -17,7 +20,9 @@
 
 #include "entity/local.h"
 
-/* The hook `ended`. */
+/* The hooks `may_run`, `settle` and `ended`. */
+bool trp_replace_may_run(trp_dispatcher_t *d, troupe_actor_t *cell);
+void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
 void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 
 void trp_replace_fini(trp_dispatcher_t *d, trp_kind_lane_t *lane);

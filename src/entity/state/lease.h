@@ -49,7 +49,7 @@ static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
 /* For a durable kind, it reads the clock again, and is also false while too much waits for commits. */
 bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard);
 
-/* The hook `may_run`. */
+/* Serves the hook `may_run`. */
 bool trp_lease_may_run(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 #endif
