@@ -292,6 +292,7 @@ void trp_pg_follow(trp_pg_t *pg, trp_pg_t *leader)
     pthread_mutex_unlock(&leader->choice.mutex);
     atomic_store(&pg->silence_ns, atomic_load(&leader->silence_ns));
     if (pg->followed != before) {
+        pg->looks_up = false;
         trp_text_format(pg->name, sizeof(pg->name), "troupe-lease-%016llx",
                         (unsigned long long)atomic_load(&leader->node));
         trp_pg_disconnect(pg);
@@ -369,7 +370,7 @@ static void pg_take_session(void *context, const PGresult *result)
  * login takes any server, and pg_take_session judges it. */
 static bool pg_log_in(trp_pg_t *pg)
 {
-    pg->server.is_exact |= pg->followed != 0;
+    pg->server.is_exact |= pg->followed != 0 && !pg->looks_up;
     if (!pg_look_up(pg)) {
         return false;
     }
@@ -423,6 +424,7 @@ troupe_err_t trp_pg_connect(trp_pg_t *pg)
         }
         trp_pg_disconnect(pg);
         pg_pass_over(pg);
+        pg->looks_up = !pg->looks_up;
         /* A standby's "read-only" error must not hide why the primary has failed. */
         if (earlier[0] != '\0' && strstr(problem, "read-only") != NULL) {
             trp_text_copy(problem, sizeof(earlier), earlier);

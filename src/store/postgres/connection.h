@@ -40,6 +40,9 @@ typedef struct trp_pg {
     trp_pg_choice_t choice;
     uint64_t
         followed; /* The leader's `logins` when `server` was taken from it; 0: this engine chooses. */
+    /* A follower's logins alternate after each failure between the leader's address and a new lookup of its host. The
+     * address may take no new connections, or the name server may be away. */
+    bool looks_up;
     trp_pg_start_t *starts[TRP_PG_STARTS_LEN]; /* By host: a start that has outlasted its call. */
     int stop_fd;                               /* Readable after an interrupt. */
     uint64_t login_ns;           /* The silence that ends a login; 0: no login is under way. */

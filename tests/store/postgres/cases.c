@@ -647,6 +647,27 @@ static void a_follower_uses_only_the_server_of_its_leader(void)
     proxy_stop(&proxy);
 }
 
+static void a_follower_leaves_an_address_that_its_name_has_lost(void)
+{
+    proxy_t proxy;
+    drop_tables();
+    proxy_start_beside(&proxy, port);
+    name_leads_to = "2";
+    troupe_store_t *leader = writer_open(create_with("host=db..invalid"), 1).store;
+    troupe_store_t *follower = create_with("host=db..invalid");
+    REQUIRE(shutdown(proxy.listener, SHUT_RDWR) == 0); /* The leader's connection stays. */
+    name_leads_to = "12";
+    for (uint32_t i = 0; i < 4; i++) {
+        CHECK_ERR(read_behind(follower, leader), TROUPE_EUNREACHABLE);
+    }
+    name_leads_to = "1";
+    CHECK_ERR(read_behind(follower, leader), TROUPE_EUNREACHABLE);
+    CHECK_OK(read_behind(follower, leader));
+    follower->destroy(follower);
+    leader->destroy(leader);
+    proxy_stop(&proxy);
+}
+
 /* ---- crash and failover ---------------------------------------------------------------------- */
 
 static void *cancel_wait_for_standby(void *unused)
@@ -753,6 +774,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_address_of_a_name_is_tried),
     CHECK_CASE(hosts_and_ports_may_come_from_any_source),
     CHECK_CASE(a_follower_uses_only_the_server_of_its_leader),
+    CHECK_CASE(a_follower_leaves_an_address_that_its_name_has_lost),
     CHECK_CASE(a_commit_that_no_standby_has_is_not_confirmed),
     CHECK_CASE(opens_that_wait_for_the_standby_hold_one_session),
     CHECK_CASE(writes_go_on_after_a_crash_and_a_failover),

@@ -89,6 +89,17 @@ void proxy_start(proxy_t *proxy, uint16_t server_port)
     REQUIRE(pthread_create(&proxy->thread, NULL, proxy_run, proxy) == 0);
 }
 
+void proxy_start_beside(proxy_t *proxy, uint16_t server_port)
+{
+    struct sockaddr_in address = proxy_address(server_port);
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK + 1);
+    *proxy = (proxy_t){.port = server_port, .server_port = server_port};
+    proxy->listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    REQUIRE(bind(proxy->listener, (struct sockaddr *)&address, sizeof(address)) == 0 &&
+            listen(proxy->listener, 8) == 0);
+    REQUIRE(pthread_create(&proxy->thread, NULL, proxy_run, proxy) == 0);
+}
+
 void proxy_stop(proxy_t *proxy)
 {
     (void)shutdown(proxy->listener, SHUT_RDWR);

@@ -30,6 +30,8 @@ typedef struct proxy {
 int proxy_bind(bool listens, uint16_t *ret_port);
 
 void proxy_start(proxy_t *proxy, uint16_t server_port);
+/* Listens on 127.0.0.2, at the server's port. */
+void proxy_start_beside(proxy_t *proxy, uint16_t server_port);
 /* The client must have been destroyed. */
 void proxy_stop(proxy_t *proxy);
 
