@@ -110,8 +110,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
+          # Unlike /ready, this waits for the program's setup. A program's own image needs `troupe` too.
           readinessProbe:
-            httpGet: {path: /ready, port: monitor}
+            exec: {command: [troupe, ready]}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 2

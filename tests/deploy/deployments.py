@@ -320,7 +320,13 @@ class Kubernetes:
                                   stdout=subprocess.PIPE, timeout=60, check=False).stdout)
 
     def probe(self, pod, kind):
+        """A command's exit code, or the status of a request."""
         probe = self.container[kind]
+        if "exec" in probe:
+            return subprocess.run(
+                [need("nsenter"), f"--target={pod.pid}", "--mount", "--net", "--pid", "--root", f"--setuid={pod.uid}",
+                 f"--setgid={pod.groups[0]}", *probe["exec"]["command"]],
+                env={"PATH": "/usr/bin:/bin", **pod.variables}, capture_output=True, timeout=60, check=False).returncode
         return self.get(pod, probe["httpGet"]["port"], probe["httpGet"]["path"], "-m", str(probe["timeoutSeconds"]))
 
     def probes(self, pod):
@@ -328,7 +334,7 @@ class Kubernetes:
 
     def wait_for_cluster(self, pods):
         wait(60, "one cluster", lambda: are_whole(pods))
-        wait(10, "all are ready", lambda: all(self.probes(pod) == (200, 200) for pod in pods))
+        wait(10, "all are ready", lambda: all(self.probes(pod) == (200, 0) for pod in pods))
         members = pods[0].members()
         return [members[pod.address][0] for pod in pods]
 
@@ -341,7 +347,7 @@ def three_pods_form_a_cluster_and_a_killed_one_rejoins_from_another_address():
             for pod in pods:
                 cluster.start(pod, pod.index)
                 assert pod.path("/run/secrets/troupe/node.key").stat().st_mode & 0o777 == 0o440
-                assert cluster.probes(pod) == (200, 503)  # No name is known yet.
+                assert cluster.probes(pod) == (200, 1)  # No name is known yet.
             for pod in pods:
                 cluster.publish(pod)
             uids = cluster.wait_for_cluster(pods)
@@ -357,7 +363,7 @@ def three_pods_form_a_cluster_and_a_killed_one_rejoins_from_another_address():
                 cluster.start(pods[0], new)
                 if is_late:
                     wait(30, "the old pod is removed", lambda: are_whole(pods[1:]))
-                    assert cluster.probes(pods[0]) == (200, 503)
+                    assert cluster.probes(pods[0]) == (200, 1)
                 cluster.publish(pods[0])
                 before, uids = uids, cluster.wait_for_cluster(pods)
                 assert uids[0] != before[0] and uids[1:] == before[1:], (before, uids)
