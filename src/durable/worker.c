@@ -41,6 +41,7 @@ typedef struct worker {
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
     uint32_t pause_ms;  /* How long the worker may hold entries without a timeout. */
+    uint64_t went_back; /* The result of worker_went_back before the last FETCH. */
     bool is_ending;
     bool has_waited; /* The handler of an entry has held the parent. */
     bool is_retired; /* The node stops, or the parent moves. The child takes no more entries. */
@@ -129,11 +130,18 @@ static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
     worker->fetch.generation = answer->seq;
 }
 
+/* If this number rises, the database may have lost the entries that were fetched before. */
+static uint64_t worker_went_back(troupe_node_t *node)
+{
+    return atomic_load(&trp_entities_of(node)->store.went_back);
+}
+
 /* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. A slow worker
  * leaves the rest of its batch, so that its verdicts arrive in time. EEND: `fn` has ended the worker. ENOMEM: an entry
  * could not be decoded, and the rest of the batch is left. EVERSION: the same, because an older topic gives no lease. */
 static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t *batch,
-                                  trp_durable_delivery_t *delivery, trp_buf_t *verdicts)
+                                  uint64_t went_back, trp_durable_delivery_t *delivery,
+                                  trp_buf_t *verdicts)
 {
     const uint32_t timeout_ms = trp_or((uint32_t)batch->ack_timeout_ms, TRP_DURABLE_ACK_TIMEOUT_MS);
     const uint64_t until_ns =
@@ -143,7 +151,8 @@ static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t
     troupe_err_t result = TROUPE_OK;
     delivery->batch = batch;
     delivery->tracer = trp_node_runtime(node)->tracer;
-    for (uint32_t len = 0; trp_durable_take_entry(&items, &entry);) {
+    for (uint32_t len = 0;
+         worker_went_back(node) == went_back && trp_durable_take_entry(&items, &entry);) {
         troupe_err_t err = trp_durable_deliver(node, &entry, delivery, &result);
         if (err != TROUPE_OK || result == TROUPE_ECANCELED) {
             return err != TROUPE_OK ? err : TROUPE_EEND;
@@ -234,6 +243,7 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
     pthread_cleanup_push(worker_on_cancel, &thread);
     while (err == TROUPE_OK) {
         pthread_testcancel();
+        worker->went_back = worker_went_back(worker->client.node);
         const trp_durable_frame_t frame = worker_frame(worker, trp_clock_left_ms(deadline_ns));
         err = trp_durable_client_call(&worker->client, inbox, &frame, deadline_ns, &answer);
         if (err != TROUPE_OK) {
@@ -244,8 +254,8 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
         }
         worker_note_answer(worker, &answer.frame);
         if (answer.frame.items.size > 0) {
-            handled =
-                worker_handle(worker->client.node, &answer.frame, &delivery, &worker->verdicts);
+            handled = worker_handle(worker->client.node, &answer.frame, worker->went_back,
+                                    &delivery, &worker->verdicts);
             if (handled == TROUPE_EVERSION) {
                 worker_pause(worker);
                 worker->is_ending = trp_clock_now() >= deadline_ns;
@@ -328,6 +338,7 @@ static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
 {
     worker->is_stuck = worker_is_parent_stuck(self, worker);
     worker->is_retired = worker_must_retire(self, worker);
+    worker->went_back = worker_went_back(worker->client.node);
     const trp_durable_frame_t frame = worker_frame(worker, WORKER_WAIT_MS);
     if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
         return trp_durable_client_pause(self, &worker->client);
@@ -715,7 +726,8 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     parent.delivery.topic = handler.subject;
     parent.delivery.consumer = handler.action;
     self->dispatcher->handler = &handler;
-    const troupe_err_t err = worker_handle(node, &frame, &parent.delivery, &verdicts);
+    const uint64_t went_back = worker != NULL ? worker->went_back : worker_went_back(node);
+    const troupe_err_t err = worker_handle(node, &frame, went_back, &parent.delivery, &verdicts);
     self->dispatcher->handler = handler_before;
     if (parent.has_failed) {
         (void)!troupe_reply_error(self, TROUPE_EFAILED);

@@ -406,6 +406,84 @@ static void a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart(voi
     }
 }
 
+static void lose_the_batch(void)
+{
+    REQUIRE_OK(troupe_sim_store_restore(scene.sim));
+    troupe_sim_sleep(scene.sim, 20000);
+}
+
+static troupe_err_t credit_in_thread(const troupe_entry_t *entry TRP_UNUSED,
+                                     void *context TRP_UNUSED)
+{
+    if (deliveries++ == 0) {
+        lose_the_batch();
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t credit_end(troupe_actor_t *self, void *state TRP_UNUSED,
+                               const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t credit_in_actor(const troupe_entry_t *entry TRP_UNUSED, void *self)
+{
+    deliveries++;
+    CHECK_OK(troupe_hold(self, UINT32_MAX));
+    return troupe_sleep(self, 8000, credit_end, NULL);
+}
+
+static troupe_err_t credit_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                const void *args TRP_UNUSED)
+{
+    return troupe_consumer_spawn(self, &consumer, NULL);
+}
+
+static troupe_err_t credit_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message)
+{
+    CHECK(troupe_consumer_receive(self, message, credit_in_actor, self));
+    return TROUPE_OK;
+}
+
+static void publish_transfers(uint32_t len)
+{
+    troupe_producer_t *producer = NULL;
+    REQUIRE_OK(troupe_producer_open(node_at(0), consumer.topic, 0, &producer));
+    for (uint32_t i = 0; i < len; i++) {
+        CHECK_OK(troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "1", 1, PATIENCE_MS, NULL));
+    }
+    troupe_producer_close(&producer);
+}
+
+static void a_worker_leaves_a_batch_that_may_be_lost(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .init = credit_init, .receive = credit_receive};
+    for (uint32_t is_actor = 0; is_actor <= 1; is_actor++) {
+        scene_prepare(1, true);
+        scene.resumes_after_loss = true;
+        scene_begin();
+        REQUIRE_OK(troupe_sim_store_backup(scene.sim));
+        publish_transfers(5);
+        deliveries = 0;
+        if (is_actor) {
+            REQUIRE_OK(troupe_node_spawn(node_at(0), &behavior, NULL, NULL));
+            troupe_sim_sleep(scene.sim, 1000);
+            lose_the_batch();
+            publish_transfers(1); /* The worker goes on. */
+            troupe_sim_sleep(scene.sim, 10000);
+        } else {
+            CHECK_ERR(troupe_consumer_run(node_at(0), &consumer, 5000, credit_in_thread, NULL),
+                      TROUPE_ETIMEOUT);
+        }
+        CHECK_EQ_U64(deliveries, 1 + is_actor);
+        scene_end();
+    }
+}
+
 static void a_dead_member_delays_no_commit_for_good(void)
 {
     scene_prepare(NODES, true);
@@ -435,6 +513,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entry_comes_again_if_another_node_has_lost_its_work),
     CHECK_CASE(a_failover_without_a_loss_repeats_no_entry),
     CHECK_CASE(a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart),
+    CHECK_CASE(a_worker_leaves_a_batch_that_may_be_lost),
     CHECK_CASE(a_dead_member_delays_no_commit_for_good),
 };
 
