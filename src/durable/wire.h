@@ -98,7 +98,9 @@ typedef struct trp_durable_frame {
         uint64_t size; /* The size limit in a RETAIN. */
         uint64_t flags;
     };
-    uint64_t serial; /* In a FETCH: how many of its worker's fetches were answered. */
+    /* In a FETCH: how many of its worker's fetches were answered. In the answer to a PULL: one more than the number of
+     * undelivered entries, or 0 from a release before 0.6. */
+    uint64_t serial;
     uint64_t
         generation; /* The generation under which the entries of the verdicts were delivered. */
     trp_view_t items;

@@ -87,6 +87,22 @@ def test_a_conversation_is_as_with_jetstream(_, edge):
         equal(until(lambda: (entry := worker.read()).body and entry).headers, headers)
 
 
+def test_only_undelivered_entries_are_pending(_, edge):
+    def pending(entry):
+        tokens = entry.reply.split(".")
+        return entry.body, int(tokens[8 if len(tokens) == 9 else 10])
+
+    for server in jetstream_server(), edge:
+        worker = Worker(server, "pending").create("a", "b", "c", "d", ack_wait=600000 * MS)
+        entries = [worker.next(batch=3), worker.read(), worker.read()]
+        equal([pending(entry) for entry in entries], [("a", 3), ("b", 2), ("c", 1)])
+        worker.settle(entries[1])
+        worker.settle(entries[0], "-NAK")
+        equal([pending(again := worker.next(batch=2)), pending(worker.read())], [("a", 1), ("d", 0)])
+        worker.settle(again, "-NAK")
+        equal(pending(worker.next()), ("a", 0))
+
+
 def members(value, path=""):
     """Each member's path and type. A time is a type of its own."""
     if isinstance(value, dict):

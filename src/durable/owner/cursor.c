@@ -483,6 +483,15 @@ static uint64_t cursor_free_len(const trp_window_t *window, uint64_t now)
     return len;
 }
 
+static uint64_t cursor_undelivered_len(const trp_durable_topic_t *topic, const trp_cursor_t *cursor)
+{
+    uint64_t len = trp_cursor_lag(topic, cursor);
+    TRP_WINDOW_FOREACH (slot, &cursor->window) {
+        len -= slot->worker != 0 || slot->failures > 0;
+    }
+    return len;
+}
+
 /* NATS libraries ask for hundreds of entries and handle them one by one, so a pull gets only its part of the backlog. */
 static uint64_t cursor_share(const trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
@@ -509,6 +518,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         .id = trp_durable_lease_id(waiter->worker, waiter->serial),
         .seq = trp_max(window->generation, troupe_entity_epoch(topic->self)),
         .len = topic->entries.last,
+        .serial = waiter->is_pull ? cursor_undelivered_len(topic, cursor) + 1 : 0,
         .window = waiter->is_pull ? cursor_free_len(window, now) : 0,
         .ack_timeout_ms = window->options.ack_timeout_ms};
     const uint64_t len_max =

@@ -469,10 +469,12 @@ static void jetstream_take_entries(jetstream_consumer_t *consumer,
                                    const trp_durable_frame_t *answer)
 {
     trp_view_t items = answer->items;
+    trp_durable_frame_t counted = *answer; /* Each first delivery leaves one entry less pending. */
     consumer->free_len = answer->window;
     for (trp_durable_entry_t entry; trp_durable_take_entry(&items, &entry);) {
         consumer->free_len -= consumer->free_len > 0;
-        if (!jetstream_deliver(consumer, answer,
+        counted.serial -= counted.serial > 1 && entry.failures == 0;
+        if (!jetstream_deliver(consumer, &counted,
                                &entry)) { /* Without memory, its lease times out. */
             const trp_durable_settlement_t back = {
                 {entry.seq, answer->id, answer->seq}, TRP_DURABLE_GIVE_BACK, 0};
