@@ -13,6 +13,7 @@
 #include "contract/compare.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -308,6 +309,31 @@ static void compare_field(trp_comparison_t *comparison, const compare_place_t *p
     }
 }
 
+static double compare_real(troupe_value_t value, const char *at)
+{
+    return value == TROUPE_VALUE_F32 ? (double)trp_value_f32(at) : trp_value_f64(at);
+}
+
+static bool compare_has_other_default(const troupe_layout_t *before,
+                                      const troupe_layout_field_t *was,
+                                      const troupe_layout_t *after, const troupe_layout_field_t *is)
+{
+    const troupe_value_t from = was->type.value;
+    const troupe_value_t to = is->type.value;
+    if (!was->has_default || !is->has_default || (from != to && !compare_widens(from, to))) {
+        return false;
+    }
+    const char *old = (const char *)before->defaults + was->offset;
+    const char *new = (const char *)after->defaults + is->offset;
+    if (from == TROUPE_VALUE_TEXT) {
+        return !troupe_text_equal(trp_value_text(old), trp_value_text(new));
+    }
+    if (from == TROUPE_VALUE_F32 || from == TROUPE_VALUE_F64) {
+        return islessgreater(compare_real(from, old), compare_real(to, new));
+    }
+    return trp_value_integer(from, old) != trp_value_integer(to, new);
+}
+
 static trp_rollback_t compare_new_field(const trp_comparison_t *comparison,
                                         const troupe_layout_t *before)
 {
@@ -330,6 +356,10 @@ static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t 
         compare_place_t place = {after->name, "field", shown->number, shown->name};
         if (has_old && has_new) {
             compare_field(comparison, &place, was, is);
+            if (compare_has_other_default(before, was, after, is)) {
+                compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                               "has another default, also in stored data that lacks the field");
+            }
         } else {
             compare_only(comparison, &place, shown, has_new);
         }

@@ -236,6 +236,7 @@ typedef struct field_change {
 #define SAME TROUPE_CHANGE_NONE
 #define GOOD TROUPE_CHANGE_COMPATIBLE
 #define BAD TROUPE_CHANGE_BREAKING
+#define OTHER_DEFAULT "has another default, also in stored data that lacks the field"
 
 static const field_change_t field_changes[] = {
     {"'type':{'kind':'u8'}", "'type':{'kind':'u8'}", SAME, ""},
@@ -273,6 +274,13 @@ static const field_change_t field_changes[] = {
     {"'type':{'kind':'u8'}", "'type':{'kind':'u8'},'unsigned':1", GOOD,
      "became a value with a default"},
     {"'type':{'kind':'u8'},'unsigned':1", "'type':{'kind':'u8'}", GOOD, "became needed"},
+    {"'type':{'kind':'u8'},'unsigned':1", "'type':{'kind':'u8'},'unsigned':2", GOOD, OTHER_DEFAULT},
+    {"'type':{'kind':'f32'},'real':1.5", "'type':{'kind':'f32'},'real':2.5", GOOD, OTHER_DEFAULT},
+    {"'type':{'kind':'f64'},'real':1.5", "'type':{'kind':'f64'},'real':1.5", SAME, ""},
+    {"'type':{'kind':'text'},'text':'a'", "'type':{'kind':'text'},'text':'b'", GOOD, OTHER_DEFAULT},
+    {"'type':{'kind':'text'},'text':'a'", "'type':{'kind':'text'},'text':'a'", SAME, ""},
+    {"'type':{'kind':'i8'},'signed':-1", "'type':{'kind':'i64'},'signed':-1", GOOD,
+     "i8 became i64; old peers refuse what they can't hold"},
     {"", "'type':{'kind':'u8'}", BAD, "is new and must be there, which old peers don't know"},
     {"", "'type':{'kind':'u8'},'unsigned':1", GOOD, "is new; old peers pass it over"},
     {"", "'form':'optional','type':{'kind':'u8'}", GOOD, "is new; old peers pass it over"},
