@@ -275,6 +275,36 @@ static void the_number_of_open_bodies_is_bounded(void)
     bulk_close(&bench);
 }
 
+static void declined_offers_do_not_block_a_half_sent_body(void)
+{
+    bulk_bench_t bench;
+    bulk_open(&bench, 1u << 20);
+    trp_body_t *body = trp_body_new(&bench.depot, 2 * TRP_LINK_LARGE_CHUNK_SIZE, false);
+    REQUIRE_NOT_NULL(body);
+    trp_bulk_queue_t queue;
+    trp_bulk_queue_init(&queue);
+    trp_bulk_out_t outs[TRP_BULK_TURNS_MAX + 1];
+    trp_bulk_out_t *out = NULL;
+    trp_chunk_t chunk;
+    uint32_t size = 0;
+    for (uint32_t i = 0; i <= TRP_BULK_TURNS_MAX; i++) {
+        outs[i] = (trp_bulk_out_t){.id = i + 1, .body = body};
+        trp_bulk_queue_push(&queue, &outs[i]);
+        REQUIRE(trp_bulk_queue_next(&queue, TRP_LINK_CHUNK_SIZE, &out, &chunk, &size));
+        if (i < TRP_BULK_TURNS_MAX) {
+            trp_bulk_queue_offer(&queue, out);
+        }
+    }
+    trp_bulk_queue_decline(&queue, NULL);
+    uint64_t sent = size;
+    while (trp_bulk_queue_next(&queue, TRP_LINK_CHUNK_SIZE, &out, &chunk, &size)) {
+        sent += size;
+    }
+    CHECK_EQ_U64(sent, (TRP_BULK_TURNS_MAX + 1) * body->size);
+    trp_body_unref(body);
+    bulk_close(&bench);
+}
+
 static void bodies_take_turns_and_start_again_after_a_rewind(void)
 {
     bulk_bench_t bench;
@@ -584,6 +614,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_body_beyond_the_budget_fails_and_takes_nothing),
     CHECK_CASE(the_number_of_open_bodies_is_bounded),
     CHECK_CASE(later_bodies_do_not_starve_the_oldest),
+    CHECK_CASE(declined_offers_do_not_block_a_half_sent_body),
     CHECK_CASE(bodies_take_turns_and_start_again_after_a_rewind),
     CHECK_CASE(a_walk_notes_who_must_see_the_frame),
     CHECK_CASE(a_walk_writes_our_numbers_over_the_peers),

@@ -59,8 +59,12 @@ static trp_bulk_out_t *bulk_queue_turn(trp_bulk_queue_t *queue)
         turns += out->offset < trp_bulk_out_size(out) ? 1 : 0;
         is_after = is_after || out == queue->turn;
     }
-    queue->extra_size +=
-        open != NULL && found != NULL && found->offset == 0 ? trp_bulk_out_size(found) : 0;
+    if (found == NULL) {
+        return open; /* Declined offers start again ahead of it, and can use up all turns. */
+    }
+    if (open != NULL && found->offset == 0) {
+        queue->extra_size += trp_bulk_out_size(found);
+    }
     return found;
 }
 
