@@ -24,6 +24,11 @@ read -ra flags <<<"${OUT/-ltroupe /}"
 if [ -e "$TROUPE_BUILD_DIR/libtroupe.so" ]; then # Otherwise, the library needs a sanitizer.
     run 0 cc "$TROUPE_SOURCE_DIR/tests/install/version.c" "-I$TROUPE_SOURCE_DIR/include" -o "$WORK/version" \
         -Wl,--undefined=troupe_main "$TROUPE_BUILD_DIR/libtroupe.a" "${flags[@]}" -lgcov
+    # OpenSSL must keep no pointer into a plugin that is unloaded.
+    run 0 cc -shared -fPIC "$TROUPE_SOURCE_DIR/tests/install/plugin.c" "-I$TROUPE_SOURCE_DIR/include" \
+        -o "$WORK/plugin.so" "$TROUPE_BUILD_DIR/libtroupe.a" "${flags[@]}" -lgcov
+    run 0 cc -DHOST "$TROUPE_SOURCE_DIR/tests/install/plugin.c" -o "$WORK/host" -lcrypto
+    run 0 "$WORK/host" "$WORK/plugin.so"
     # dlclose must not unmap the code of a name lookup that outlives its node.
     run 0 readelf --dynamic "$TROUPE_BUILD_DIR/libtroupe.so"
     has OUT NODELETE

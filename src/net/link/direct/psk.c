@@ -5,6 +5,7 @@
 
 #include "net/link/direct/psk.h"
 
+#include <dlfcn.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -128,6 +129,16 @@ static void psk_on_cleanup(void)
     }
 }
 
+/* OpenSSL cannot forget a handler, so a plugin that contains the static library must stay loaded. */
+static void psk_stay_loaded(void)
+{
+    Dl_info own;
+    if (dladdr(&psk_early, &own) != 0 &&
+        dlopen(own.dli_fname, RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE) == NULL) {
+        (void)dlerror(); /* The library is part of the program itself. */
+    }
+}
+
 static TRP_AT_LOAD void psk_disable_openssl_cleanup(void)
 {
     CRYPTO_malloc_fn before = NULL;
@@ -136,6 +147,7 @@ static TRP_AT_LOAD void psk_disable_openssl_cleanup(void)
         before == CRYPTO_malloc && CRYPTO_set_mem_functions(psk_early_alloc, NULL, NULL) == 1;
     (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
     if (has_stand_in) {
+        psk_stay_loaded();
         (void)OPENSSL_atexit(psk_on_cleanup);
         (void)CRYPTO_set_mem_functions(before, NULL, NULL);
     }
