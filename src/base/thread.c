@@ -3,9 +3,11 @@
 
 #include "base/thread.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <sched.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -16,6 +18,7 @@
 #include "base/number.h"
 
 #define THREAD_STATUS_SIZE_MAX 4096u
+#define THREAD_FOLDER_SIZE 48u
 #define THREAD_PRIORITY_AGE_NS (16 * TRP_NS_PER_MS)
 #define THREAD_NICE_RANGE 40
 
@@ -93,17 +96,62 @@ void trp_signals_restore(int number, const struct sigaction *before, uint64_t un
     (void)sigaction(number, is_late ? &late : before, NULL);
 }
 
-/* A program may block signals for a signalfd after its node has started. Bit 0 is signal 1. */
-static uint64_t signals_of_main_thread(void)
+/* Returns the number that follows `label` in one of a thread's files in /proc, or 0. */
+static uint64_t thread_read_number(const char *folder, const char *file, const char *label,
+                                   int base)
 {
     char text[THREAD_STATUS_SIZE_MAX] = "";
-    int fd = open("/proc/self/status", O_RDONLY | O_CLOEXEC);
+    char path[2 * THREAD_FOLDER_SIZE];
+    (void)snprintf(path, sizeof(path), "%s/%s", folder, file);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd >= 0) {
         (void)!read(fd, text, sizeof(text) - 1);
         (void)close(fd);
     }
-    const char *line = strstr(text, "\nSigBlk:");
-    uint64_t mask = line != NULL ? strtoull(line + strlen("\nSigBlk:"), NULL, 16) : 0;
+    const char *line = strstr(text, label);
+    return line != NULL ? strtoull(line + strlen(label), NULL, base) : 0;
+}
+
+/* Bit 0 is signal 1. */
+static uint64_t signals_blocked_by(const char *folder)
+{
+    return thread_read_number(folder, "status", "\nSigBlk:", 16);
+}
+
+/* During sigwait, a thread's mask lacks the awaited signals. */
+static bool signals_is_wanted_by(long thread, int number, bool has_handler)
+{
+    char folder[THREAD_FOLDER_SIZE];
+    (void)snprintf(folder, sizeof(folder), "/proc/self/task/%ld", thread);
+    return (signals_blocked_by(folder) >> (number - 1) & 1u) == 0 &&
+           (has_handler || thread_read_number(folder, "syscall", "", 10) == SYS_rt_sigtimedwait);
+}
+
+/* A second signal to the whole process would interrupt whichever thread the kernel picks, such as a job. */
+void trp_signals_pass_on(int number)
+{
+    struct sigaction action = {.sa_handler = SIG_DFL};
+    (void)sigaction(number, NULL, &action);
+    const bool has_handler = action.sa_handler != signals_on_signal &&
+                             action.sa_handler != SIG_DFL && action.sa_handler != SIG_IGN;
+    DIR *threads = opendir("/proc/self/task");
+    if (threads == NULL) {
+        return;
+    }
+    for (const struct dirent *entry = NULL; (entry = readdir(threads)) != NULL;) {
+        const long thread = strtol(entry->d_name, NULL, 10);
+        if (thread > 0 && thread != gettid() && signals_is_wanted_by(thread, number, has_handler) &&
+            syscall(SYS_tgkill, getpid(), thread, number) == 0) {
+            break;
+        }
+    }
+    (void)closedir(threads);
+}
+
+/* A program may block signals for a signalfd after its node has started. */
+static uint64_t signals_of_main_thread(void)
+{
+    const uint64_t mask = signals_blocked_by("/proc/self");
     /* While a thread starts another, it blocks all signals for a moment, up to the last. */
     return mask >> 63 != 0 ? 0 : mask;
 }

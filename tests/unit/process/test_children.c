@@ -583,6 +583,50 @@ static void a_setup_can_take_a_signal_over(void)
     run_in_child(run_main_with_an_own_handler);
 }
 
+static bool reloader_has_handler;
+
+/* Ends the program at the first SIGHUP that it gets after the setup. */
+static void *reloader_main(void *unused)
+{
+    struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGHUP};
+    const struct itimerspec every = {{0, 200000000}, {0, 200000000}};
+    timer_t timer;
+    sigset_t mask;
+    int number = 0;
+    (void)sigemptyset(&mask);
+    (void)sigaddset(&mask, SIGHUP);
+    REQUIRE(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0 &&
+            timer_settime(timer, 0, &every, NULL) == 0);
+    if (reloader_has_handler) {
+        CHECK(signal(SIGHUP, count_hang_up) != SIG_ERR &&
+              pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0 && pause() < 0);
+    } else {
+        CHECK(sigwait(&mask, &number) == 0);
+    }
+    CHECK(timer_delete(timer) == 0 && kill(getpid(), SIGTERM) == 0);
+    return unused;
+}
+
+static troupe_err_t start_reloader(troupe_node_t *own TRP_UNUSED,
+                                   troupe_config_t *config TRP_UNUSED, void *user TRP_UNUSED)
+{
+    pthread_t thread;
+    CHECK(pthread_create(&thread, NULL, reloader_main, NULL) == 0 && pthread_detach(thread) == 0);
+    return TROUPE_OK;
+}
+
+static void run_main_with_a_reloader(void)
+{
+    run_main_with(start_reloader);
+}
+
+static void a_thread_of_the_program_gets_sighup_too(void)
+{
+    run_in_child(run_main_with_a_reloader);
+    reloader_has_handler = true;
+    run_in_child(run_main_with_a_reloader);
+}
+
 static troupe_err_t reset_sigpipe(troupe_node_t *own TRP_UNUSED, troupe_config_t *config TRP_UNUSED,
                                   void *user TRP_UNUSED)
 {
@@ -606,6 +650,7 @@ static void a_setup_can_reset_sigpipe(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_setup_can_reset_sigpipe),
     CHECK_CASE(a_setup_can_take_a_signal_over),
+    CHECK_CASE(a_thread_of_the_program_gets_sighup_too),
     CHECK_CASE(under_troupe_main_a_signal_does_not_interrupt_a_job),
     CHECK_CASE(a_program_that_a_job_starts_ends_at_sigterm),
     CHECK_CASE(a_job_takes_no_signal_that_the_program_blocks),
