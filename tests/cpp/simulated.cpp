@@ -535,6 +535,41 @@ void a_method_answers_later(troupe::node &here, troupe::node &there)
     here.connect<relay::echo>(ann).call(relay::echo::guarded{});
 }
 
+/* `nested` sleeps, calls `left` twice in a row, and answers with the time that the second call had. */
+struct Gauge {
+    using service = relay::gauge;
+    troupe::proxy<service> own;
+    static inline int64_t last_ms = 0;
+
+    relay::span on(context &self, service::left) { return {last_ms = self.time_left()->count()}; }
+    troupe::later on(context &self, service::nested call)
+    {
+        const auto answer = [&self, caller = self.sender()](troupe::result<relay::span> left) {
+            self.reply(caller, left.get());
+        };
+        self.sleep(troupe::duration(call.request.ms)).then([this, &self, answer](auto) {
+            self.call(own, service::left{}).then([this, &self, answer](auto) {
+                self.call(own, service::left{}).then(answer);
+            });
+        });
+        return {};
+    }
+};
+
+void callbacks_inherit_the_deadline_until_their_call_ends(troupe_sim_t *sim, troupe::node &node)
+{
+    const auto gauge = node.connect<relay::gauge>();
+    node.serve<Gauge>(gauge);
+    gauge.wait(10s);
+    troupe_call_options_t options = TROUPE_CALL_OPTIONS_INIT;
+    options.timeout_ms = 1000;
+    EXPECT_ERROR(TROUPE_ETIMEOUT, gauge.call(relay::gauge::nested{{2000}}, options));
+    const int64_t left_ms = gauge.call(relay::gauge::nested{{300}}, options).ms;
+    EXPECT(left_ms > 600 && left_ms <= 701);
+    troupe_sim_sleep(sim, 1000);
+    EXPECT(Gauge::last_ms > 1000);
+}
+
 /* Answers a call that is another servant's, and then its own. */
 struct Meddler {
     using service = relay::front;
@@ -663,6 +698,7 @@ int main()
             an_entity_with_options_stores_only_good_states(here, there);
             two_durable_services_call_each_other(sim, here, there);
             a_method_answers_later(here, there);
+            callbacks_inherit_the_deadline_until_their_call_ends(sim, here);
             only_an_answer_may_have_an_unknown_value(here);
             only_an_answer_may_have_an_unknown_value(there);
             jobs_and_carts_survive_a_crash(sim, here, there);

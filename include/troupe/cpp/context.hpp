@@ -138,12 +138,14 @@ public:
     }
 
     template <class S, class M>
-    TROUPE_ABI future<detail::call_reply<M>>
+    [[gnu::abi_tag("v0_4", "within")]] future<detail::call_reply<M>>
     call(const proxy<S> &to, const M &method, troupe_call_options_t options = detail::call_defaults)
     {
         using R = detail::call_reply<M>;
-        if (options.within == nullptr && core_.handler && core_.due.id != 0) {
-            options.within = troupe_call_due(raw(), core_.due);
+        /* The library itself knows the call of a method that has not returned. */
+        if (options.within == nullptr && (core_.handler || core_.call == nullptr)) {
+            const troupe_due_t outer = core_.handler ? core_.due : core_.continued();
+            options.within = outer.id != 0 ? troupe_call_due(raw(), outer) : nullptr;
         }
         detail::to_c convert;
         const auto made = detail::make_request<S, 0>(to, method, options, convert);

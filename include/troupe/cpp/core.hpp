@@ -198,6 +198,29 @@ struct actor_core : pinned {
         return acting != nullptr ? std::optional(*acting) : std::nullopt;
     }
 
+    /* The deferred call whose method or `then` callback is running, if that method answers `later`. */
+    troupe_due_t continued() const
+    {
+        if (handler) {
+            return {};
+        }
+        if (call != nullptr) {
+            return due.id != 0 && calls->due(self, due) == call ? due : troupe_due_t{};
+        }
+        return {asker.node == deferred_node ? asker.id : 0};
+    }
+
+    /* Runs a callback as a part of that call. No handler is suspended meanwhile, so `asker` is free to name it. */
+    template <class F> void run_within(troupe_due_t deferred, F function)
+    {
+        asker = {deferred_node, deferred.id};
+        const auto thrown = attempt(function);
+        asker = {};
+        if (thrown) {
+            std::rethrow_exception(thrown);
+        }
+    }
+
     /* Resumed code runs in the C callback of whichever reply came last, which may have another principal, or none. */
     template <class F> void run_as(const std::string *principal, F function) noexcept
     {

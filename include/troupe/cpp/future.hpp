@@ -23,7 +23,7 @@ public:
     future &operator=(future &&) noexcept = default;
 
     /* Calls `callback(result<R>)` in the actor, which handles other messages meanwhile. */
-    template <class F> TROUPE_ABI void then(F callback)
+    template <class F> [[gnu::abi_tag("v0_4", "within")]] void then(F callback)
     {
         const bool is_done = await_ready();
         const auto ask = std::move(ask_);
@@ -32,10 +32,10 @@ public:
             return;
         }
         ask->principal = ask->core->inherited();
-        ask->callback =
-            detail::make_job([call = std::move(callback), outcome = &ask->outcome]() mutable {
-                call(std::move(*outcome));
-            });
+        ask->callback = detail::make_job([call = std::move(callback), done = ask.get(),
+                                          deferred = ask->core->continued()]() mutable {
+            done->core->run_within(deferred, [&] { call(std::move(done->outcome)); });
+        });
     }
 
     TROUPE_ABI bool await_ready() const
