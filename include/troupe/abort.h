@@ -51,7 +51,8 @@ TROUPE_API troupe_err_t troupe_ask_refuse(troupe_actor_t *self, troupe_ref_t ask
 
 /* Lets an ask or a request of the inbox get the text of a refusal. A call opts in by setting its first reply to that
  * variable's own address: `reply = (troupe_letter_t *)&reply`. If it fails and has changed `reply`, that is a letter of
- * TROUPE_TYPE_TEXT, which you must free. Call this before other threads use the inbox. */
+ * TROUPE_TYPE_TEXT, which you must free. Since 0.6, the answer to a troupe_port_request has the text as its body.
+ * Call this before other threads use the inbox. */
 TROUPE_API void troupe_inbox_keep_refusals(troupe_inbox_t *inbox);
 
 TROUPE_END_DECLS

@@ -74,6 +74,9 @@ typedef struct troupe_letter troupe_letter_t;
 TROUPE_API const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter);
 /* As troupe_time_left_ms of <troupe/ask.h>. A receive skips requests as an actor does. Since 0.3. */
 TROUPE_API uint32_t troupe_letter_time_left_ms(const troupe_letter_t *letter);
+/* Says that the letter is handled, although the program keeps it. A stop waits for the letters of other threads, but not
+ * for this one. The program must still free it. NULL is allowed, and so is a second call. Since 0.6. */
+TROUPE_API void troupe_letter_keep(troupe_letter_t *letter);
 /* Frees and nulls. NULL is allowed. */
 TROUPE_API void troupe_letter_free(troupe_letter_t **letter);
 /* The same for an array of letters, which is faster than one by one. Since 0.2. */

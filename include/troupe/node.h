@@ -53,8 +53,8 @@ TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeou
  * callback sends still reaches other nodes.
  *
  * Each step has its share of `timeout_ms` (0: no step waits). ETIMEOUT: a step was cut short, or accepted work made no
- * progress and was given up, or another node has not confirmed messages that were sent to it.
- * The node is stopped all the same, and the mail that is left is counted as dropped. A
+ * progress and was given up, or a group's jobs were lost for want of a member, or another node has not confirmed messages
+ * that were sent to it. The node is stopped all the same, and the mail that is left is counted as dropped. A
  * callback or an offloaded job that has begun is waited for, however long it takes. A second call waits for the first.
  * A start on another thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a callback
  * of the node. */

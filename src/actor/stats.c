@@ -171,6 +171,8 @@ static void work_add_actor(trp_work_t *work, const troupe_actor_t *cell)
     const uint32_t mail_len = waits ? work_mail_len(cell) : 0;
     work->owed += extra->bounds.stash_len + mail_len;
     work->open += extra->offloads + (is_held ? 1 : 0);
+    work->in_flight += extra->offloads;
+    work->has_stash = work->has_stash || extra->bounds.stash_len > 0;
     if (is_held && mail_len > 0) {
         work_lower(&work->owed_until_ns, extra->hold.timer.deadline_ns);
     }
@@ -182,6 +184,7 @@ static void work_add_actor(trp_work_t *work, const troupe_actor_t *cell)
         work->open += ask->purpose == TRP_ASK_OWN ? 1 : 0;
         if (ask->purpose == TRP_ASK_OWED) {
             work->owed++;
+            work->in_flight++;
             work_lower(&work->owed_until_ns, ask->alarm.timer.deadline_ns);
         }
     }
@@ -219,11 +222,14 @@ static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
     trp_letter_queue_t *queue = cell->extra->queue;
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     pthread_mutex_lock(&queue->mutex);
-    const int32_t letters = (int32_t)(atomic_load(&core->refs) - atomic_load(&core->handles));
+    const int32_t letters = (int32_t)(atomic_load(&core->refs) - atomic_load(&core->handles) -
+                                      atomic_load(&core->kept_letters));
     const bool was_read = trp_letter_queue_head(queue) > queue->removed;
     if (!was_read || !pthread_equal(queue->reader, work->waiter)) {
         work->unread += backlog.len;
-        work->owed += queue->batches + (was_read && letters > 0 ? (uint32_t)letters : 0);
+        const uint64_t in_hand = queue->batches + (was_read && letters > 0 ? (uint32_t)letters : 0);
+        work->owed += in_hand;
+        work->in_flight += in_hand;
     }
     pthread_mutex_unlock(&queue->mutex);
 }

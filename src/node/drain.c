@@ -23,6 +23,7 @@
 #include "node/module.h"
 #include "node/monitor/monitor.h"
 #include "node/node_cluster.h"
+#include "node/ticker_pause.h"
 #include "pubsub/pubsub.h"
 
 #define DRAIN_LEAVE_TIMEOUT_MS 10000u /* The default of cluster.leave_timeout_ms. */
@@ -349,6 +350,7 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
     uint64_t now = trp_clock_now();
     const uint64_t owed_patience_ns = deadline_ns > now ? (deadline_ns - now) / 2 : 0;
     drain_progress_t progress = {0};
+    trp_ticker_pause_t pause = {.renewed_ns = now};
     drain_look_t last = {.counts = {1}};
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {
@@ -370,15 +372,21 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
         }
         drain_note(&progress, &look, now);
         drain_note_round(&progress, &look, now);
+        /* A ticker may drive declared work, which the stop awaits in any case. */
+        const bool has_declared = (atomic_load(&node->declared) & ~DRAIN_DECLARED_CLOSING) > 0;
+        trp_ticker_pause_step(&pause, node->base.runtime, &look.work,
+                              has_declared ? now : progress.at_ns, now);
         if (look.work.owed_until_ns >= deadline_ns &&
             drain_is_futile(&progress, &look, owed_patience_ns, now) &&
             !drain_flush(node, &progress, &look, deadline_ns)) {
+            trp_runtime_resume_tickers(node->base.runtime);
             return drain_is_owed(&progress, &look) ? TROUPE_ETIMEOUT : TROUPE_OK;
         }
         bool looks_again = is_empty && node->link == NULL && !drain_is_empty(&last);
         last = look;
         err = looks_again ? TROUPE_OK : trp_node_rest(node, deadline_ns);
     }
+    trp_runtime_resume_tickers(node->base.runtime);
     /* The phase "work" has reported on the mail that is owed. Too little time to prove once more that the rest is
      * endless is no failure. */
     if (err == TROUPE_ETIMEOUT && !wants_work && drain_has_turned_over(&progress, &last)) {
@@ -454,6 +462,18 @@ static troupe_err_t drain_incoming(trp_node_t *node, uint64_t deadline_ns)
 static troupe_err_t drain_outgoing(trp_node_t *node, uint64_t deadline_ns)
 {
     return drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns);
+}
+
+static troupe_err_t drain_report_jobs(trp_node_t *node, uint64_t deadline_ns)
+{
+    (void)deadline_ns;
+    const uint64_t lost = trp_pubsub_take_lost_jobs(node->pubsub);
+    if (lost == 0) {
+        return TROUPE_OK;
+    }
+    TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.jobs_lost", "count=%llu reason=%s",
+            (unsigned long long)lost, "no member of their group was left to take them");
+    return TROUPE_ETIMEOUT;
 }
 
 /* The socket's subscribers have had their backlog. */
@@ -535,6 +555,7 @@ static const struct drain_phase {
     {"publishes", 50, IF_WAITS | IF_MEMBER, .run = drain_publishes},
     {"bodies", 50, IF_WAITS | IF_MEMBER, .run = drain_incoming},
     {"work", 80, IF_WAITS, .run = drain_work},
+    {"jobs", 0, IF_WAITS, .run = drain_report_jobs},
     {"admin", 0, IF_STARTED | IF_STOP, .run = drain_close_admin},
     {"mailboxes", 50, IF_WAITS, .run = drain_mail, .closes = TRP_CLOSED_PORTS},
     {"entities", 50, IF_WAITS, .of_modules = TRP_PHASE_HAND_OVER},
@@ -581,6 +602,7 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
 {
     uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t first = TROUPE_OK;
+    trp_pubsub_expect_stop(node->pubsub);
     if (node->has_link_started) {
         trp_link_expect_stop(node->link);
     }

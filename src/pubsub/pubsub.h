@@ -63,4 +63,9 @@ bool trp_pubsub_withdraw(trp_dispatcher_t *d);
  * published to this node has arrived, and may be called until it has. On the system's dispatcher. */
 bool trp_pubsub_flush_members(trp_dispatcher_t *d);
 
+/* Begins to count the jobs that are dropped because their group has no member left. Any thread; NULL is allowed. */
+void trp_pubsub_expect_stop(trp_pubsub_t *pubsub);
+/* Returns that count, and resets it. Any thread; NULL is allowed. */
+uint64_t trp_pubsub_take_lost_jobs(trp_pubsub_t *pubsub);
+
 #endif

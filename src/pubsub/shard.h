@@ -35,7 +35,9 @@ struct trp_pubsub {
     trp_history_owner_t *history_owner; /* Borrowed; set before the start. */
     trp_missing_t missing;
     _Atomic bool is_synced;
+    _Atomic bool is_stopping;   /* A stop or a leave has begun. */
     _Atomic bool is_withdrawn;  /* The node stops or leaves: others know of no subscriber here. */
+    _Atomic uint64_t lost_jobs; /* See trp_pubsub_take_lost_jobs. */
     _Atomic uint32_t ports_len; /* Open ports that have published. */
     pthread_mutex_t stats_lock;
     troupe_pubsub_stats_t stats; /* Under the lock; written once a second. */

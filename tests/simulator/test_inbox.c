@@ -466,6 +466,73 @@ static void each_request_of_a_port_gets_its_last_answer(void)
     }
 }
 
+static troupe_err_t shop_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                              const void *args TRP_UNUSED)
+{
+    const troupe_subscribe_options_t options = {sizeof(options), .no_ack = true};
+    return troupe_subscribe_pattern(self, "buy.*", strlen("buy.*"), &options);
+}
+
+static troupe_err_t shop_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                 const troupe_message_t *message)
+{
+    return troupe_ask_refuse(self, message->sender, TROUPE_EREFUSED, "sold out");
+}
+
+static void an_inbox_that_keeps_refusals_gets_their_text_from_a_port(void)
+{
+    static const troupe_behavior_t shop = {sizeof(shop), .init = shop_init,
+                                           .receive = shop_receive};
+    for (uint32_t index = 0; index < 2; index++) {
+        start(0);
+        REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, index), &shop, NULL, &(troupe_ref_t){0}));
+        troupe_sim_sleep(sim, 500);
+        request("buy.tea", 1, 4, false);
+        expect_answer(1, TROUPE_EREFUSED, 0);
+        troupe_inbox_keep_refusals(inbox);
+        request("nobody", 2, 4, false);
+        expect_answer(2, TROUPE_ENOSUBSCRIBER, 0);
+        request("buy.tea", 3, 4, false);
+        troupe_letter_t *letter = NULL;
+        troupe_err_t error = TROUPE_OK;
+        REQUIRE_OK(troupe_inbox_receive(inbox, PATIENCE_MS, &letter));
+        const troupe_message_t *text = troupe_letter_message(letter);
+        CHECK_TRUE(troupe_letter_answer(letter, NULL, &error) && error == TROUPE_EREFUSED);
+        CHECK_EQ_U64(text->type.id, TROUPE_TYPE_TEXT.id);
+        CHECK_TRUE(text->size == strlen("sold out") &&
+                   memcmp(text->body, "sold out", text->size) == 0);
+        troupe_letter_free(&letter);
+        finish();
+    }
+}
+
+static void take_three(troupe_node_t *on TRP_UNUSED, void *letters)
+{
+    size_t len = 3;
+    CHECK_OK(troupe_inbox_receive_many(inbox, 0, letters, &len));
+}
+
+static void a_stop_waits_only_for_letters_that_are_not_kept(void)
+{
+    for (int keeps_all = 0; keeps_all < 2; keeps_all++) {
+        troupe_letter_t *letters[3] = {NULL};
+        start(0);
+        subscribe("frames", TROUPE_SLOW_MAILBOX, 0);
+        publish("frames", 1, 3);
+        REQUIRE_OK(troupe_sim_thread(sim, 0, take_three, letters));
+        troupe_sim_sleep(sim, 10);
+        troupe_letter_keep(letters[0]);
+        troupe_letter_free(&letters[0]);
+        troupe_letter_keep(letters[1]);
+        troupe_letter_keep(letters[1]);
+        troupe_letter_keep(keeps_all ? letters[2] : NULL);
+        CHECK_ERR(troupe_node_stop(node, 10000), keeps_all ? TROUPE_OK : TROUPE_ETIMEOUT);
+        CHECK_EQ_U64(number_of(letters[1]), 2);
+        troupe_letters_free(letters, 3);
+        finish();
+    }
+}
+
 static void a_request_stays_behind_the_publishes_of_its_port(void)
 {
     server_t server = {0};
@@ -627,6 +694,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_stuck_dispatcher_delays_no_time_out),
     CHECK_CASE(callbacks_may_close),
     CHECK_CASE(each_request_of_a_port_gets_its_last_answer),
+    CHECK_CASE(an_inbox_that_keeps_refusals_gets_their_text_from_a_port),
+    CHECK_CASE(a_stop_waits_only_for_letters_that_are_not_kept),
     CHECK_CASE(a_request_stays_behind_the_publishes_of_its_port),
     CHECK_CASE(a_client_that_reads_no_replies_waits_and_its_server_does_not),
     CHECK_CASE(a_slow_server_paces_the_requests_of_a_port),

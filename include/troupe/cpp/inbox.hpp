@@ -40,6 +40,8 @@ public:
         }
     }
     TROUPE_ABI ref<> sender() const { return ref<>(message().sender); }
+    /* A stop does not wait for a letter that the program keeps. Since 0.6. */
+    TROUPE_ABI void keep() { troupe_letter_keep(raw()); }
     /* Empty if the message was not published. */
     TROUPE_ABI std::string topic() const
     {

@@ -56,6 +56,8 @@ enum {
     TRP_CLOSED_PORTS = 1 << 0,   /* Threads' publishes, and their messages to other nodes. */
     TRP_CLOSED_THREADS = 1 << 1, /* Threads' messages within the node. */
     TRP_CLOSED_NODES = 1 << 2,   /* Messages from the program's actors to other nodes. */
+    TRP_CLOSED_TICKERS =
+        1 << 3, /* The program's repeating timers. Only this bit is cleared again. */
 };
 
 /* After the start, only the atomic fields and `types` change. */
@@ -74,7 +76,7 @@ typedef struct trp_runtime {
     /* TRP_THROTTLED_MEMORY and _SENDERS. The low half is the throttles' epoch: even, and 0 without throttles. */
     _Atomic uint64_t throttled;
     _Atomic bool is_running;
-    _Atomic uint8_t closed;               /* TRP_CLOSED_*. Bits are only added. */
+    _Atomic uint8_t closed;               /* TRP_CLOSED_*. */
     _Atomic uint32_t fork_depth;          /* trp_fork_depth at the start; UINT32_MAX before. */
     sigset_t program_signals;             /* These stay blocked in offloaded jobs. */
     trp_node_cleanup_t *_Atomic cleanups; /* The newest first. */
@@ -153,6 +155,11 @@ static inline bool trp_runtime_is_closed(const trp_runtime_t *runtime, uint8_t w
 static inline void trp_runtime_close(trp_runtime_t *runtime, uint8_t what)
 {
     atomic_fetch_or(&runtime->closed, what);
+}
+
+static inline void trp_runtime_resume_tickers(trp_runtime_t *runtime)
+{
+    atomic_fetch_and(&runtime->closed, (uint8_t)~TRP_CLOSED_TICKERS);
 }
 
 static inline uint32_t trp_runtime_system_index(const trp_runtime_t *runtime)

@@ -29,6 +29,9 @@ typedef struct trp_work {
     uint64_t owed;
     uint64_t open;   /* Offloads, holds and other asks. Some never end, such as long polls. */
     uint64_t unread; /* Messages in inboxes that `waiter` does not read. */
+    uint64_t
+        in_flight; /* Among all these: owed asks, offloads, and messages that threads are handling. */
+    bool has_stash;
     uint64_t owed_until_ns;    /* The earliest timeout of the owed work. */
     uint64_t offload_since_ns; /* The start of an actor's unbroken series of offloads. */
     /* A round is the mail that was in the mailboxes at one time. */

@@ -13,8 +13,10 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 #define FIRING_WORDS 2u /* Key and turn, as the extension of a firing. */
+#define TIMER_PAUSE_POLL_NS (50 * TRP_NS_PER_MS)
 #define TIMER_SIZE_MAX (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - FIRING_WORDS * 8u)
 
 typedef struct trp_actor_timer {
@@ -26,6 +28,7 @@ typedef struct trp_actor_timer {
     uint64_t period_ns; /* 0: once. */
     uint64_t due_ns;
     bool is_queued; /* A firing is in the mailbox, so further ones are skipped. */
+    bool is_ticker; /* The timer is periodic, or was started by a firing. */
     troupe_type_t type;
     trp_body_t *object; /* Not NULL: `body` holds this pointer. */
     size_t size;
@@ -94,9 +97,21 @@ static bool timer_is_stopped(const trp_dispatcher_t *d, const trp_actor_timer_t 
            d->runtime->entities.stops_timers(timer->cell);
 }
 
+/* A stop can pause the program's tickers. The node's own actors keep theirs. */
+static bool timer_is_paused(const trp_dispatcher_t *d, const trp_actor_timer_t *timer)
+{
+    return trp_runtime_is_closed(d->runtime, TRP_CLOSED_TICKERS) && timer->is_ticker &&
+           d->index != trp_runtime_system_index(d->runtime) &&
+           timer->cell->parent != d->runtime->guardian_system;
+}
+
 static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_actor_timer_t *timer = TRP_CONTAINER_OF(alarm, trp_actor_timer_t, alarm);
+    if (timer_is_paused(d, timer)) {
+        trp_alarm_set(d, alarm, d->now + TIMER_PAUSE_POLL_NS);
+        return;
+    }
     trp_message_t *message =
         timer->is_queued || timer_is_stopped(d, timer) ? NULL : firing_new(d, timer);
     if (message != NULL) {
@@ -188,6 +203,8 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     *timer = spec;
     timer->cell = self;
     timer->turn = ++extra->timer_turn;
+    timer->is_ticker =
+        spec.period_ns != 0 || (d->message != NULL && (d->message->flags & TRP_MESSAGE_TIMER) != 0);
     timer->alarm.fn = timer_fired;
     if (spec.size > 0) {
         memcpy(timer->body, body, spec.size);
@@ -252,6 +269,20 @@ bool troupe_timer_is_active(const troupe_actor_t *self, uint64_t key)
         return false;
     }
     return timer_find(self, key) != NULL;
+}
+
+trp_timers_summary_t trp_timers_summarize(const troupe_actor_t *cell, uint64_t period_limit_ns)
+{
+    trp_timers_summary_t summary = {.first_once_ns = TRP_CLOCK_NEVER};
+    TRP_TABLE_FOREACH (entry, &cell->extra->timers) {
+        const trp_actor_timer_t *timer = timer_of(entry);
+        if (timer->period_ns == 0) {
+            summary.first_once_ns = trp_min(summary.first_once_ns, timer->due_ns);
+        } else if (timer->period_ns < period_limit_ns) {
+            summary.longest_period_ns = trp_max(summary.longest_period_ns, timer->period_ns);
+        }
+    }
+    return summary;
 }
 
 static void keyed_cancel_all(trp_dispatcher_t *d, trp_extra_t *extra)

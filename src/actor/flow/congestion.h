@@ -44,6 +44,7 @@ typedef struct trp_congestion {
     uint64_t freed;  /* An inbox's count of freed letters at the latest sample. */
     trp_controller_t controller;
     uint64_t tick_ns;
+    uint64_t stash_since;     /* When the stash began, or the measuring if that is later. */
     uint32_t stash_balance;   /* When the measuring began. */
     uint32_t skip_size;       /* Bytes that may still pass unexamined. */
     bool are_skipped_limited; /* They count like the last examined message. */

@@ -7,6 +7,9 @@
 #include "actor/behavior/shedding.h"
 #include "actor/threads/letter_queue.h"
 
+/* A letter has no free byte, and its message needs no target any more. So this target marks a kept letter. */
+#define LETTER_KEPT UINT64_MAX
+
 _Static_assert(sizeof(troupe_letter_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
                "a letter is a smallest block");
 
@@ -32,6 +35,14 @@ uint32_t troupe_letter_time_left_ms(const troupe_letter_t *letter)
     return trp_shedding_time_left_ms(letter != NULL ? letter->message : NULL);
 }
 
+void troupe_letter_keep(troupe_letter_t *letter)
+{
+    if (letter != NULL && letter->message->target != LETTER_KEPT) {
+        letter->message->target = LETTER_KEPT;
+        atomic_fetch_add(&trp_runtime_core(letter->runtime)->kept_letters, 1);
+    }
+}
+
 void troupe_letters_free(troupe_letter_t **letters, size_t len)
 {
     trp_block_t blocks[TRP_LETTER_BATCH];
@@ -52,6 +63,9 @@ void troupe_letters_free(troupe_letter_t **letters, size_t len)
             }
             runtime = letter->runtime;
             queue = letter->queue;
+            if (TRP_UNLIKELY(letter->message->target == LETTER_KEPT)) {
+                atomic_fetch_sub(&trp_runtime_core(runtime)->kept_letters, 1);
+            }
             size += letter->message->size;
             blocks[used++] = trp_letter_release(letter->message);
             blocks[used++] = (trp_block_t){letter, 0};

@@ -285,7 +285,10 @@ static void core_leave_tick(trp_cluster_core_t *core)
         core->finish_at =
             core->members.len == 1 ? core->time.now : core->time.now + core->timings.exit_linger;
     }
-    if (core->time.now >= core->finish_at || core->time.now >= core->leave_until) {
+    /* A newcomer that has outlived all voters has nobody who could let it go. */
+    const bool is_orphan =
+        core->self->state == TROUPE_MEMBER_LEAVING && trp_voters_leader(core) == NULL;
+    if (is_orphan || core->time.now >= core->finish_at || core->time.now >= core->leave_until) {
         trp_gossip_send_stop(core, TRP_STOP_LEFT);
     }
 }

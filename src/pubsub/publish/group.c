@@ -14,6 +14,7 @@
 #include "base/memory.h"
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/fanout.h"
+#include "pubsub/publish/lost_jobs.h"
 
 #define GROUP_LOOKS_MAX 64u  /* Members of one list that a job looks at for a free one. */
 #define GROUP_DETOURS_MAX 2u /* Hops that a job makes to avoid a member that could take it. */
@@ -341,6 +342,7 @@ static void group_nobody(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *top
     } else if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
         trp_confirm_reply_decline(shard, words);
     } else {
+        trp_lost_jobs_count(shard, what->sender);
         trp_publish_drop(shard, topic->name, what,
                          may_wait ? TROUPE_DROP_MAILBOX_FULL : TROUPE_DROP_NO_SUBSCRIBER);
     }
@@ -457,9 +459,12 @@ bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_me
     trp_publication_t what;
     trp_routing_words_t words;
     uint32_t group = 0;
-    trp_route_cache_topic_t *topic =
-        shard != NULL ? group_of_job(shard, id, message, &group) : NULL;
+    if (shard == NULL) {
+        return false;
+    }
+    trp_route_cache_topic_t *topic = group_of_job(shard, id, message, &group);
     if (topic == NULL) {
+        trp_lost_jobs_count_unread(shard, id, message);
         return false;
     }
     trp_publication_of(message, &what, &words);
@@ -476,6 +481,7 @@ bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_me
                !trp_confirm_reply_hold(shard, topic, &what, &words)) {
         const trp_target_group_t *target = trp_snapshot_group(topic->targets, group);
         if (target == NULL || !target->has_fallback) {
+            trp_lost_jobs_count(shard, what.sender);
             return false;
         }
         group_pass(shard, topic,
@@ -716,7 +722,7 @@ troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t handl
     trp_choice_t choice = {.routing = routing, .key = key};
     trp_publish_pace(shard, topic, TROUPE_TO_GROUPS, self->id);
     if (topic->targets->group_len == 0) {
-        trp_publish_drop(shard, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
+        trp_lost_jobs_drop(shard, topic, &what);
     }
     trp_group_publish(shard, topic, &what, &choice);
     return TROUPE_OK;

@@ -11,6 +11,7 @@
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/text.h"
+#include "pubsub/publish/lost_jobs.h"
 
 #define OUTGOING_COPY_SIZE_MAX 64u /* Sharing a smaller body saves little. */
 /* The copies of one body may take the memory limit divided by this. */
@@ -269,6 +270,7 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
         publish.has_token = publish.token != 0 || (words->route & TRP_ROUTE_HASHED) != 0;
         if ((words->route & TRP_ROUTE_GROUP) != 0 && keys.size == 0 &&
             !outgoing_group(shard, words->group, &publish.group)) {
+            trp_lost_jobs_count(shard, what->sender);
             verdict.reason = TROUPE_DROP_NO_SUBSCRIBER;
             link = NULL;
         }

@@ -8,6 +8,7 @@
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/incoming.h"
+#include "pubsub/publish/lost_jobs.h"
 #include "pubsub/publish/publish.h"
 
 static void request_never_wait(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
@@ -45,7 +46,7 @@ void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     } else if ((topic->flags & TRP_ROUTE_CACHE_QUEUES) != 0) {
         trp_group_publish_queues(shard, topic, what, choice->never_wait);
     } else if (!has_plain) {
-        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+        trp_lost_jobs_drop(shard, topic, what);
     }
     if (choice->never_wait && !was_parking) {
         trp_parking_cancel(shard->d);

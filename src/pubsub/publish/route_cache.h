@@ -67,9 +67,10 @@ static inline trp_subscriber_t *trp_subscribers_items(trp_subscribers_t *list)
 enum {
     TRP_ROUTE_CACHE_HERE = 1 << 0,  /* The snapshot has this dispatcher among the plain targets. */
     TRP_ROUTE_CACHE_NODES = 1 << 1, /* Other nodes. */
-    TRP_ROUTE_CACHE_PATTERNS = 1 << 2, /* Patterns with subscribers on this node. */
-    TRP_ROUTE_CACHE_MANY = 1 << 3,     /* More other dispatchers than fit into the line. */
-    TRP_ROUTE_CACHE_QUEUES = 1 << 4,   /* Queue groups, which take plain publishes too. */
+    TRP_ROUTE_CACHE_PATTERNS = 1 << 2,   /* Patterns with subscribers on this node. */
+    TRP_ROUTE_CACHE_MANY = 1 << 3,       /* More other dispatchers than fit into the line. */
+    TRP_ROUTE_CACHE_QUEUES = 1 << 4,     /* Queue groups, which take plain publishes too. */
+    TRP_ROUTE_CACHE_LOST_GROUP = 1 << 5, /* Its last group has ended while this node stops. */
 };
 
 /* A topic's line. */

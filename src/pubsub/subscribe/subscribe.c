@@ -248,9 +248,15 @@ void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size)
                trp_directory_resolve_id(&shard->pubsub->directory, shard->cache.number, changed.id,
                                         changed.generation, &resolved) == TROUPE_OK) {
         trp_snapshot_t *before = trp_snapshot_ref(used->targets);
+        const bool had_groups =
+            before->group_len > 0 || (used->flags & TRP_ROUTE_CACHE_LOST_GROUP) != 0;
         trp_route_cache_topic_t *topic =
             trp_route_cache_apply(&shard->cache, changed.id, changed.generation, resolved.targets);
         trp_intern_unref(&shard->pubsub->names, &resolved.name);
+        if (had_groups && topic->targets->group_len == 0 &&
+            atomic_load(&shard->pubsub->is_stopping)) {
+            topic->flags |= TRP_ROUTE_CACHE_LOST_GROUP;
+        }
         trp_fanout_report_growth(shard, topic, before);
         trp_snapshot_unref(&before);
         trp_confirm_wake(shard, topic);

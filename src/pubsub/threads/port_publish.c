@@ -420,8 +420,9 @@ troupe_err_t troupe_port_request(troupe_port_t *port, troupe_inbox_t *inbox, con
                                            .headers = options->headers,
                                            .headers_len = options->headers_len,
                                            .from = troupe_inbox_ref(inbox)};
-    const trp_port_request_t request = {
-        with.from.id, options->tag, trp_clock_now() + trp_clock_from_ms(timeout_ms), options->many};
+    const trp_port_request_t request = {with.from.id, options->tag,
+                                        trp_clock_now() + trp_clock_from_ms(timeout_ms),
+                                        options->many, trp_inbox_handle(inbox)->keeps_refusals};
     /* Replies pass the port's actor. A new one starts on the inbox's dispatcher, which saves a wake-up. */
     const bool is_same_node = port != NULL && port->runtime == trp_inbox_runtime(inbox);
     troupe_err_t err = trp_port_get_at(

@@ -48,12 +48,17 @@ static trp_message_t *answer_make(trp_dispatcher_t *d, trp_message_t *message,
     return answer;
 }
 
-/* `message` is the reply, or NULL with an error. */
+/* `message` is the reply, or NULL with an error. `refusal` is the error's text, and may be empty. */
 static void answer_send(trp_dispatcher_t *d, const trp_port_request_t *request,
-                        trp_message_t *message, troupe_err_t error)
+                        trp_message_t *message, troupe_err_t error, trp_view_t refusal)
 {
-    const troupe_message_t empty = {.type = TROUPE_TYPE_BYTES, .body = ""};
-    const troupe_message_t view = message != NULL ? trp_message_view(d, message) : empty;
+    troupe_message_t view = {.type = TROUPE_TYPE_BYTES, .body = ""};
+    if (message != NULL) {
+        view = trp_message_view(d, message);
+    } else if (request->keeps_refusal && refusal.size > 0) {
+        view = (troupe_message_t){
+            .type = TROUPE_TYPE_TEXT, .body = refusal.data, .size = refusal.size};
+    }
     const troupe_message_t *reply = &view;
     const uint32_t first = reply->sender.id != 0 && reply->sender.node != d->uid ? 1 : 0;
     trp_message_t *answer = answer_make(d, message, reply, first + ANSWER_WORDS);
@@ -79,7 +84,7 @@ static void answer_send(trp_dispatcher_t *d, const trp_port_request_t *request,
 void trp_port_request_fail(trp_dispatcher_t *d, const trp_port_request_t *request,
                            troupe_err_t error)
 {
-    answer_send(d, request, NULL, error);
+    answer_send(d, request, NULL, error, (trp_view_t){0});
 }
 
 static troupe_err_t request_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
@@ -89,7 +94,7 @@ static troupe_err_t request_on_reply(troupe_actor_t *self, void *state, const tr
     trp_port_request_t *request = context;
     const bool is_reply = reply->error == TROUPE_OK;
     answer_send(self->dispatcher, request, is_reply ? self->dispatcher->message : NULL,
-                reply->error);
+                reply->error, trp_view_make(reply->message.body, reply->message.size));
     if (!is_reply || !request->many) {
         trp_pool_put(&self->dispatcher->pool, 0, request);
     }
@@ -98,7 +103,7 @@ static troupe_err_t request_on_reply(troupe_actor_t *self, void *state, const tr
 
 static void request_on_abandon(trp_dispatcher_t *d, void *context)
 {
-    answer_send(d, context, NULL, TROUPE_ESTOPPED);
+    trp_port_request_fail(d, context, TROUPE_ESTOPPED);
     trp_pool_put(&d->pool, 0, context);
 }
 

@@ -17,6 +17,7 @@ typedef struct trp_port_request {
     uint64_t tag;
     uint64_t deadline_ns;
     bool many;
+    bool keeps_refusal; /* See troupe_inbox_keep_refusals. */
 } trp_port_request_t;
 
 /* Sends the request, or else its error to the inbox. */

@@ -1,0 +1,58 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "pubsub/publish/lost_jobs.h"
+
+#include "pubsub/subscribe/subscription.h"
+
+#define LOST_JOBS_LOOKS_MAX 64u /* Subscriptions that are searched for a group, for each message. */
+
+/* A request is not lost silently, because its sender gets an error. */
+void trp_lost_jobs_count(trp_pubsub_shard_t *shard, uint64_t sender)
+{
+    if (atomic_load(&shard->pubsub->is_stopping) && !trp_id_is_ask(sender)) {
+        atomic_fetch_add(&shard->pubsub->lost_jobs, 1);
+    }
+}
+
+/* A job with a key looks like any other message, so all mail from others to a group's member counts. That
+ * begins at the withdrawal, when the sessions of clients have ended. */
+void trp_lost_jobs_count_unread(trp_pubsub_shard_t *shard, uint64_t id,
+                                const trp_message_t *message)
+{
+    if (!atomic_load(&shard->pubsub->is_withdrawn) || message->target != id ||
+        message->sender == 0 ||
+        (message->sender == id && (message->flags & TRP_MESSAGE_FOREIGN) == 0)) {
+        return;
+    }
+    const trp_subscription_t *at = trp_subscription_first(&shard->cache, id);
+    for (uint32_t i = 0; at != NULL && i < LOST_JOBS_LOOKS_MAX; i++, at = at->actor_next) {
+        if (at->group != NULL) {
+            trp_lost_jobs_count(shard, message->sender);
+            return;
+        }
+    }
+}
+
+void trp_lost_jobs_drop(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                        const trp_publication_t *what)
+{
+    const trp_message_t *cause = shard->d->message; /* A tick is no accepted work. */
+    if ((topic->flags & TRP_ROUTE_CACHE_LOST_GROUP) != 0 &&
+        (cause == NULL || (cause->flags & TRP_MESSAGE_TIMER) == 0)) {
+        trp_lost_jobs_count(shard, what->sender);
+    }
+    trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+}
+
+void trp_pubsub_expect_stop(trp_pubsub_t *pubsub)
+{
+    if (pubsub != NULL) {
+        atomic_store(&pubsub->is_stopping, true);
+    }
+}
+
+uint64_t trp_pubsub_take_lost_jobs(trp_pubsub_t *pubsub)
+{
+    return pubsub != NULL ? atomic_exchange(&pubsub->lost_jobs, 0) : 0;
+}
