@@ -352,6 +352,9 @@ static void a_restore_of_what_a_topic_has_only_read_is_noticed(void)
     for (uint32_t node = 0; node < 2; node++) {
         begin_watched(2);
         const char *key = scene_key_on(node);
+        /* Unless its last cell came from this node, the topic may read once more, and so miss the lost cell. */
+        scene_tell(0, key, "add!");
+        troupe_sim_sleep(scene.sim, 200);
         CHECK_OK(troupe_sim_store_backup(scene.sim));
         restores_at_read = true;
         scene_tell(0, key, "add!");
