@@ -33,8 +33,10 @@ static char long_id[256];
 static troupe_node_t *node;
 static troupe_kind_t *orders;
 
-/* A topic forgets an id after an hour. So the wall clock of each run starts when the first stores were recorded. */
+/* A topic forgets an id after an hour. So the wall clock of each run starts when the first stores were recorded.
+ * A check starts a little later, when the back-off that stores keep since 0.5.0 is over. */
 #define RECORDED_AT_S 1798524264
+#define CHECKED_AFTER_S 1200
 static time_t clock_offset_s;
 
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
@@ -240,7 +242,8 @@ int main(int argc, char **argv)
 {
     static const troupe_behavior_t behavior = {.size = sizeof(behavior), .receive = receive};
     EXPECT(argc >= 3);
-    clock_offset_s = RECORDED_AT_S - time(NULL);
+    const bool is_check = strcmp(argv[1], "check") == 0;
+    clock_offset_s = RECORDED_AT_S + (is_check ? CHECKED_AFTER_S : 0) - time(NULL);
     const bool is_stranger = strcmp(argv[1], "stranger") == 0;
     const troupe_node_options_t options = {.size = sizeof(options),
                                            .dispatchers = 2,
@@ -266,7 +269,7 @@ int main(int argc, char **argv)
     if (strcmp(argv[1], "begin") == 0) {
         publish("held", WITH("early", 0), "opened", 1);
     } else {
-        (strcmp(argv[1], "check") == 0 ? check_all : write_all)();
+        (is_check ? check_all : write_all)();
     }
     EXPECT_OK(argc > 3 ? troupe_store_backup(node, argv[3]) : TROUPE_OK);
     if (strcmp(argv[1], "crash") == 0) {
