@@ -68,8 +68,8 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     troupe_kind_t *kind = NULL;
     (void)config;
     (void)user;
-    if (getenv("HOLD_A_TASK") !=
-        NULL) { /* NOLINT(concurrency-mt-unsafe): nothing sets a variable. */
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): nothing sets a variable. */
+    if (getenv("HOLD_A_TASK") != NULL) {
         pthread_t thread;
         EXPECT(pthread_create(&thread, NULL, worker_main, node) == 0);
     }
