@@ -6,9 +6,9 @@
 #include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/behavior/ask_probe.h"
-#include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/pause.h"
+#include "actor/flow/stash_limit.h"
 #include "actor/flow/throttle.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/letter_queue.h"
@@ -24,7 +24,6 @@
 #define CONGESTION_SHARE_MIN 16384u /* A smaller backlog takes too little memory to matter. */
 #define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS) /* How long a reader's wait stays valid. */
 #define CONGESTION_DELAY_MIN_MS 10u
-#define CONGESTION_STASH_EVENT_SHARE 4u /* See congestion_stash_may_end. */
 /* A receiver that needs less time for a message lets up to this many bytes pass between two that it examines. */
 #define CONGESTION_SKIP_NS 10000u
 #define CONGESTION_SKIP_SIZE 65536u
@@ -97,45 +96,6 @@ static uint64_t congestion_stall_ns(const trp_dispatcher_t *d)
     return trp_clock_from_ms(d->runtime->options.stall_ms);
 }
 
-/* The times that a message was stashed, less the messages that were handled. It wraps. */
-static uint32_t congestion_stash_balance(const troupe_actor_t *cell)
-{
-    return cell->extra->put_back - congestion_backlog(cell).taken;
-}
-
-/* An actor that stashes the same messages again and again works in batches. A longer stash would only slow it. */
-static bool congestion_stashes_once(const troupe_actor_t *cell)
-{
-    const int32_t len = (int32_t)cell->extra->bounds.stash_len;
-    return len > 0 &&
-           (int32_t)(congestion_stash_balance(cell) - congestion_of(cell)->stash_balance) <= len;
-}
-
-/* Whether the actor may still end its stash without a further message from its senders. A periodic timer gets one
- * period. Other events get less time, because they may be the timeout of the very message that is held back. */
-static bool congestion_stash_may_end(const trp_dispatcher_t *d, const troupe_actor_t *cell)
-{
-    const uint64_t since = congestion_of(cell)->stash_since;
-    const uint64_t stall_ns = congestion_stall_ns(d);
-    const uint64_t events_until = since + stall_ns / CONGESTION_STASH_EVENT_SHARE;
-    if (d->now >= since + stall_ns) {
-        return false;
-    }
-    const trp_timers_summary_t timers = trp_timers_summarize(cell, stall_ns);
-    const bool awaits_event = timers.first_once_ns < events_until || cell->extra->offloads > 0 ||
-                              !trp_list_is_empty(&cell->extra->asks);
-    return (awaits_event && d->now < events_until) ||
-           d->now < since + timers.longest_period_ns + TRP_CONTROLLER_IDLE_NS;
-}
-
-static bool congestion_stash_awaits_senders(const trp_dispatcher_t *d, const troupe_actor_t *cell)
-{
-    return (cell->flags & (TRP_CELL_BOUNDED | TRP_CELL_CLIENT)) == 0 &&
-           congestion_stashes_once(cell) &&
-           trp_controller_is_idle(&congestion_of(cell)->controller) &&
-           !congestion_stash_may_end(d, cell);
-}
-
 /* A mailbox with a small bound of its own has asked for drops, and must not reach the limit. */
 static trp_controller_params_t congestion_params(const trp_dispatcher_t *d,
                                                  const troupe_actor_t *cell)
@@ -160,7 +120,7 @@ static trp_controller_params_t congestion_params(const trp_dispatcher_t *d,
     /* A service's queue or a stash may wait for a message that its senders have yet to send. */
     if (is_bounded && cell->extra->overflow == TRP_OVERFLOW_REFUSE_ASKS) {
         params.idle_len = cell->extra->bounds.len_max / 2;
-    } else if (congestion_stash_awaits_senders(d, cell)) {
+    } else if (trp_stash_limit_must_rise(cell, params.stall_ns)) {
         params.idle_len =
             trp_budget_share(d->runtime, TRP_MAILBOX_LEN_MAX, TRP_MAILBOX_LEN_SHARE) / 2;
         params.idle_size =
@@ -193,7 +153,7 @@ static bool congestion_is_collecting(const trp_congestion_t *congestion)
         return false;
     }
     if (!congestion_is_inbox(cell)) {
-        return congestion_stashes_once(cell);
+        return trp_stash_limit_is_first_pass(cell);
     }
     return congestion_backlog(cell).taken ==
            (congestion->has_had_jobs ? 0 : (uint32_t)congestion->freed);
@@ -561,8 +521,7 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
         const trp_controller_params_t params = congestion_params(d, cell);
         trp_controller_start(&congestion->controller, &params, congestion_backlog(cell), d->now);
         (void)congestion_take_freed(congestion);
-        congestion->stash_balance = congestion_stash_balance(cell);
-        congestion->stash_since = d->now;
+        trp_stash_limit_start(cell);
         congestion->is_quick = false;
         trp_core(d)->flow.alarms++;
         congestion_arm(d, congestion, 0);

@@ -722,7 +722,8 @@ troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t handl
     trp_choice_t choice = {.routing = routing, .key = key};
     trp_publish_pace(shard, topic, TROUPE_TO_GROUPS, self->id);
     if (topic->targets->group_len == 0) {
-        trp_lost_jobs_drop(shard, topic, &what);
+        trp_lost_jobs_count_unwanted(shard, topic, what.sender);
+        trp_publish_drop(shard, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
     }
     trp_group_publish(shard, topic, &what, &choice);
     return TROUPE_OK;

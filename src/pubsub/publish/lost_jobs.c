@@ -34,15 +34,14 @@ void trp_lost_jobs_count_unread(trp_pubsub_shard_t *shard, uint64_t id,
     }
 }
 
-void trp_lost_jobs_drop(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                        const trp_publication_t *what)
+void trp_lost_jobs_count_unwanted(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                  uint64_t sender)
 {
     const trp_message_t *cause = shard->d->message; /* A tick is no accepted work. */
     if ((topic->flags & TRP_ROUTE_CACHE_LOST_GROUP) != 0 &&
         (cause == NULL || (cause->flags & TRP_MESSAGE_TIMER) == 0)) {
-        trp_lost_jobs_count(shard, what->sender);
+        trp_lost_jobs_count(shard, sender);
     }
-    trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
 }
 
 void trp_pubsub_expect_stop(trp_pubsub_t *pubsub)

@@ -9,15 +9,15 @@
 #ifndef TROUPE_PUBSUB_PUBLISH_LOST_JOBS_H
 #define TROUPE_PUBSUB_PUBLISH_LOST_JOBS_H
 
-#include "pubsub/publish/outgoing.h"
+#include "pubsub/shard.h"
 
 /* For a job that the caller drops. */
 void trp_lost_jobs_count(trp_pubsub_shard_t *shard, uint64_t sender);
 /* For an unread message of the actor `id` that is not marked as a job. */
 void trp_lost_jobs_count_unread(trp_pubsub_shard_t *shard, uint64_t id,
                                 const trp_message_t *message);
-/* Drops a publish that has no receiver. It counts only if the topic had a group during the stop. */
-void trp_lost_jobs_drop(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                        const trp_publication_t *what);
+/* For a publish that has no receiver. It counts only if the topic had a group during the stop. */
+void trp_lost_jobs_count_unwanted(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                  uint64_t sender);
 
 #endif

@@ -46,7 +46,8 @@ void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     } else if ((topic->flags & TRP_ROUTE_CACHE_QUEUES) != 0) {
         trp_group_publish_queues(shard, topic, what, choice->never_wait);
     } else if (!has_plain) {
-        trp_lost_jobs_drop(shard, topic, what);
+        trp_lost_jobs_count_unwanted(shard, topic, what->sender);
+        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
     }
     if (choice->never_wait && !was_parking) {
         trp_parking_cancel(shard->d);

@@ -324,7 +324,7 @@ static void each_change_of_a_field_is_judged(void)
 static void check_service(const char *before, const char *after, troupe_change_t change,
                           const char *text)
 {
-    static const char *const format =
+    static const char format[] =
         "{'name':'x','enums':[{'name':'x.e','choices':[{'number':1,'name':'a'}]}],"
         "'messages':[{'name':'x.f','error':2},{'name':'x.m'}],"
         "'services':[{'name':'x.s','methods':[{'number':1,'name':'go'%s],'reserved':[7]}]}";
@@ -368,7 +368,7 @@ static void each_change_of_a_method_is_judged(void)
 static void check_enum(const char *before, const char *after, troupe_change_t change,
                        const char *text)
 {
-    static const char *const format =
+    static const char format[] =
         "{'name':'x','enums':[{'name':'x.e','choices':[{'number':1,'name':%s],'reserved':[3]}],"
         "'messages':[{'name':'x.m','fields':["
         "{'number':1,'name':'a','type':{'kind':'enum','name':'x.e'}},"
