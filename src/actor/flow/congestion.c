@@ -6,9 +6,9 @@
 #include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/behavior/ask_probe.h"
+#include "actor/behavior/stash.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/pause.h"
-#include "actor/flow/stash_limit.h"
 #include "actor/flow/throttle.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/letter_queue.h"
@@ -120,7 +120,7 @@ static trp_controller_params_t congestion_params(const trp_dispatcher_t *d,
     /* A service's queue or a stash may wait for a message that its senders have yet to send. */
     if (is_bounded && cell->extra->overflow == TRP_OVERFLOW_REFUSE_ASKS) {
         params.idle_len = cell->extra->bounds.len_max / 2;
-    } else if (trp_stash_limit_must_rise(cell, params.stall_ns)) {
+    } else if (trp_stash_awaits_senders(cell, params.stall_ns)) {
         params.idle_len =
             trp_budget_share(d->runtime, TRP_MAILBOX_LEN_MAX, TRP_MAILBOX_LEN_SHARE) / 2;
         params.idle_size =
@@ -153,7 +153,7 @@ static bool congestion_is_collecting(const trp_congestion_t *congestion)
         return false;
     }
     if (!congestion_is_inbox(cell)) {
-        return trp_stash_limit_is_first_pass(cell);
+        return trp_stash_is_first_pass(cell);
     }
     return congestion_backlog(cell).taken ==
            (congestion->has_had_jobs ? 0 : (uint32_t)congestion->freed);
@@ -521,7 +521,7 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
         const trp_controller_params_t params = congestion_params(d, cell);
         trp_controller_start(&congestion->controller, &params, congestion_backlog(cell), d->now);
         (void)congestion_take_freed(congestion);
-        trp_stash_limit_start(cell);
+        trp_stash_start_measuring(cell);
         congestion->is_quick = false;
         trp_core(d)->flow.alarms++;
         congestion_arm(d, congestion, 0);

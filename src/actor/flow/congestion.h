@@ -32,7 +32,7 @@ typedef struct trp_open_question {
     uint32_t taken;       /* It ends when the count of taken messages changes. */
 } trp_open_question_t;
 
-/* The state of a receiver whose backlog is measured, for congestion.c and stash_limit.h.
+/* The state of a receiver whose backlog is measured, for congestion.c and behavior/stash.c.
  * It stays until the actor ends, so that bursts allocate nothing. */
 typedef struct trp_congestion {
     trp_node_link_t link; /* In the dispatcher's congestions. */
