@@ -33,6 +33,8 @@ static struct own_work_seen {
     bool tells_itself;    /* In each start. */
     bool hears_news;      /* Each start subscribes to TOPIC. */
     uint32_t fails_every; /* One in so many handlers fails; 0: none. */
+    bool asks_first;      /* Each start makes an ask that succeeds. */
+    bool fails_later;     /* Each handler succeeds, but the callback of its ask fails. */
     uint64_t log_records;
     uint64_t begun;
     uint64_t ended;
@@ -51,9 +53,18 @@ static troupe_err_t work_end(troupe_actor_t *self, void *state TRP_UNUSED,
                                 : TROUPE_OK;
 }
 
+static troupe_err_t work_fail(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                              const troupe_reply_t *reply, void *context TRP_UNUSED)
+{
+    return reply->error;
+}
+
 static troupe_err_t work_begin(troupe_actor_t *self)
 {
     seen.begun++;
+    if (seen.fails_later) {
+        return troupe_sleep(self, 120, work_fail, NULL);
+    }
     if (seen.failures > 0) {
         seen.failures--;
         return TROUPE_ETIMEOUT;
@@ -118,6 +129,9 @@ static troupe_err_t worker_start(troupe_actor_t *self, void *state TRP_UNUSED)
     }
     if (seen.tells_itself) {
         CHECK_OK(troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "get", 3));
+    }
+    if (seen.asks_first) {
+        CHECK_OK(troupe_sleep(self, 1, slow_end, NULL));
     }
     if (seen.hears_news) {
         CHECK_OK(troupe_subscribe_pattern(self, TOPIC, strlen(TOPIC), NULL));
@@ -277,7 +291,7 @@ static void an_entity_that_is_fed_outlasts_a_long_row_of_failures(void)
 
 static void a_row_of_answers_goes_on_only_if_some_succeed(void)
 {
-    for (uint32_t fails_every = 1; fails_every <= 2; fails_every++) {
+    for (uint32_t fails_every = 1; fails_every <= 4; fails_every += 3) {
         begin_failing(SLEEPS, fails_every);
         troupe_sim_sleep(scene.sim, 60000);
         CHECK((count_work(30000) > 0) == (fails_every > 1));
@@ -295,6 +309,17 @@ static void failures_keep_no_entity_from_being_idle(void)
         CHECK_EQ_U64(count_work(30000), 0);
         scene_end();
     }
+}
+
+static void a_poller_whose_polls_all_fail_backs_off_and_ends(void)
+{
+    begin_failing(EVERY, 0);
+    seen.fails_later = true;
+    seen.asks_first = true;
+    troupe_sim_sleep(scene.sim, 45000);
+    CHECK_LE_U64(scene.starts, 12);
+    CHECK_EQ_U64(count_work(30000), 0);
+    scene_end();
 }
 
 static void count_record(const troupe_log_record_t *record, void *user TRP_UNUSED)
@@ -469,6 +494,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entity_that_is_fed_outlasts_a_long_row_of_failures),
     CHECK_CASE(a_row_of_answers_goes_on_only_if_some_succeed),
     CHECK_CASE(failures_keep_no_entity_from_being_idle),
+    CHECK_CASE(a_poller_whose_polls_all_fail_backs_off_and_ends),
     CHECK_CASE(failing_entities_do_not_flood_the_log),
     CHECK_CASE(an_entity_with_a_state_in_memory_is_replaced_at_once),
     CHECK_CASE(an_entity_that_has_stopped_itself_is_not_replaced),

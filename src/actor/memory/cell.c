@@ -36,6 +36,11 @@ uint32_t trp_cell_children(const troupe_actor_t *cell)
     return cell->extra != NULL ? cell->extra->children.alive : 0;
 }
 
+bool trp_cell_awaits_result(const troupe_actor_t *cell)
+{
+    return trp_cell_has_asks(cell) || (cell->extra != NULL && cell->extra->offloads > 0);
+}
+
 bool trp_cell_has_asks(const troupe_actor_t *cell)
 {
     return cell->extra != NULL && !trp_list_is_empty(&cell->extra->asks);

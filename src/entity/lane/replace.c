@@ -19,12 +19,16 @@
 /* Entries are waiting for a consumer, and those that fail have a back-off of their own. */
 #define REPLACE_CONSUMER_DELAY_MAX_MS 1000u
 
-/* The message that a replacement is handling. */
-typedef enum replace_input {
-    REPLACE_NONE,   /* Also a notice or a message from itself, which its `start` may have caused. */
-    REPLACE_ANSWER, /* It may belong to `start`, or to an endless row of asks. */
-    REPLACE_WORK,   /* A timer, or a message from another sender. */
-} replace_input_t;
+/* Mail that `start` causes, such as a replay or an answer, comes in one burst. Mail this long after the first is work. */
+#define REPLACE_BURST_NS (REPLACE_DELAY_MIN_MS * TRP_NS_PER_MS)
+
+/* The life of one replacement. */
+typedef struct replace_run {
+    uint64_t first_mail_ns; /* 0: there was none. */
+    bool has_ticked;
+    bool is_working; /* The current handler resets the delay if it succeeds, */
+    bool is_answer;  /* and then also makes the key less idle. */
+} replace_run_t;
 
 typedef struct replace_record {
     trp_table_entry_t entry;
@@ -33,7 +37,7 @@ typedef struct replace_record {
     uint64_t epoch;
     uint32_t delay_ms;
     uint32_t used_ms; /* As in the entity. A replacement does not make its key less idle. */
-    replace_input_t input;
+    replace_run_t run;
     bool is_waiting;
     uint8_t key_size;
     char key[];
@@ -138,7 +142,7 @@ static void replace_plan(trp_dispatcher_t *d, trp_entity_t *entity)
     if (record == NULL && (record = replace_add(entity)) == NULL) {
         return;
     }
-    record->input = REPLACE_NONE;
+    record->run = (replace_run_t){0};
     record->epoch = entity->shard->epoch;
     record->used_ms = trp_or(entity->used_ms, trp_entity_now_ms(d));
     if (!record->is_waiting) {
@@ -156,6 +160,48 @@ static bool replace_is_from_others(const troupe_actor_t *cell, const trp_message
     return !is_notice && (mail->sender != cell->id || (mail->flags & TRP_MESSAGE_FOREIGN) != 0);
 }
 
+static bool replace_end_walk(void *context TRP_UNUSED,
+                             const trp_paced_subscription_t *subscription TRP_UNUSED)
+{
+    return false;
+}
+
+/* The mail of a consumer or a subscriber comes whatever its `start` does. */
+static bool replace_is_fed(trp_dispatcher_t *d, const trp_entity_t *entity)
+{
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    return entity->extra->is_consumer ||
+           (topics->walk != NULL && !topics->walk(d, entity->cell->id, replace_end_walk, NULL));
+}
+
+static void replace_note_mail(trp_dispatcher_t *d, trp_entity_t *entity, replace_record_t *record,
+                              const trp_message_t *mail)
+{
+    replace_run_t *run = &record->run;
+    if ((mail->flags & TRP_MESSAGE_TIMER) != 0) {
+        /* A tick may only begin the work that fails. So it counts if the work of an earlier tick has ended. */
+        run->is_working = run->has_ticked && !trp_cell_awaits_result(entity->cell);
+        run->is_answer = false;
+        run->has_ticked = true;
+        entity->used_ms = record->used_ms;
+        return;
+    }
+    run->is_answer = trp_id_is_ask(mail->target);
+    if (!run->is_answer && !replace_is_from_others(entity->cell, mail)) {
+        return;
+    }
+    const bool is_first = run->first_mail_ns == 0;
+    if (is_first) {
+        run->first_mail_ns = d->now;
+    }
+    const bool counts = d->now >= run->first_mail_ns + REPLACE_BURST_NS ||
+                        (!run->is_answer && replace_is_fed(d, entity));
+    run->is_working = counts && !is_first;
+    if (counts && !run->is_answer) {
+        record->used_ms = trp_entity_now_ms(d); /* The key is in use, even if the handler fails. */
+    }
+}
+
 static TRP_NOINLINE bool replace_may_run_unproven(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_entity_t *entity = trp_entity_of(cell);
@@ -167,14 +213,8 @@ static TRP_NOINLINE bool replace_may_run_unproven(trp_dispatcher_t *d, troupe_ac
     }
     if (record == NULL) {
         entity->extra->keeps_idle_time = false;
-    } else if (trp_id_is_ask(mail->target)) {
-        record->input = REPLACE_ANSWER;
-    } else if ((mail->flags & TRP_MESSAGE_TIMER) != 0) {
-        record->input = REPLACE_WORK;
-        entity->used_ms = record->used_ms;
-    } else if (replace_is_from_others(cell, mail)) {
-        record->input = REPLACE_WORK;
-        record->used_ms = trp_entity_now_ms(d); /* The key is in use, even if the handler fails. */
+    } else {
+        replace_note_mail(d, entity, record, mail);
     }
     trp_activation_request_settle(d);
     return true;
@@ -192,12 +232,13 @@ void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     const trp_entity_t *entity = trp_entity_of(cell);
     trp_instance_settle(d, cell);
     replace_record_t *record = replace_is_unproven(entity) ? replace_find(entity) : NULL;
-    if (record == NULL || entity->has_failed || trp_handler_since(cell) != TRP_CLOCK_NEVER) {
+    if (record == NULL || !record->run.is_working || entity->has_failed ||
+        trp_handler_since(cell) != TRP_CLOCK_NEVER) {
         return;
     }
-    if (record->input == REPLACE_WORK) {
-        replace_forget(d, record);
-    } else if (record->input == REPLACE_ANSWER) {
+    record->run.is_working = false;
+    record->delay_ms = 0;
+    if (record->run.is_answer) {
         record->used_ms = trp_entity_now_ms(d);
     }
 }

@@ -4,12 +4,12 @@
 /* Replaces an entity that has failed, even if no mail comes, because its subscriptions, plain timers and consumers have
  * ended with it. The lane keeps a record for each such key:
  *
- *     failure --> waiting --the delay is over: start--> running --work, or no failure for a while--> no record
+ *     failure --> waiting --the delay is over: start--> running --no failure for a while--> no record
  *                    ^                                     |
  *                    `------ failure: twice the delay -----'
  *
- * Work is a handler that succeeds, for a timer or for another sender's message. Only the first message of each activation
- * is looked at, so that entities without a failure pay nothing for each message.
+ * Work that succeeds resets the delay. The first mail and the first tick are no proof of work, because each `start` may
+ * cause them. Only the first message of each activation is looked at, so healthy entities pay nothing for each message.
  *
  * Mail starts the key at any time, as it starts any other. A singleton and a state in memory need no record.
  *
