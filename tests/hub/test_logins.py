@@ -98,7 +98,7 @@ def a_renewal_without_a_verdict_keeps_the_session() -> None:
 
 def the_notice_repeats_until_the_expiry_changes() -> None:
     with Hubgate() as gate:
-        token = f"until:{int(time.time()) + 3 * LIFE_MS // 1000}:ann"
+        token = f"until:{int(time.time()) + 3 * LIFE_MS // 1000}:uses:2:ann"
         with gate.client(token=token) as client:
             first = client.event()["data"]
             check(first["renew"], True)
@@ -106,6 +106,9 @@ def the_notice_repeats_until_the_expiry_changes() -> None:
             check(client.command(f"renew:error:{OUTAGES['EAGAIN']}"), "auth:later")
             second = client.event()
             assert second["action"] == "@expiring" and second["data"]["ms"] <= first["ms"] / 2, second
+            # The cached token is not checked at this notice, but a login of the client's own accord is.
+            check(client.command(f"auth:{token}"), "auth:success")
+            check(client.command(f"auth:{token}"), "auth:failed")
 
 
 if __name__ == "__main__":

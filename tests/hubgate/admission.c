@@ -54,6 +54,10 @@ static troupe_err_t admission_admit(troupe_hub_request_t *request, troupe_text_t
     if (text_begins(token, "until:")) {
         expires_ms = UINT64_C(1000) * admission_cut_delay(&token);
     }
+    static _Atomic uint32_t uses;
+    if (text_begins(token, "uses:") && ++uses > admission_cut_delay(&token)) {
+        return TROUPE_EAUTH;
+    }
     char id[TROUPE_HUB_NAME_SIZE_MAX + 1];
     troupe_text_t groups[TROUPE_HUB_GROUPS_MAX];
     troupe_hub_session_t session = {.user = text_cut(&token, ','), .groups = groups};

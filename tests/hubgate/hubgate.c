@@ -59,6 +59,7 @@
  *     error:NUMBER               the authenticator fails with that error
  *     expires:MS:USER            the login expires after so long
  *     until:S:USER               the login expires at that second since 1970
+ *     uses:N:USER                in place of USER: admitted so many times, and then refused
  *     later:MS:TOKEN             as TOKEN, after so long
  *     USER[,GROUP...]            the session "s-USER", in these groups
  *

@@ -174,12 +174,13 @@ static bool driver_send_next(troupe_hub_client_t *client)
 {
     trp_hubc_call_t *first = trp_hubc_pending_first(client);
     if (first != NULL && trp_hubc_call_is_command(first)) {
-        return driver_send(first);
+        return !client->socket.is_renewing && driver_send(first);
     }
-    if (!client->socket.is_greeted && client->is_logged_out) {
+    const bool must_greet = !client->socket.is_greeted && !client->socket.is_renewing;
+    if (must_greet && client->is_logged_out) {
         return driver_send_own(client, TROUPE_HUB_CALL_LOGOUT, NULL);
     }
-    if (!client->socket.is_greeted && client->token[0] != '\0') {
+    if (must_greet && client->token[0] != '\0') {
         return driver_send_own(client, TROUPE_HUB_CALL_AUTHENTICATE, NULL);
     }
     driver_set_reason(client, TROUPE_OK, "");
@@ -194,7 +195,10 @@ static bool driver_send_next(troupe_hub_client_t *client)
 void trp_hubc_pump(troupe_hub_client_t *client)
 {
     const trp_hubc_socket_t *socket = &client->socket;
-    bool goes_on = socket->session != NULL && !socket->is_renewing && !socket->is_draining;
+    /* While the next token is made, requests go on under the present login. */
+    const bool lacks_login =
+        socket->is_renewing && client->info.state != TROUPE_HUB_CLIENT_CONNECTED;
+    bool goes_on = socket->session != NULL && !lacks_login && !socket->is_draining;
     while (goes_on && socket->command == NULL) {
         goes_on = driver_send_next(client);
     }

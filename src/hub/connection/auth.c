@@ -204,6 +204,10 @@ void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token, b
         login_refuse(connection);
         return;
     }
+    if (trp_hub_expiry_offer(connection, token)) {
+        trp_hub_output_send_text(connection, "auth:success");
+        return;
+    }
     trp_hub_call_t call = trp_hub_call_make(connection, login_finish);
     connection->is_renewing = is_renewal && connection->identity != NULL;
     authenticator_ask(&call, token);

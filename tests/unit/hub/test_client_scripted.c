@@ -537,7 +537,12 @@ static void a_login_that_expires_is_renewed_on_its_socket(void)
 
 static troupe_err_t lengthen_token_or_fail(void *context, char token[TROUPE_HUB_TOKEN_SIZE])
 {
-    return ++*(_Atomic unsigned *)context == 2 ? TROUPE_ETIMEOUT : lengthen_token(NULL, token);
+    _Atomic unsigned *calls = context;
+    if (++*calls != 2) {
+        return lengthen_token(NULL, token);
+    }
+    CHECK_EVENTUALLY(*calls > 2, 20000); /* It hangs until the test has made a request. */
+    return TROUPE_ETIMEOUT;
 }
 
 static void a_renewal_that_fails_keeps_the_socket(void)
@@ -556,6 +561,11 @@ static void a_renewal_that_fails_keeps_the_socket(void)
     say(notice);
     CHECK_EVENTUALLY(calls == 2, 20000);
     round_trip();
+    calls++;
+    pending = BEGIN(OF(AUTHENTICATE), .token = "+"); /* A command waits for the renewal. */
+    EXPECT("auth:+");
+    say("auth:success");
+    REPLY(pending, "");
     say(notice);
     EXPECT("renew:++");
     say("auth:later");
