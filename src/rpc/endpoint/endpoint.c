@@ -49,6 +49,9 @@ typedef struct endpoint_rules {
 
 _Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args are copied");
 
+#define GREET_TIMER 2u
+#define GREET_RETRY_MS 500u
+
 typedef struct endpoint_session {
     trp_guest_t guest;
     endpoint_rules_t rules;
@@ -56,6 +59,7 @@ typedef struct endpoint_session {
     trp_login_times_t login; /* Zero: the client has not logged in yet. */
     /* The headers that `greet` has read for the principal, as blocks: name and a zero, value, name and a zero, ... */
     trp_buf_t credentials;
+    bool awaits_greet; /* Frames wait in the stash until GREET_TIMER fires. */
     uint32_t refusals;
     uint64_t taken_size; /* While the client is behind: the bytes that it has taken, */
     uint64_t taken_ns;   /* and when it took the last. */
@@ -308,6 +312,15 @@ static void session_refuse_call(troupe_actor_t *self, endpoint_session_t *sessio
     }
 }
 
+/* Nobody would repeat a one-way call. So if its new token cannot be checked, the call waits, and all frames behind it. */
+static bool session_postpone(troupe_actor_t *self, endpoint_session_t *session)
+{
+    session->awaits_greet =
+        session->awaits_greet || troupe_timer_once(self, GREET_TIMER, GREET_RETRY_MS,
+                                                   TROUPE_TYPE_BYTES, NULL, 0) == TROUPE_OK;
+    return session->awaits_greet && troupe_stash(self) == TROUPE_OK;
+}
+
 /* Whether the client may make this request. Any connected client may request descriptions. */
 static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t *session,
                                         trp_view_t frame)
@@ -316,6 +329,9 @@ static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t
     trp_request_t request;
     trp_view_t headers;
     trp_view_t body;
+    if (session->awaits_greet && session_postpone(self, session)) {
+        return false;
+    }
     if (trp_request_get(frame, &request, &headers, &body) != TROUPE_OK) {
         return true;
     }
@@ -332,10 +348,15 @@ static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t
         return true;
     }
     const troupe_err_t err = session_greet(self, session, headers);
-    if (err != TROUPE_OK && !is_logged_in) {
+    if (err == TROUPE_OK || is_logged_in) {
+        return true;
+    }
+    const bool may_wait =
+        is_valid && trp_login_is_unchecked(err) && (request.flags & TRP_REQUEST_ONEWAY) != 0;
+    if (!may_wait || !session_postpone(self, session)) {
         session_refuse_call(self, session, &request, err);
     }
-    return err == TROUPE_OK || is_logged_in;
+    return false;
 }
 
 /* ---- the session ----------------------------------------------------------------------------- */
@@ -358,6 +379,10 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
 {
     endpoint_session_t *session = state;
     if (!message->is_frame) {
+        if (session->awaits_greet && !troupe_timer_is_active(self, GREET_TIMER)) {
+            session->awaits_greet = false;
+            troupe_unstash_all(self);
+        }
         return session->guest.is_behind ? session_check_behind(self, session) : TROUPE_OK;
     }
     trp_view_t frame = trp_view_make(message->body, message->size);

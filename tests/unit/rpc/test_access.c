@@ -36,6 +36,14 @@ static troupe_err_t on_add(troupe_actor_t *self, void *state, troupe_call_t *cal
     return troupe_call_reply(call, state);
 }
 
+static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *call,
+                            const calc_pair_t *pair)
+{
+    (void)self, (void)call;
+    ((calc_sum_t *)state)->value = ((calc_sum_t *)state)->value * 10 + pair->a;
+    return TROUPE_OK;
+}
+
 static troupe_err_t on_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
                             const calc_line_t *line)
 {
@@ -89,7 +97,8 @@ static troupe_err_t on_message(troupe_actor_t *self, void *state, const troupe_m
 
 static troupe_err_t scene_serve(troupe_serve_options_t options)
 {
-    static const calc_desk_methods_t methods = {.add = on_add, .echo = on_echo, .count = on_count};
+    static const calc_desk_methods_t methods = {
+        .add = on_add, .note = on_note, .echo = on_echo, .count = on_count};
     static const troupe_behavior_t behavior = {.size = sizeof(behavior),
                                                .name = "desk",
                                                .state_size = sizeof(calc_sum_t),
@@ -359,6 +368,36 @@ static void another_token_passes_only_for_the_same_user(void)
     node_end(&scene.node);
 }
 
+static troupe_err_t greet_with_outage(void *context, const troupe_guest_t *guest,
+                                      troupe_text_t *ret_principal)
+{
+    const troupe_err_t err = greet_by_prefix(context, guest, ret_principal);
+    const int greetings = *(_Atomic int *)context;
+    return greetings == 2 || greetings == 3 ? TROUPE_EAGAIN : err;
+}
+
+static void one_way_calls_wait_until_their_new_token_is_checked(void)
+{
+    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
+    _Atomic int greetings = 0;
+    options.greet = greet_with_outage;
+    options.greet_context = &greetings;
+    scene_open((troupe_serve_options_t){0});
+    (void)node_endpoint(scene.node, options, scene.url);
+    troupe_proxy_t *proxy = client_open();
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann1", ""), "1");
+    const troupe_header_t token = {troupe_text_from("token"), troupe_text_from("ann2")};
+    const troupe_call_options_t with = {.size = sizeof(with), .headers = &token, .header_len = 1};
+    for (calc_pair_t digit = {2, 0}; digit.a <= 5; digit.a++) {
+        troupe_request_t note = calc_request(proxy, CALC_NOTE, &digit);
+        note.options = &with;
+        CHECK_OK(troupe_proxy_send(&note));
+    }
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann2", ""), "12346");
+    troupe_proxy_close(&proxy);
+    node_end(&scene.node);
+}
+
 static void an_anonymous_client_may_change_its_token(void)
 {
     scene_open((troupe_serve_options_t){0});
@@ -479,6 +518,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_is_to_try_later_stays_connected),
     CHECK_CASE(a_login_ends_unless_it_is_renewed),
     CHECK_CASE(another_token_passes_only_for_the_same_user),
+    CHECK_CASE(one_way_calls_wait_until_their_new_token_is_checked),
     CHECK_CASE(an_anonymous_client_may_change_its_token),
     CHECK_CASE(a_refused_call_leaves_no_instance),
     CHECK_CASE(only_a_permitted_call_that_expires_keeps_its_instance),
