@@ -18,12 +18,13 @@
 #include "base/number.h"
 
 #define THREAD_STATUS_SIZE_MAX 4096u
-#define THREAD_FOLDER_SIZE 48u
+#define THREAD_PATH_SIZE 48u
 #define THREAD_PRIORITY_AGE_NS (16 * TRP_NS_PER_MS)
 #define THREAD_NICE_RANGE 40
 
 uint32_t trp_fork_depth;
 static _Atomic pid_t signals_reader;
+static _Atomic pid_t signals_passed_to;
 static _Atomic uint64_t signals_ignored_until;
 static TRP_THREAD_LOCAL struct {
     uint64_t valid_until;
@@ -43,6 +44,11 @@ void trp_signals_block(sigset_t *ret_before)
 
 static void signals_on_signal(int number)
 {
+    /* The program's handler may call this one. A signal that came from the reader must not return to it. */
+    if (number == SIGHUP && signals_passed_to == gettid()) {
+        signals_passed_to = 0;
+        return;
+    }
     pid_t reader = 0;
     bool is_sent = false;
     while (!is_sent &&
@@ -96,42 +102,33 @@ void trp_signals_restore(int number, const struct sigaction *before, uint64_t un
     (void)sigaction(number, is_late ? &late : before, NULL);
 }
 
-/* Returns the number that follows `label` in one of a thread's files in /proc, or 0. */
-static uint64_t thread_read_number(const char *folder, const char *file, const char *label,
-                                   int base)
+/* Reads a thread's status file in /proc. Bit 0 is signal 1. */
+static uint64_t signals_blocked_by(const char *path)
 {
     char text[THREAD_STATUS_SIZE_MAX] = "";
-    char path[2 * THREAD_FOLDER_SIZE];
-    (void)snprintf(path, sizeof(path), "%s/%s", folder, file);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd >= 0) {
         (void)!read(fd, text, sizeof(text) - 1);
         (void)close(fd);
     }
-    const char *line = strstr(text, label);
-    return line != NULL ? strtoull(line + strlen(label), NULL, base) : 0;
+    const char *line = strstr(text, "\nSigBlk:");
+    return line != NULL ? strtoull(line + strlen("\nSigBlk:"), NULL, 16) : 0;
 }
 
-/* Bit 0 is signal 1. */
-static uint64_t signals_blocked_by(const char *folder)
+/* During sigwait, a thread's mask lacks the awaited signals. Jobs and early threads lack SIGTERM too. */
+static bool signals_is_wanted_by(long thread, bool has_handler)
 {
-    return thread_read_number(folder, "status", "\nSigBlk:", 16);
-}
-
-/* During sigwait, a thread's mask lacks the awaited signals. */
-static bool signals_is_wanted_by(long thread, int number, bool has_handler)
-{
-    char folder[THREAD_FOLDER_SIZE];
-    (void)snprintf(folder, sizeof(folder), "/proc/self/task/%ld", thread);
-    return (signals_blocked_by(folder) >> (number - 1) & 1u) == 0 &&
-           (has_handler || thread_read_number(folder, "syscall", "", 10) == SYS_rt_sigtimedwait);
+    char path[THREAD_PATH_SIZE];
+    (void)snprintf(path, sizeof(path), "/proc/self/task/%ld/status", thread);
+    const uint64_t mask = signals_blocked_by(path);
+    return (mask & 1u << (SIGHUP - 1)) == 0 && (has_handler || (mask & 1u << (SIGTERM - 1)) != 0);
 }
 
 /* A second signal to the whole process would interrupt whichever thread the kernel picks, such as a job. */
-void trp_signals_pass_on(int number)
+void trp_signals_pass_hang_up(void)
 {
     struct sigaction action = {.sa_handler = SIG_DFL};
-    (void)sigaction(number, NULL, &action);
+    (void)sigaction(SIGHUP, NULL, &action);
     const bool has_handler = action.sa_handler != signals_on_signal &&
                              action.sa_handler != SIG_DFL && action.sa_handler != SIG_IGN;
     DIR *threads = opendir("/proc/self/task");
@@ -140,8 +137,9 @@ void trp_signals_pass_on(int number)
     }
     for (const struct dirent *entry = NULL; (entry = readdir(threads)) != NULL;) {
         const long thread = strtol(entry->d_name, NULL, 10);
-        if (thread > 0 && thread != gettid() && signals_is_wanted_by(thread, number, has_handler) &&
-            syscall(SYS_tgkill, getpid(), thread, number) == 0) {
+        if (thread > 0 && thread != gettid() && signals_is_wanted_by(thread, has_handler)) {
+            signals_passed_to = (pid_t)thread;
+            (void)syscall(SYS_tgkill, getpid(), thread, SIGHUP);
             break;
         }
     }
@@ -151,7 +149,7 @@ void trp_signals_pass_on(int number)
 /* A program may block signals for a signalfd after its node has started. */
 static uint64_t signals_of_main_thread(void)
 {
-    const uint64_t mask = signals_blocked_by("/proc/self");
+    const uint64_t mask = signals_blocked_by("/proc/self/status");
     /* While a thread starts another, it blocks all signals for a moment, up to the last. */
     return mask >> 63 != 0 ? 0 : mask;
 }

@@ -30,9 +30,9 @@ void trp_signals_forward(const sigset_t *signals);
  * number. Returns 0 at the deadline, or before it. While the main thread waits here, Linux gives it
  * the process's signals, which therefore interrupt no other thread. A signalfd would not have that effect. */
 int trp_signals_wait(const sigset_t *signals, uint64_t deadline_ns);
-/* Sends a signal that this thread has taken to another thread that wants it, if there is one. Such a thread is in
+/* Sends a SIGHUP that this thread has taken to another thread that wants it, if there is one. Such a thread is in
  * sigwait, or has unblocked the signal for a handler of the program. */
-void trp_signals_pass_on(int number);
+void trp_signals_pass_hang_up(void);
 /* Ends the current or next wait of that thread, with SIGPIPE. Any thread. */
 void trp_signals_wake(void);
 

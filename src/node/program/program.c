@@ -226,7 +226,7 @@ static void node_take_signals(node_program_t *program, uint64_t deadline_ns)
     for (int number = 0; (number = trp_signals_wait(&program->signals, deadline_ns)) != 0;
          deadline_ns = 0) {
         if (number == SIGHUP) {
-            trp_signals_pass_on(SIGHUP);
+            trp_signals_pass_hang_up();
             bool is_open = trp_log_sink_reopen(&program_sink);
             node_log(program, is_open ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "log.reopened", "ok",
                      is_open ? "yes" : "no");

@@ -584,11 +584,19 @@ static void a_setup_can_take_a_signal_over(void)
 }
 
 static bool reloader_has_handler;
+static void (*_Atomic previous_handler)(int);
 
-/* Ends the program at the first SIGHUP that it gets after the setup. */
+static void count_and_chain(int number)
+{
+    count_hang_up(number);
+    previous_handler(number);
+}
+
+/* Ends the program once SIGHUP has reached this thread. */
 static void *reloader_main(void *unused)
 {
     struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGHUP};
+    const uint64_t begun_ns = trp_clock_now();
     const struct itimerspec every = {{0, 200000000}, {0, 200000000}};
     timer_t timer;
     sigset_t mask;
@@ -598,8 +606,13 @@ static void *reloader_main(void *unused)
     REQUIRE(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0 &&
             timer_settime(timer, 0, &every, NULL) == 0);
     if (reloader_has_handler) {
-        CHECK(signal(SIGHUP, count_hang_up) != SIG_ERR &&
-              pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0 && pause() < 0);
+        previous_handler = signal(SIGHUP, count_and_chain);
+        CHECK(pthread_sigmask(SIG_UNBLOCK, &mask, NULL) == 0);
+        while (hang_ups < 5) {
+            (void)pause();
+        }
+        /* The signal must not bounce between the node and this thread. */
+        CHECK_GE_U64(trp_clock_now() - begun_ns, 600 * TRP_NS_PER_MS);
     } else {
         CHECK(sigwait(&mask, &number) == 0);
     }
