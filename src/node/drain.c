@@ -350,7 +350,7 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
     uint64_t now = trp_clock_now();
     const uint64_t owed_patience_ns = deadline_ns > now ? (deadline_ns - now) / 2 : 0;
     drain_progress_t progress = {0};
-    trp_ticker_pause_t pause = {.renewed_ns = now};
+    trp_ticker_pause_t pause = trp_ticker_pause_make(now, deadline_ns);
     drain_look_t last = {.counts = {1}};
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {

@@ -13,12 +13,17 @@
 #include "actor/api/stats.h"
 
 typedef struct trp_ticker_pause {
+    uint64_t begin_ns;
+    uint64_t duration_ns; /* Until the deadline. */
+    bool is_logged;
     trp_work_t last;      /* At the previous step. */
-    uint64_t renewed_ns;  /* When new work was last seen. The caller sets it to the start. */
+    uint64_t renewed_ns;  /* When new work was last seen. */
     uint64_t changed_ns;  /* When the tickers were paused or resumed, or `low` fell. */
     uint64_t low;         /* The least work in flight during this pause. */
     uint64_t patience_ns; /* How long this pause lasts without a new low. */
 } trp_ticker_pause_t;
+
+trp_ticker_pause_t trp_ticker_pause_make(uint64_t now, uint64_t deadline_ns);
 
 /* Call this after each count of the work, and trp_runtime_resume_tickers at the end. `progress_ns` is the time of the
  * stop's last progress. */

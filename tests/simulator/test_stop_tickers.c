@@ -6,14 +6,16 @@
 #include "simulator/stage.h"
 
 #define STOP_MS 30000u
+#define EIGHTH_MS 3000u /* An eighth of the step `work`. */
 
 static struct run {
     uint32_t tick_ms;
     uint32_t work_ms;
-    bool rearms;    /* The ticker starts a one-shot timer at each tick. */
-    bool offloads;  /* The worker offloads. Otherwise it sleeps, which is an ask. */
-    bool is_silent; /* The ticker is only a heartbeat. */
-    uint32_t jobs;  /* So many times, finished work makes the ticker's actor send more. */
+    bool rearms;     /* The ticker starts a one-shot timer at each tick. */
+    bool offloads;   /* The worker offloads. Otherwise it sleeps, which is an ask. */
+    bool is_silent;  /* The ticker is only a heartbeat. */
+    uint32_t jobs;   /* So many times, finished work makes the ticker's actor send more. */
+    uint32_t queued; /* Not 0: only so many ticks send work. */
     troupe_ref_t ticker;
     troupe_ref_t worker;
     uint64_t finished;
@@ -69,6 +71,7 @@ static troupe_err_t ticker_receive(troupe_actor_t *self, void *state,
     bool sends = !run.is_silent;
     if (message->size == 0) {
         note_tick();
+        run.is_silent = run.is_silent || (run.queued > 0 && --run.queued == 0);
         CHECK_OK(run.rearms ? ticker_init(self, state, NULL) : TROUPE_OK);
     } else {
         sends = run.jobs > 0;
@@ -119,17 +122,25 @@ static void overlapping_work_of_a_ticker_ends(void)
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(plans); i++) {
         begin(plans[i]);
-        CHECK_LT_U64(stop(), 1000 + 2 * plans[i].tick_ms + plans[i].work_ms);
+        CHECK_LT_U64(stop(), (plans[i].offloads ? 7 : 3) * EIGHTH_MS + 1000 + 2 * plans[i].tick_ms +
+                                 plans[i].work_ms);
     }
 }
 
 static void a_slow_request_beside_a_ticker_is_finished(void)
 {
     begin((struct run){.tick_ms = 100, .work_ms = 300});
-    CHECK_OK(stage_tell(0, run.worker, 4000));
+    CHECK_OK(stage_tell(0, run.worker, 12000));
     const uint64_t took_ms = stop();
-    CHECK_GE_U64(took_ms, 4000);
-    CHECK_LT_U64(took_ms, 5500);
+    CHECK_GE_U64(took_ms, 12000);
+    CHECK_LT_U64(took_ms, 13500);
+}
+
+static void a_ticker_has_time_for_a_queue_of_its_own(void)
+{
+    begin((struct run){.tick_ms = 100, .work_ms = 150, .offloads = true, .queued = 250});
+    (void)stop();
+    CHECK_EQ_U64(run.finished, 250);
 }
 
 static void a_loop_of_jobs_is_finished_and_a_heartbeat_goes_on(void)
@@ -145,7 +156,7 @@ static void a_loop_of_jobs_is_finished_and_a_heartbeat_goes_on(void)
 static void a_ticker_is_not_paused_for_work_that_only_waits(void)
 {
     begin((struct run){.tick_ms = 200, .is_silent = true});
-    CHECK_OK(stage_tell(0, run.worker, 4000));
+    CHECK_OK(stage_tell(0, run.worker, 12000));
     (void)stop();
     CHECK_LT_U64(run.gap_ms_max, 210);
 }
@@ -167,6 +178,7 @@ static void tickers_go_on_after_a_leave(void)
 static const check_case_t cases[] = {
     CHECK_CASE(overlapping_work_of_a_ticker_ends),
     CHECK_CASE(a_slow_request_beside_a_ticker_is_finished),
+    CHECK_CASE(a_ticker_has_time_for_a_queue_of_its_own),
     CHECK_CASE(a_loop_of_jobs_is_finished_and_a_heartbeat_goes_on),
     CHECK_CASE(a_ticker_is_not_paused_for_work_that_only_waits),
     CHECK_CASE(tickers_go_on_after_a_leave),
