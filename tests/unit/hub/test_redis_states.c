@@ -151,7 +151,8 @@ static void hubs_follow_the_primary_that_a_sentinel_names(void)
     (void)fprintf(out, "sentinel monitor shop %s %d 1\n", first.host, REDIS_PORT);
     REQUIRE(fclose(out) == 0);
     start(&sentinel, 2, (const char *const[]){file.text, "--sentinel", NULL});
-    (void)redis_server_do(&sentinel, "SENTINEL DEBUG info-period 100 publish-period 100");
+    /* Keep the default info-period: a failover aborts if the replica's last INFO is three periods old. */
+    CHECK(says(&sentinel, "SENTINEL DEBUG publish-period 100 tilt-trigger 60000", "OK"));
     (void)redis_server_do(&sentinel, "ACL SETUSER default >secret");
     (void)snprintf(address, sizeof(address), "%s:1, redis://:secret@%s", sentinel.host,
                    sentinel.address);
