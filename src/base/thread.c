@@ -135,6 +135,7 @@ void trp_signals_pass_hang_up(void)
     if (threads == NULL) {
         return;
     }
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread has this stream.
     for (const struct dirent *entry = NULL; (entry = readdir(threads)) != NULL;) {
         const long thread = strtol(entry->d_name, NULL, 10);
         if (thread > 0 && thread != gettid() && signals_is_wanted_by(thread, has_handler)) {

@@ -135,6 +135,7 @@ static void psk_stay_loaded(void)
     Dl_info own;
     if (dladdr(&psk_early, &own) != 0 &&
         dlopen(own.dli_fname, RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE) == NULL) {
+        // NOLINTNEXTLINE(concurrency-mt-unsafe): each thread has its own error.
         (void)dlerror(); /* The library is part of the program itself. */
     }
 }
