@@ -277,14 +277,19 @@ static void a_server_may_come_later_go_and_come_back(void)
     CHECK_EVENTUALLY(info_of(connector).refused > 1, STAGE_PATIENCE_MS);
     CHECK_TRUE(info_of(connector).error[0] != '\0');
     for (uint32_t i = 1; i <= 3; i++) {
+        const uint64_t connections = info_of(connector).connections;
+        const uint64_t echoed = atomic_load(&echoes);
         REQUIRE_OK(troupe_node_listen(&lobby.stage.node, &lobby.options, &lobby.listener));
-        CHECK_EVENTUALLY(atomic_load(&echoes) == i, STAGE_PATIENCE_MS);
-        CHECK_EQ_U64(info_of(connector).connections, i);
+        CHECK_EVENTUALLY(atomic_load(&echoes) == echoed + 1, STAGE_PATIENCE_MS);
+        CHECK_EQ_U64(info_of(connector).connections, connections + 1);
+        /* A listener ends its sessions before it closes its socket, so a quick client may connect once more. */
+        const uint64_t refused = info_of(connector).refused;
         troupe_port_poison(lobby.stage.port, lobby.listener);
-        CHECK_EVENTUALLY(atomic_load(&made.closed) == i, STAGE_PATIENCE_MS);
+        CHECK_EVENTUALLY(info_of(connector).refused > refused, STAGE_PATIENCE_MS);
+        CHECK_EVENTUALLY(atomic_load(&made.closed) == atomic_load(&made.opened), STAGE_PATIENCE_MS);
         CHECK_EVENTUALLY(troupe_ref_is_none(info_of(connector).session), STAGE_PATIENCE_MS);
     }
-    CHECK_EQ_U64(atomic_load(&made.opened), 3);
+    CHECK_EQ_U64(atomic_load(&made.opened), info_of(connector).connections);
     hang_up();
     lobby_close(&lobby);
     (void)close(reserved);
