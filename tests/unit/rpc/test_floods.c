@@ -359,6 +359,19 @@ static void call_write(int fd, int method, uint16_t a)
     REQUIRE(send(fd, frame, 4 + size, MSG_NOSIGNAL) == (ssize_t)(4 + size));
 }
 
+/* A session that does not read leaves 100 KB in its socket, for which the default buffer is not always enough. Accepted
+ * sockets inherit the size from their listener. */
+static void listeners_enlarge_buffers(void)
+{
+    for (int fd = 0; fd < FD_SETSIZE; fd++) {
+        int is_listening = 0;
+        socklen_t size = sizeof(is_listening);
+        if (getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &is_listening, &size) == 0 && is_listening) {
+            CHECK(setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &(int){200000}, sizeof(int)) == 0);
+        }
+    }
+}
+
 /* The first answer finds the connection broken, and the second is refused. The session is not reading by then. */
 static void one_way_calls_outlive_a_client_that_reads_no_answers(void)
 {
@@ -368,6 +381,7 @@ static void one_way_calls_outlive_a_client_that_reads_no_answers(void)
     scene_t scene;
     scene_begin(&scene, false);
     scene_hold(&scene);
+    listeners_enlarge_buffers();
     const int fd = scene_connect(&scene);
     for (uint16_t i = 0; i < len; i++) {
         if (i == 0 || i == 100) {
