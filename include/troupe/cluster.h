@@ -13,6 +13,8 @@
  * member responds again. *Down* is final. A member is downed by the split-brain strategy, by an
  * operator, or by a restart at its address.
  *
+ * A *guest* (the option cluster.guest) has no vote, so it stays weakly up until it leaves.
+ *
  * Each node reports its own view. Views converge a few gossip rounds after the last change. Since
  * 0.1. */
 
@@ -32,7 +34,7 @@ TROUPE_BEGIN_DECLS
 
 typedef enum troupe_member_state {
     TROUPE_MEMBER_JOINING = 1,   /* Admitted, but not yet settled. */
-    TROUPE_MEMBER_WEAKLY_UP = 2, /* Usable; cannot become up while a member is unreachable. */
+    TROUPE_MEMBER_WEAKLY_UP = 2, /* Usable, without a vote: a guest, or waiting for a voter. */
     TROUPE_MEMBER_UP = 3,        /* Settled: it counts in a network split. */
     TROUPE_MEMBER_LEAVING = 4,   /* Leaving, and still settled. */
     TROUPE_MEMBER_EXITING = 5,   /* No longer settled; about to stop. */
@@ -127,7 +129,7 @@ TROUPE_API troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *con
 /* Lets a node that has no cluster found one, although it is not the first seed, lacks
  * cluster.form_quorum, or lost a split. Use it only if the old cluster is certainly gone, or there
  * will be two. The node still joins a cluster that it finds. Does not wait. EEXIST: the node is a
- * member already. Since 0.2. */
+ * member already. EPERM: the node is a guest. Since 0.2. */
 TROUPE_API troupe_err_t troupe_cluster_found(troupe_node_t *node);
 
 /* Makes a member leave gracefully, with handover. ENODE: no such member. To make this node leave,
@@ -154,6 +156,9 @@ TROUPE_API troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t 
 
 /* The type of the messages that subscribers get. */
 TROUPE_API troupe_err_t troupe_cluster_event_type(troupe_node_t *node, troupe_type_t *ret_type);
+
+/* The role that every guest has. Since 0.6. */
+#define TROUPE_ROLE_GUEST "troupe.guest"
 
 /* True when the member has that role. */
 TROUPE_API bool troupe_member_has_role(const troupe_member_t *member, const char *role);

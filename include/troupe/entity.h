@@ -67,7 +67,8 @@ typedef struct troupe_kind_options {
 /* Offers to run entities of a kind on a started node. They live below the actor /user/NAME, and the offer ends with
  * that actor. `ret_kind` may be NULL. For entities that serve calls, see `kind` in troupe_serve_options_t.
  *
- * ECONFIG: a durable kind has no store, or another kind has `cluster.split_brain: keep-all`; the log says which.
+ * ECONFIG: the node is a guest, a durable kind has no store, or another kind has `cluster.split_brain: keep-all`; the
+ * log says which.
  * EEXIST: the node offers the kind, or has offered it with other flags. EINVAL, EFULL, and the errors of
  * troupe_node_spawn. Not on a dispatcher. */
 TROUPE_API troupe_err_t troupe_kind_offer(troupe_node_t *node, const troupe_kind_options_t *options,

@@ -223,6 +223,9 @@ typedef struct troupe_node_options {
     uint32_t trace_spans_per_second_max;
     bool trace_enabled;
     uint8_t trace_reserved[7];
+
+    bool guest; /* The option cluster.guest: this node has no vote. Since 0.6. */
+    uint8_t guest_reserved[7];
 } troupe_node_options_t;
 
 #ifdef __cplusplus
