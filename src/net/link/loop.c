@@ -327,6 +327,7 @@ static bool loop_round(trp_link_t *link)
     /* After receiving, to use new credit at once. */
     has_done = trp_transmit_run(link) || has_done;
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
+    has_done = trp_dialler_run(link) || has_done;
     has_done = trp_outbound_read_sent(link) || has_done;
     if (link->has_channel_set) {
         (void)trp_task_retry_run(&link->task_retry);

@@ -142,15 +142,18 @@ void trp_dialler_free_slot(trp_dialler_t *dialler, const trp_outbound_t *conn)
     }
 }
 
-static void dial_on_pace(trp_link_t *link, void *owner)
+bool trp_dialler_is_due(trp_link_t *link)
+{
+    return trp_dial_queue_has_any(&link->dialler.queue) &&
+           dial_find_slot(&link->dialler, link->now) != NULL;
+}
+
+bool trp_dialler_run(trp_link_t *link)
 {
     trp_dialler_t *dialler = &link->dialler;
-    (void)owner;
-    if (link->has_curve &&
-        link->now > dialler->pace_timer.timer.deadline_ns + trp_clock_from_ms(DIAL_LATE_MS)) {
-        dialler->busy_until_ns = link->now + trp_clock_from_ms(DIAL_BUSY_MS);
-    }
-    while (trp_dial_queue_has_any(&dialler->queue) && dial_find_slot(dialler, link->now) != NULL) {
+    bool has_done = false;
+    while (trp_dialler_is_due(link)) {
+        has_done = true;
         trp_dial_t *next = trp_dial_queue_next(&dialler->queue, &link->random);
         trp_list_unlink(&next->link);
         next->is_urgent = false;
@@ -159,6 +162,18 @@ static void dial_on_pace(trp_link_t *link, void *owner)
         } else {
             trp_dial_start(link, next);
         }
+    }
+    return has_done;
+}
+
+/* Wakes the link thread, because slots expire, and notices an overloaded host. */
+static void dial_on_pace(trp_link_t *link, void *owner)
+{
+    trp_dialler_t *dialler = &link->dialler;
+    (void)owner;
+    if (link->has_curve &&
+        link->now > dialler->pace_timer.timer.deadline_ns + trp_clock_from_ms(DIAL_LATE_MS)) {
+        dialler->busy_until_ns = link->now + trp_clock_from_ms(DIAL_BUSY_MS);
     }
     if (trp_dial_queue_has_any(&dialler->queue)) {
         trp_timer_set_aligned(link, &dialler->pace_timer, trp_clock_from_ms(DIAL_PACE_POLL_MS));

@@ -18,6 +18,10 @@ void trp_dialler_init(trp_link_t *link, uint64_t seed);
 void trp_dialler_watch_lookups(trp_link_t *link);
 /* Frees the slot in `attempts` that a closed connection may hold. */
 void trp_dialler_free_slot(trp_dialler_t *dialler, const trp_outbound_t *conn);
+/* Whether a dial waits although a slot is free. */
+bool trp_dialler_is_due(trp_link_t *link);
+/* Gives the free slots to waiting dials. Call it in each round. Returns whether it did anything. */
+bool trp_dialler_run(trp_link_t *link);
 
 void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint64_t expect);
 
