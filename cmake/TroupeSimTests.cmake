@@ -34,6 +34,7 @@ troupe_contract(test_simulator_backlogs "${folder}/archive.troupe")
 troupe_contract(test_simulator_cycles "${folder}/load.troupe")
 troupe_contract(test_simulator_handlers "${folder}/load.troupe")
 troupe_contract(test_simulator_interference "${folder}/archive.troupe")
+troupe_contract(test_simulator_typed "${PROJECT_SOURCE_DIR}/tests/contracts/kinds.troupe")
 
 # It looks into the link's outboxes.
 target_include_directories(test_simulator_memory SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}" ${TRP_ZMQ_INCLUDE_DIRS})

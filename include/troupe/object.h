@@ -15,7 +15,7 @@
 TROUPE_BEGIN_DECLS
 
 /* As the `size` of a tell, a reply, an ask, a publish, a request or a timer: `body` points to an object of the type,
- * which stays the caller's. The call copies it by `encode` and `decode`, and returns their errors. Selections,
+ * which stays the caller's. The call copies it as `encode` and `decode` would, and returns their errors. Selections,
  * sends to a path, histories and troupe_inbox_reply_with_headers take no objects. */
 #define TROUPE_SIZE_OBJECT (SIZE_MAX - 1)
 

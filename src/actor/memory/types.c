@@ -5,12 +5,14 @@
 
 #include <troupe/events.h>
 #include <troupe/packed.h>
+#include <troupe/typed.h>
 
 #include "actor/api/send.h"
 #include "actor/api/types.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"
+#include "contract/flat_copy.h"
 
 /* Only a type with its first id is in the table of names. */
 typedef struct type_record {
@@ -69,6 +71,7 @@ troupe_err_t trp_types_init(trp_types_t *types, uint64_t seed)
 
 static void type_free(trp_type_t *type)
 {
+    trp_free(type->padding_mask);
     trp_free(type->name);
     trp_free(type);
 }
@@ -239,10 +242,35 @@ static bool type_is_struct_of(const trp_type_t *type, const trp_type_t *packed)
            type->size_max == packed->size_max && layout_equals(type->layout, packed->layout);
 }
 
-/* `takes_struct`: the options describe a packed message, and the caller can use its struct too. */
-static troupe_err_t types_register(trp_types_t *types, const troupe_type_options_t *options,
-                                   bool takes_struct, troupe_type_t *ret_type)
+static troupe_err_t type_set_generated(trp_type_t *type)
 {
+    if (type->layout == NULL || type->encode == NULL) {
+        return TROUPE_EINVAL;
+    }
+    uint8_t *mask = trp_calloc(1, type->layout->size);
+    if (mask == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_layout_fill_members(type->layout, mask);
+    if (memchr(mask, 0, type->layout->size) != NULL) {
+        type->padding_mask = mask;
+    } else {
+        trp_free(mask);
+    }
+    type->is_generated = true;
+    return TROUPE_OK;
+}
+
+typedef enum type_origin {
+    TYPE_OF_PROGRAM,
+    TYPE_PACKED, /* The options describe a packed message, and the caller can use its struct too. */
+    TYPE_GENERATED, /* Options do not show this: a program's own codec may have a layout, and refuse more. */
+} type_origin_t;
+
+static troupe_err_t types_register(trp_types_t *types, const troupe_type_options_t *options,
+                                   type_origin_t origin, troupe_type_t *ret_type)
+{
+    const bool takes_struct = origin == TYPE_PACKED;
     options = TRP_SIZED_READ(options);
     troupe_err_t err = options_check(options);
     if (err != TROUPE_OK) {
@@ -251,6 +279,10 @@ static troupe_err_t types_register(trp_types_t *types, const troupe_type_options
     trp_type_t *type = type_new(options, options_size_max(options));
     if (type == NULL) {
         return TROUPE_ENOMEM;
+    }
+    if (origin == TYPE_GENERATED && (err = type_set_generated(type)) != TROUPE_OK) {
+        type_free(type);
+        return err;
     }
     pthread_mutex_lock(&types->mutex);
     type_record_t *found = types_named(types, options->name, strlen(options->name));
@@ -276,7 +308,7 @@ static troupe_err_t types_register(trp_types_t *types, const troupe_type_options
 troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t *options,
                                 troupe_type_t *ret_type)
 {
-    return types_register(types, options, false, ret_type);
+    return types_register(types, options, TYPE_OF_PROGRAM, ret_type);
 }
 
 troupe_err_t troupe_type_register(troupe_node_t *node, const troupe_type_options_t *options,
@@ -286,6 +318,16 @@ troupe_err_t troupe_type_register(troupe_node_t *node, const troupe_type_options
         return TROUPE_EINVAL;
     }
     return trp_types_register(&trp_node_runtime(node)->types, options, ret_type);
+}
+
+troupe_err_t troupe_type_register_generated(troupe_node_t *node,
+                                            const troupe_type_options_t *options,
+                                            troupe_type_t *ret_type)
+{
+    if (!trp_node_is_usable(node) || ret_type == NULL) {
+        return TROUPE_EINVAL;
+    }
+    return types_register(&trp_node_runtime(node)->types, options, TYPE_GENERATED, ret_type);
 }
 
 troupe_err_t troupe_type_register_packed(troupe_node_t *node, const troupe_layout_t *layout,
@@ -299,7 +341,7 @@ troupe_err_t troupe_type_register_packed(troupe_node_t *node, const troupe_layou
                                            .version = layout->hash,
                                            .size_max = layout->size_max,
                                            .layout = layout};
-    return types_register(&trp_node_runtime(node)->types, &options, true, ret_type);
+    return types_register(&trp_node_runtime(node)->types, &options, TYPE_PACKED, ret_type);
 }
 
 troupe_err_t troupe_type_find(troupe_node_t *node, const char *name, troupe_type_t *ret_type)

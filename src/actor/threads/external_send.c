@@ -284,10 +284,15 @@ troupe_err_t trp_external_send(trp_runtime_t *runtime, const trp_external_letter
 static TRP_NOINLINE troupe_err_t external_tell_object(const trp_external_tell_t *tell)
 {
     trp_external_letter_t letter = tell->letter;
-    troupe_err_t err = trp_runtime_is_inherited(tell->runtime)
-                           ? TROUPE_EINVAL
-                           : trp_object_copy(tell->runtime, letter.type, letter.body,
-                                             trp_view_make(NULL, 0), &letter.shared);
+    if (trp_runtime_is_inherited(tell->runtime)) {
+        return TROUPE_EINVAL;
+    }
+    /* This thread packs, because the tells of all ports to other nodes pass one dispatcher. */
+    troupe_err_t err =
+        letter.to.node != tell->runtime->uid
+            ? trp_object_copy_for_link(tell->runtime, letter.type, letter.body, &letter.shared)
+            : trp_object_copy(tell->runtime, letter.type, letter.body, trp_view_make(NULL, 0),
+                              &letter.shared);
     if (err == TROUPE_OK) {
         letter.size = trp_body_weight(letter.shared);
         err = external_send(tell->runtime, &letter, tell->is_reply);

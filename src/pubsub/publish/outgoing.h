@@ -248,11 +248,16 @@ static TRP_ALWAYS_INLINE bool trp_publish_brief(trp_dispatcher_t *d,
     return true;
 }
 
+/* Whether all subscribers are plain ones on other nodes. */
+static inline bool trp_topic_is_remote(const trp_route_cache_topic_t *topic)
+{
+    return topic->flags == TRP_ROUTE_CACHE_NODES && topic->near_len == 0;
+}
+
 /* Whether all plain subscribers are on one other node. */
 static inline bool trp_topic_has_one_node(const trp_route_cache_topic_t *topic)
 {
-    return topic->flags == TRP_ROUTE_CACHE_NODES && topic->near_len == 0 &&
-           topic->targets->node_len == 1;
+    return trp_topic_is_remote(topic) && topic->targets->node_len == 1;
 }
 
 /* Sends a routed block to a dispatcher of this node. False when there was no room for it. */

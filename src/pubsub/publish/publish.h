@@ -21,5 +21,8 @@ typedef enum trp_scope {
 /* To all plain subscribers in the scope; where there are none it is dropped. */
 void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                      const trp_publication_t *what, trp_scope_t scope);
+/* The same in all scopes, for a shared body that is not sent again. So an object's encoding need not be kept. */
+void trp_publish_body_once(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                           trp_publication_t what);
 
 #endif

@@ -143,8 +143,10 @@ static void port_publish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
         if (TRP_UNLIKELY(topic == NULL)) {
             port_drop(d, &what, extra, self == NULL ? TROUPE_DROP_STOPPED : TROUPE_DROP_OVERLOAD);
         } else if (TRP_LIKELY(extra->to == TROUPE_TO_SUBSCRIBERS && !extra->choice.never_wait)) {
-            if (!trp_topic_has_one_node(topic) || what.shared != NULL || what.headers.size > 0 ||
-                !trp_publish_brief(d, topic, topic->targets->nodes[0], &what)) {
+            if (TRP_UNLIKELY(what.shared != NULL)) {
+                trp_publish_body_once(shard, topic, what);
+            } else if (!trp_topic_has_one_node(topic) || what.headers.size > 0 ||
+                       !trp_publish_brief(d, topic, topic->targets->nodes[0], &what)) {
                 trp_publish_all(shard, topic, &what, TRP_SCOPE_ALL);
             }
         } else if (extra->request.inbox != 0) {

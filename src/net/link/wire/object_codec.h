@@ -28,7 +28,7 @@ typedef struct trp_objects {
 
 /* The decoded objects of a frame that several dispatchers share. */
 typedef struct trp_object_row {
-    trp_body_t **items; /* References; NULL: none was needed yet. */
+    trp_body_t **items; /* References, in the `data` of a body; NULL: none was needed yet. */
     uint32_t len;
 } trp_object_row_t;
 
@@ -51,7 +51,7 @@ troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type,
                                 trp_object_row_t *row, uint32_t number, trp_view_t bytes,
                                 trp_body_t **ret_object);
 
-/* Call after all dispatchers have finished the frame. */
+/* Call after all dispatchers have finished the frame, if the row has items. */
 void trp_object_row_fini(trp_object_row_t *row);
 
 #endif

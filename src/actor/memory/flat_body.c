@@ -1,0 +1,136 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Copies, packs and unpacks a contract's messages without an allocation. */
+
+#include "actor/api/send.h"
+
+#include <troupe/contract.h>
+
+#include "base/copy.h"
+#include "contract/flat_copy.h"
+
+#define FLAT_BODY_PROBE_SIZE 512u /* Up to this size, an image is made in one walk. */
+#define FLAT_BODY_READ_SIZE 8192u /* For the structs and lists of a message while it is unpacked. */
+#define FLAT_BODY_IMAGE_SIZE_MAX (TRP_POOL_BLOCK_MAX - sizeof(trp_body_t) - sizeof(trp_copy_head_t))
+
+_Static_assert(offsetof(trp_body_t, data) % _Alignof(trp_copy_head_t) == 0, "an image is aligned");
+
+/* A `packed_size_max` of 0 skips the validation. */
+static TRP_ALWAYS_INLINE trp_body_t *flat_body_new(trp_depot_t *depot, uint16_t type,
+                                                   const troupe_layout_t *layout,
+                                                   const void *message, trp_view_t headers,
+                                                   size_t packed_size_max)
+{
+    _Alignas(max_align_t) char probe[FLAT_BODY_PROBE_SIZE];
+    const size_t unit = sizeof(trp_copy_head_t);
+    const size_t at =
+        headers.size > 0 ? (sizeof(uint16_t) + headers.size + unit - 1) / unit * unit : 0;
+    if (at >= FLAT_BODY_IMAGE_SIZE_MAX) {
+        return NULL;
+    }
+    const size_t size = trp_layout_image_within(layout, message, probe, sizeof(probe),
+                                                FLAT_BODY_IMAGE_SIZE_MAX - at, packed_size_max);
+    trp_body_t *body = size > 0 ? trp_body_new_flat(depot, at + unit + size) : NULL;
+    if (body == NULL) {
+        return NULL;
+    }
+    trp_copy_head_t *head = (trp_copy_head_t *)(void *)(body->data + at);
+    head->size = unit + size;
+    if (size > sizeof(probe)) {
+        trp_layout_image(layout, message, head + 1);
+    } else {
+        trp_copy(head + 1, probe, size);
+        if (size > layout->size) {
+            trp_layout_image_moved(layout, head + 1, (uintptr_t)probe);
+        }
+    }
+    body->type = type;
+    body->is_object = true;
+    body->object = head + 1;
+    body->weight = head->size + headers.size;
+    if (headers.size > 0) {
+        body->has_headers = true;
+        trp_store_le16(body->data, (uint16_t)headers.size);
+        trp_copy(body->data + sizeof(uint16_t), headers.data, headers.size);
+    }
+    return body;
+}
+
+/* A decoded struct has zeros there, so a receiver may compare or hash it as bytes. */
+static void flat_body_clear_padding(const trp_type_t *type, uint8_t *message)
+{
+    const uint8_t *mask = type->padding_mask;
+    const size_t size = type->layout->size;
+    size_t at = 0;
+    for (; at + sizeof(uint64_t) <= size; at += sizeof(uint64_t)) {
+        trp_store_le64(message + at, trp_load_le64(message + at) & trp_load_le64(mask + at));
+    }
+    for (; at < size; at++) {
+        message[at] &= mask[at];
+    }
+}
+
+trp_body_t *trp_flat_body_copy(trp_depot_t *depot, const trp_type_t *type, const void *message)
+{
+    if (!type->is_generated) {
+        return NULL;
+    }
+    trp_body_t *body = flat_body_new(depot, type->id, type->layout, message, trp_view_make(NULL, 0),
+                                     type->size_max);
+    if (body != NULL && type->padding_mask != NULL) {
+        flat_body_clear_padding(type, body->object);
+    }
+    return body;
+}
+
+trp_body_t *trp_flat_body_copy_unchecked(trp_depot_t *depot, const trp_type_t *type,
+                                         const troupe_layout_t *layout, const void *message)
+{
+    if (type == NULL || !type->is_generated || layout == NULL || message == NULL) {
+        return NULL;
+    }
+    return flat_body_new(depot, type->id, layout, message, trp_view_make(NULL, 0), 0);
+}
+
+/* Not inlined, so that other types need no more stack. */
+static TRP_NOINLINE trp_body_t *flat_body_unpack(trp_depot_t *depot, const trp_type_t *type,
+                                                 trp_view_t bytes, trp_view_t headers)
+{
+    _Alignas(max_align_t) char room[FLAT_BODY_READ_SIZE];
+    const troupe_layout_t *layout = type->layout;
+    troupe_memory_t rest = TROUPE_MEMORY_INIT(room + layout->size, sizeof(room) - layout->size, 0);
+    if (troupe_layout_unpack(layout, bytes.data, bytes.size, &rest, room, NULL) != TROUPE_OK) {
+        return NULL;
+    }
+    return flat_body_new(depot, type->id, layout, room, headers, 0);
+}
+
+trp_body_t *trp_flat_body_decode(trp_depot_t *depot, const trp_type_t *type, trp_view_t bytes,
+                                 trp_view_t headers)
+{
+    if (!type->is_generated || type->layout->size > FLAT_BODY_READ_SIZE ||
+        bytes.size > type->size_max || bytes.size > FLAT_BODY_IMAGE_SIZE_MAX) {
+        return NULL;
+    }
+    return flat_body_unpack(depot, type, bytes, headers);
+}
+
+bool trp_flat_body_is_valid(const trp_type_t *type, const void *message, size_t size_max)
+{
+    return type != NULL && type->is_generated && message != NULL &&
+           trp_layout_image_within(type->layout, message, NULL, 0, size_max, type->size_max) > 0;
+}
+
+/* Packing alone would accept a reference without a node, and would walk a large message to its end. */
+size_t trp_flat_body_pack(const trp_type_t *type, const void *message,
+                          uint8_t out[TRP_FLAT_BODY_PACKED_SIZE])
+{
+    size_t size = 0;
+    if (!trp_flat_body_is_valid(type, message, TRP_FLAT_BODY_PACKED_SIZE) ||
+        troupe_layout_pack(type->layout, message, out, TRP_FLAT_BODY_PACKED_SIZE, &size, NULL) !=
+            TROUPE_OK) {
+        return 0;
+    }
+    return size <= TRP_FLAT_BODY_PACKED_SIZE ? size : 0;
+}
