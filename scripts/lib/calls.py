@@ -20,7 +20,7 @@ from layers import BELOW, MODULE_TABLE, find_cycles, layer_of
 
 CYCLE_FILES_MAX = 8
 # Delivery, supervision and flow control call one another by nature (docs/internals/actor.md).
-CORE_CYCLE_FILES_MAX = 34
+CORE_CYCLE_FILES_MAX = 37
 # A failed connection ends its session, which has the dialler open the next connection.
 LINK_CYCLE_FILES_MAX = 9
 MODULE_CYCLE_FILES_MAX = {"actor": CORE_CYCLE_FILES_MAX, "net/link": LINK_CYCLE_FILES_MAX}

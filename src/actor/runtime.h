@@ -20,8 +20,8 @@
 #include "actor/api/actor.h"
 #include "actor/api/balance.h"
 #include "actor/delivery/channel_set.h"
+#include "actor/flow/sender/throttle.h"
 #include "actor/flow/state.h"
-#include "actor/flow/throttle.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
 #include "actor/scheduler/groups.h"
@@ -56,7 +56,8 @@ typedef struct trp_runtime_core {
     trp_names_t names;
     trp_throttles_t throttles;
     trp_budget_t budget;
-    _Atomic uint64_t client_penalty_until; /* See flow/client_pacing.h. It orders nothing. */
+    _Atomic uint64_t
+        client_penalty_until; /* See flow/receiver/client_pacing.h. It orders nothing. */
     trp_link_wait_t link_wait;
     trp_poll_t *_Atomic shared_poll; /* See trp_dispatcher_share_poll. */
     trp_event_hub_t *events;

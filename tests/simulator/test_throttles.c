@@ -3,7 +3,8 @@
 
 /* Senders remember that no throttle limits a topic, and dispatchers that a channel is idle. Neither may miss a change. */
 
-#include "actor/flow/throttle.h"
+#include "actor/flow/notice.h"
+#include "actor/flow/sender/throttle.h"
 #include "actor/runtime.h"
 #include "simulator/stage.h"
 
@@ -113,6 +114,35 @@ static void a_new_throttle_limits_a_sender_as_soon_as_the_first_does(void)
     }
 }
 
+static troupe_err_t grant_one_credit(troupe_actor_t *self, void *state TRP_UNUSED,
+                                     const void *args TRP_UNUSED)
+{
+    const trp_notice_t notice = {.kind = TRP_NOTICE_CREDIT,
+                                 .space = TRP_FLOW_TOPIC,
+                                 .receiver = self->id,
+                                 .credits = 1,
+                                 .lease_ms = 10000};
+    trp_notice_send(self->dispatcher, self->dispatcher->uid, &notice,
+                    trp_view_from_string("limited"));
+    return TROUPE_OK;
+}
+
+/* The second publish to the free topic stamps the port as clear. The limited topic has credit for one publish. */
+static void a_port_does_not_carry_a_clear_stamp_to_a_limited_topic(void)
+{
+    static const troupe_behavior_t granter = {sizeof(granter), .init = grant_one_credit,
+                                              .receive = flood_receive};
+    stage_begin(1, 64 * MIB);
+    CHECK_OK(stage_publish(0, "other", SIZE));
+    (void)stage_spawn(0, &granter, NULL);
+    stage_sleep(10);
+    CHECK_OK(stage_publish(0, "free", SIZE));
+    CHECK_OK(stage_publish(0, "free", SIZE));
+    CHECK_OK(stage_publish(0, "limited", SIZE));
+    CHECK_ERR(stage_publish(0, "limited", SIZE), TROUPE_EFULL);
+    stage_end();
+}
+
 /* ---- idle channels --------------------------------------------------------------------------- */
 
 #define DISPATCHERS 70u /* Their channels need more than one word of bits. */
@@ -200,6 +230,7 @@ static void a_round_of_grants_from_many_receivers_visits_them_only_a_few_times(v
 static const check_case_t cases[] = {
     CHECK_CASE(a_round_of_grants_from_many_receivers_visits_them_only_a_few_times),
     CHECK_CASE(a_new_throttle_limits_a_sender_as_soon_as_the_first_does),
+    CHECK_CASE(a_port_does_not_carry_a_clear_stamp_to_a_limited_topic),
     CHECK_CASE(a_dispatcher_hears_every_idle_channel_again),
 };
 

@@ -320,7 +320,7 @@ static inline void trp_cell_attach(troupe_actor_t *cell)
 }
 
 /* An attached actor that serves an untrusted client slows its senders only while that client keeps up: see
- * flow/client_pacing.h. */
+ * flow/receiver/client_pacing.h. */
 static inline void trp_cell_set_client(troupe_actor_t *cell, bool is_client)
 {
     trp_cell_set(cell, TRP_CELL_CLIENT, is_client);

@@ -40,7 +40,7 @@ typedef enum trp_flow_space {
     TRP_FLOW_PATTERN, /* Every topic that matches `name`. */
     TRP_FLOW_PATH,    /* `name` */
     TRP_FLOW_ENTITY,  /* `ref.id` is the kind, and `name` the key. */
-    TRP_FLOW_SET,     /* `ref.id` is a set of topics and patterns (flow/topic_sets.h). */
+    TRP_FLOW_SET,     /* `ref.id` is a set of topics and patterns (flow/receiver/topic_sets.h). */
 } trp_flow_space_t;
 
 /* With these bits set in its key, a group limits plain publishes too. */

@@ -3,7 +3,7 @@
 
 #include "actor/behavior/ask_probe.h"
 
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/letter_queue.h"
 #include "base/array.h"

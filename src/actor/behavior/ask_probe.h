@@ -8,7 +8,7 @@
  * An asker does not know where its question is, because routers, topics, services and entities pass it on. The actor that
  * has the question does know the asker. So an actor that waits for credit sends a *probe* to each asker in its mailbox,
  * which passes it on to its own askers. A receiver that gets a probe names the asked actor as the root of its notices,
- * and flow/credits.c finds the cycle.
+ * and flow/sender/credits.c finds the cycle.
  *
  * A program can also wait in ways that the node does not see. So a probe that finds no such receiver goes to the root of
  * the wait for credit. If that actor is idle, it logs the paths that the probe has collected.

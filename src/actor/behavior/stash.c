@@ -5,7 +5,7 @@
 
 #include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 
 /* An ask, an offload or a one-shot timer gets this fraction of `flow.stall_ms` to end a stash. It gets no more, because
  * it may be the timeout of the very message that is held back. */

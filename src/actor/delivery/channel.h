@@ -51,7 +51,7 @@ struct trp_channel {
     bool is_dirty;         /* In its channel set's list of channels to flush. */
     bool is_unfenced;      /* Published since the channel set's last fence. */
     bool blocks_ports;     /* Ports wait for it too (injector.h). */
-    bool is_stalled;       /* For this and the next four, see flow/channel_stall.h. */
+    bool is_stalled;       /* For this and the next four, see flow/sender/channel_stall.h. */
     uint32_t head_checked;
     uint16_t idle_checks;
     uint16_t turn_checked; /* The low bits of the consumer's turn at that time. */

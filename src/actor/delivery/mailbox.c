@@ -6,7 +6,7 @@
 #include "actor/api/budget.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/letter_queue.h"
 #include "base/assert.h"

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "actor/delivery/selection.h"
-#include "actor/flow/pause.h"
+#include "actor/flow/sender/pause.h"
 
 #include <stdatomic.h>
 #include <string.h>

@@ -8,6 +8,7 @@
 #include "actor/events.h"
 #include "actor/runtime.h"
 #include "actor/scheduler/dispatcher.h"
+#include "base/assert.h"
 #include "base/cond.h"
 #include "base/number.h"
 
@@ -198,6 +199,7 @@ static void budget_on_poll(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_alarm_set(d, alarm, d->now + BUDGET_POLL_NS);
         return;
     }
+    TRP_ASSERT(waiters->is_polling && waiters->retries.len == 0 && trp_core(d)->flow.alarms > 0);
     waiters->is_polling = false;
     waiters->crowds_added = 0;
     trp_core(d)->prepared_flags = TRP_CELL_SLOW_BEGIN;

@@ -8,8 +8,8 @@
 #include "actor/behavior/ask_probe.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
-#include "actor/flow/congestion.h"
-#include "actor/flow/pause.h"
+#include "actor/flow/receiver/congestion.h"
+#include "actor/flow/sender/pause.h"
 
 #define NOTICE_PAUSE_SIZE offsetof(trp_notice_t, receiver)
 

@@ -8,7 +8,7 @@
 #include "actor/api/budget.h"
 #include "actor/api/relay.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/lifecycle/spawn.h"
 #include "actor/memory/cell_extra.h"
 #include "base/hash.h"

@@ -51,7 +51,7 @@ typedef struct trp_budget {
     _Atomic bool has_flushed; /* The dispatchers' caches, since a wait has last begun. */
     _Atomic bool has_paused;  /* The intake, since use was last below half. */
     trp_log_limit_t pause_log;
-    _Atomic size_t backlogs; /* The bytes of the backlogs that share the memory (congestion.c). */
+    _Atomic size_t backlogs; /* The bytes of the backlogs that share the memory (limit.c). */
 } trp_budget_t;
 
 /* An actor can be parked only after it has sent. Other actors of its behavior are expected to send as much, and are

@@ -119,7 +119,7 @@ struct trp_extra {
     uint32_t incarnation;       /* Counts restarts, to recognize the results of older offloads. */
     uint32_t offloads;          /* Unfinished, without detached jobs. */
     uint64_t offloads_since_ns; /* When `offloads` last rose from 0. */
-    /* flow/congestion.c, flow/pause.c */
+    /* flow/receiver/congestion.c, flow/sender/pause.c */
     struct trp_congestion *congestion;
     trp_pause_t pause;
     /* events.c */

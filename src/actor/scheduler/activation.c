@@ -9,7 +9,7 @@
 #include "actor/behavior/stash.h"
 #include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"
 #include "base/number.h"

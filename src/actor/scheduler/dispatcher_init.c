@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "actor/delivery/early_mail.h"
-#include "actor/flow/channel_stall.h"
-#include "actor/flow/congestion.h"
-#include "actor/flow/pause.h"
+#include "actor/flow/receiver/congestion.h"
+#include "actor/flow/sender/channel_stall.h"
+#include "actor/flow/sender/pause.h"
 #include "actor/lifecycle/watch.h"
 #include "base/clock.h"
 #include "base/memory.h"

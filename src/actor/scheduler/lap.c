@@ -3,7 +3,7 @@
 
 #include "actor/scheduler/lap.h"
 
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "base/number.h"
 
 /* A dispatcher is slow if its backlog would take this long, in this many laps in a row. One lap is not

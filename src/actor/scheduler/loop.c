@@ -9,7 +9,7 @@
 
 #include "actor/api/budget.h"
 #include "actor/delivery/deliver.h"
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/scheduler/activation.h"
 #include "actor/scheduler/lap.h"
 #include "actor/scheduler/watchdog.h"

@@ -7,8 +7,8 @@
 
 #include "actor/api/budget.h"
 #include "actor/api/send.h"
-#include "actor/flow/congestion.h"
 #include "actor/flow/notice.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/threads/post.h"
 #include "base/assert.h"
 #include "base/clock.h"

@@ -16,7 +16,7 @@
 #include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/external_send.h"
 #include "actor/threads/letter.h"

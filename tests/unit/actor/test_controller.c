@@ -4,7 +4,7 @@
 /* Properties of the flow controller, over a grid of receivers, paces and sizes. The senders use all of their credit. */
 
 #include "actor/api/budget.h"
-#include "actor/flow/controller.h"
+#include "actor/flow/receiver/controller.h"
 #include "base/number.h"
 #include "support/check.h"
 

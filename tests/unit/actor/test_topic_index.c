@@ -3,7 +3,7 @@
 
 /* The tests that keep senders away from the throttles' mutex must never hide a throttle. */
 
-#include "actor/flow/topic_index.h"
+#include "actor/flow/sender/topic_index.h"
 
 #include <stdio.h>
 

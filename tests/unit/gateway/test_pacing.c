@@ -4,7 +4,7 @@
 /* A session that is behind with its mail delays neither its senders nor its own end. */
 
 #include "actor/api/mailbox.h"
-#include "actor/flow/client_pacing.h"
+#include "actor/flow/receiver/client_pacing.h"
 #include "lobby.h"
 
 #define FOREVER_MS 600000u

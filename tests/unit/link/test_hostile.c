@@ -143,6 +143,30 @@ static void an_ack_that_releases_more_than_it_takes_ends_the_session(void)
     finish();
 }
 
+/* The duplicates exceed the window and its tolerance, so the session would end if they kept their credit. */
+static void a_duplicate_frame_returns_its_credit(void)
+{
+    static const uint8_t body[800];
+    words_t words = {0};
+    begin();
+    meet();
+    words_add(&words,
+              (trp_envelope_t){.kind = TRP_ENVELOPE_USER,
+                               .type = TROUPE_TYPE_BYTES.id,
+                               .size = sizeof(body),
+                               .target = actor.id,
+                               .sender = NOBODY},
+              body);
+    for (size_t size = 0; size <= TRP_LINK_WINDOW + TRP_LINK_MESSAGE_SIZE_MAX; size += words.size) {
+        sequences[TRP_LANE_ORDINARY] = 0;
+        say(ordinary, TRP_LANE_ORDINARY, &words);
+    }
+    say(ordinary, TRP_LANE_ORDINARY, &words);
+    CHECK_EVENTUALLY(info_of_peer().messages_in == 2, PAIR_WAIT_MS);
+    CHECK_EQ_U64(info_of_peer().protocol_errors, 0);
+    finish();
+}
+
 /* A frame of an older session may be taken before it is sent again. */
 static void what_is_taken_before_it_is_sent_again_leaves_the_queue(void)
 {
@@ -437,6 +461,7 @@ static void who_has_much_answered_and_hears_nothing_loses_the_session(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(an_ack_that_releases_more_than_it_takes_ends_the_session),
+    CHECK_CASE(a_duplicate_frame_returns_its_credit),
     CHECK_CASE(what_is_taken_before_it_is_sent_again_leaves_the_queue),
     CHECK_CASE(credit_that_is_overdrawn_is_shown_as_none),
     CHECK_CASE(a_definition_that_stands_for_a_large_body_ends_the_session),

@@ -9,7 +9,7 @@
 #include <troupe/troupe.h>
 
 #include "actor/api/threads.h"
-#include "actor/flow/throttle.h"
+#include "actor/flow/sender/throttle.h"
 #include "actor/runtime.h"
 #include "actor/threads/send_batch.h"
 #include "support/check.h"

@@ -10,8 +10,8 @@
  *
  * Thread rule: the owner locks. */
 
-#ifndef TROUPE_ACTOR_FLOW_CREDITS_H
-#define TROUPE_ACTOR_FLOW_CREDITS_H
+#ifndef TROUPE_ACTOR_FLOW_SENDER_CREDITS_H
+#define TROUPE_ACTOR_FLOW_SENDER_CREDITS_H
 
 #include "actor/flow/notice_format.h"
 #include "base/table.h"

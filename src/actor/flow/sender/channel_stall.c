@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/channel_stall.h"
+#include "actor/flow/sender/channel_stall.h"
 
 #include "actor/events.h"
 #include "base/number.h"

@@ -10,8 +10,8 @@
  *
  * Thread rule: owner dispatcher. The functions for the sending node are pure. */
 
-#ifndef TROUPE_ACTOR_FLOW_TOPIC_SETS_H
-#define TROUPE_ACTOR_FLOW_TOPIC_SETS_H
+#ifndef TROUPE_ACTOR_FLOW_RECEIVER_TOPIC_SETS_H
+#define TROUPE_ACTOR_FLOW_RECEIVER_TOPIC_SETS_H
 
 #include "actor/flow/notice.h"
 #include "base/buf.h"

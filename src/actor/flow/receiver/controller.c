@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/controller.h"
+#include "actor/flow/receiver/controller.h"
 
 #define CONTROLLER_QUICK_NS (25 * TRP_NS_PER_MS) /* Less work sets no limit. */
 #define CONTROLLER_QUICK_SIZE_MAX ((size_t)16 * 1024 * 1024)

@@ -1,14 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/pause.h"
+#include "actor/flow/sender/pause.h"
 
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
 #include "actor/behavior/ask_probe.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/congestion.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/memory/cell_extra.h"
+#include "base/assert.h"
 #include "base/memory.h"
 #include "base/number.h"
 
@@ -50,6 +51,7 @@ static void pause_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
         cell->flags &= ~(uint32_t)TRP_CELL_PAUSED;
         trp_list_remove(&cell->extra->pause.link);
         cell->extra->pause.debt = 0;
+        TRP_ASSERT(trp_core(d)->parked > 0);
         trp_core(d)->parked--;
     }
 }
@@ -258,6 +260,7 @@ static void pause_on_credit(trp_dispatcher_t *d, void *payload, size_t size)
         }
     }
     if (left == INT64_MAX) {
+        TRP_ASSERT(trp_list_is_empty(queue));
         (void)trp_map_remove(&trp_core(d)->flow.paused, key, NULL);
         trp_free(queue);
     }

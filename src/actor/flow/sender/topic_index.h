@@ -8,8 +8,8 @@
  *
  * Thread rule: the owner locks, except for `filter` and trp_topic_index_may_match. */
 
-#ifndef TROUPE_ACTOR_FLOW_TOPIC_INDEX_H
-#define TROUPE_ACTOR_FLOW_TOPIC_INDEX_H
+#ifndef TROUPE_ACTOR_FLOW_SENDER_TOPIC_INDEX_H
+#define TROUPE_ACTOR_FLOW_SENDER_TOPIC_INDEX_H
 
 #include <stdatomic.h>
 

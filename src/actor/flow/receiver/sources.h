@@ -10,10 +10,10 @@
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ACTOR_FLOW_SOURCES_H
-#define TROUPE_ACTOR_FLOW_SOURCES_H
+#ifndef TROUPE_ACTOR_FLOW_RECEIVER_SOURCES_H
+#define TROUPE_ACTOR_FLOW_RECEIVER_SOURCES_H
 
-#include "actor/flow/topic_sets.h"
+#include "actor/flow/receiver/topic_sets.h"
 #include "base/list.h"
 #include "base/map.h"
 

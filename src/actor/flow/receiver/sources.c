@@ -1,9 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/sources.h"
+#include "actor/flow/receiver/sources.h"
 
 #include "actor/events.h"
+#include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/number.h"
@@ -95,6 +96,7 @@ void trp_sources_fini(trp_sources_t *sources)
     TRP_LIST_FOREACH_SAFE (link, &sources->paused) {
         source_free(sources, source_of(link));
     }
+    TRP_ASSERT(trp_sources_is_empty(sources) && sources->sets == NULL);
     trp_map_fini(&sources->by_key);
 }
 
@@ -414,6 +416,7 @@ void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_gr
             source_tell(d, sources, source, TRP_NOTICE_CREDIT, credits);
         }
     }
+    TRP_ASSERT(at == len);
     trp_list_append(&sources->credited, &served);
     if (grant->must_renew) {
         TRP_LIST_FOREACH (link, &sources->paused) {
@@ -430,6 +433,7 @@ void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_gr
 
 void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_paused_only)
 {
+    TRP_ASSERT((sources->credited_len == 0) == trp_list_is_empty(&sources->credited));
     if (!is_paused_only) {
         trp_list_append(&sources->paused, &sources->credited);
         sources->credited_len = 0;

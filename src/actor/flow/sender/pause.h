@@ -6,8 +6,8 @@
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ACTOR_FLOW_PAUSE_H
-#define TROUPE_ACTOR_FLOW_PAUSE_H
+#ifndef TROUPE_ACTOR_FLOW_SENDER_PAUSE_H
+#define TROUPE_ACTOR_FLOW_SENDER_PAUSE_H
 
 #include "actor/scheduler/dispatcher.h"
 

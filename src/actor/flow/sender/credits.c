@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/credits.h"
+#include "actor/flow/sender/credits.h"
 
 #include "base/memory.h"
 #include "base/number.h"

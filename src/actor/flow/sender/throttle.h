@@ -12,13 +12,13 @@
  *
  * Thread rule: any thread, or the given dispatcher. */
 
-#ifndef TROUPE_ACTOR_FLOW_THROTTLE_H
-#define TROUPE_ACTOR_FLOW_THROTTLE_H
+#ifndef TROUPE_ACTOR_FLOW_SENDER_THROTTLE_H
+#define TROUPE_ACTOR_FLOW_SENDER_THROTTLE_H
 
 #include <pthread.h>
 
-#include "actor/flow/credits.h"
-#include "actor/flow/topic_index.h"
+#include "actor/flow/sender/credits.h"
+#include "actor/flow/sender/topic_index.h"
 #include "base/list.h"
 #include "base/map.h"
 #include "base/token_bucket.h"

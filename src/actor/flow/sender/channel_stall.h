@@ -7,8 +7,8 @@
  *
  * Thread rule: the sending dispatcher. */
 
-#ifndef TROUPE_ACTOR_FLOW_CHANNEL_STALL_H
-#define TROUPE_ACTOR_FLOW_CHANNEL_STALL_H
+#ifndef TROUPE_ACTOR_FLOW_SENDER_CHANNEL_STALL_H
+#define TROUPE_ACTOR_FLOW_SENDER_CHANNEL_STALL_H
 
 #include "actor/scheduler/dispatcher.h"
 

@@ -15,14 +15,14 @@
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ACTOR_FLOW_CONGESTION_H
-#define TROUPE_ACTOR_FLOW_CONGESTION_H
+#ifndef TROUPE_ACTOR_FLOW_RECEIVER_CONGESTION_H
+#define TROUPE_ACTOR_FLOW_RECEIVER_CONGESTION_H
 
-#include "actor/flow/client_pacing.h"
-#include "actor/flow/controller.h"
-#include "actor/flow/credits.h"
 #include "actor/flow/notice.h"
-#include "actor/flow/sources.h"
+#include "actor/flow/receiver/client_pacing.h"
+#include "actor/flow/receiver/controller.h"
+#include "actor/flow/receiver/sources.h"
+#include "actor/flow/sender/credits.h"
 #include "actor/scheduler/dispatcher.h"
 
 /* A wait for an answer. Unlike a wait for credit, it is no progress. */
@@ -32,7 +32,7 @@ typedef struct trp_open_question {
     uint32_t taken;       /* It ends when the count of taken messages changes. */
 } trp_open_question_t;
 
-/* The state of a receiver whose backlog is measured, for congestion.c and behavior/stash.c.
+/* The state of a receiver whose backlog is measured, for this folder and behavior/stash.c.
  * It stays until the actor ends, so that bursts allocate nothing. */
 typedef struct trp_congestion {
     trp_node_link_t link; /* In the dispatcher's congestions. */

@@ -10,8 +10,8 @@
  *
  * Thread rule: pure. */
 
-#ifndef TROUPE_ACTOR_FLOW_CONTROLLER_H
-#define TROUPE_ACTOR_FLOW_CONTROLLER_H
+#ifndef TROUPE_ACTOR_FLOW_RECEIVER_CONTROLLER_H
+#define TROUPE_ACTOR_FLOW_RECEIVER_CONTROLLER_H
 
 #include "actor/api/mailbox.h"
 #include "base/clock.h"

@@ -1,11 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/throttle.h"
+#include "actor/flow/sender/throttle.h"
 
 #include "actor/api/threads.h"
-#include "actor/flow/topic_sets.h"
+#include "actor/flow/receiver/topic_sets.h"
 #include "actor/runtime.h"
+#include "base/assert.h"
 #include "base/cond.h"
 #include "base/hash.h"
 #include "base/memory.h"
@@ -205,6 +206,9 @@ static void throttle_free(trp_throttles_t *throttles, throttle_t *throttle)
     trp_list_unlink(&throttle->unsettled_link);
     trp_credits_fini(&throttle->credits);
     trp_free(throttle);
+    TRP_ASSERT(
+        !trp_list_is_empty(&throttles->all) ||
+        (throttles->by_key.len == 0 && throttles->senders_len == 0 && throttles->index.len == 0));
 }
 
 /* A throttle without receivers stays until all dispatchers have resumed their actors. */

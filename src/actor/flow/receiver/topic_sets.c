@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/topic_sets.h"
+#include "actor/flow/receiver/topic_sets.h"
 
 #include <stdlib.h>
 #include <string.h>

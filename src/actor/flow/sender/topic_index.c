@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/flow/topic_index.h"
+#include "actor/flow/sender/topic_index.h"
 
 #include <string.h>
 

@@ -1,0 +1,160 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A message arrives at a congested mailbox: whether it may exceed the bound, and whether its source is limited. */
+
+#include "actor/api/send.h"
+#include "actor/delivery/mailbox.h"
+#include "actor/flow/receiver/internal.h"
+#include "actor/flow/sender/pause.h"
+#include "actor/threads/letter_queue.h"
+#include "base/hash.h"
+
+/* A quick receiver lets up to this many bytes pass between two messages that it examines. */
+#define ADMISSION_SKIP_SIZE 65536u
+
+/* A mailbox with bounds of its own has usually asked for drops. */
+static bool admission_is_lossless(const troupe_actor_t *cell)
+{
+    return (cell->flags & TRP_CELL_BOUNDED) == 0 ||
+           cell->extra->overflow == TRP_OVERFLOW_REFUSE_ASKS;
+}
+
+bool trp_congestion_may_overdraw(trp_dispatcher_t *d, const troupe_actor_t *cell)
+{
+    const trp_congestion_t *congestion = trp_congestion_of(cell);
+    return admission_is_lossless(cell) && congestion != NULL && !congestion->is_stalled &&
+           !trp_congestion_is_left_behind(d, congestion) &&
+           congestion->controller.sampled_at <
+               congestion->controller.progress_at + trp_congestion_stall_ns(d);
+}
+
+/* Closes a client that is left behind, before it misses a message or exhausts the node's memory. A mailbox with bounds
+ * of its own has asked for drops instead. */
+static void admission_check_overrun(trp_dispatcher_t *d, const troupe_actor_t *cell, bool is_high)
+{
+    const trp_runtime_t *runtime = d->runtime;
+    if (((cell->flags & TRP_CELL_BOUNDED) == 0 && trp_mailbox_is_full(cell)) ||
+        (is_high && (trp_budget_is_above(runtime, TRP_MARK_PRODUCERS) ||
+                     trp_depot_used(runtime->depot) > trp_budget_mark(runtime, TRP_MARK_INTAKE)))) {
+        runtime->attach.overrun(trp_cell_attachment(cell));
+    }
+}
+
+/* Returns whether credit limits the message's source. */
+static bool admission_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
+                           trp_message_t *message, const trp_arrival_t *arrival, bool is_high)
+{
+    troupe_actor_t *cell = congestion->cell;
+    const trp_arrival_t tell = {.by = {TRP_FLOW_ACTOR, .ref = trp_dispatcher_ref(d, cell->id)}};
+    const size_t sources_len = congestion->sources.by_key.len;
+    const bool is_first = sources_len == 0;
+    if (is_first) {
+        trp_congestion_fill_notice(d, congestion, TRP_CONTROLLER_WORK_NS);
+    }
+    bool is_own = arrival == NULL && message->sender == cell->id &&
+                  (message->flags & TRP_MESSAGE_FOREIGN) == 0;
+    bool is_free =
+        is_own || trp_id_is_ask(message->sender) || (message->flags & TRP_MESSAGE_TIMER) != 0;
+    /* A request to a topic may come from a port, which waits for credit. */
+    const bool may_limit = !is_free || (arrival != NULL && arrival->by.space == TRP_FLOW_TOPIC);
+    bool is_limited = trp_sources_note(d, &congestion->sources, message,
+                                       arrival != NULL ? arrival : &tell, is_high && may_limit);
+    congestion->controller.arrived += is_limited && !is_free ? 1 : 0;
+    if (is_first && !trp_sources_is_empty(&congestion->sources)) {
+        congestion->controller.progress_at = trp_dispatcher_now(d);
+        congestion->controller.high_at = d->now;
+        trp_congestion_set_busy(d, congestion, true);
+        trp_congestion_arm(d, congestion, 0);
+    }
+    /* A sender that overdraws could fill the rest of the memory before the next sample. */
+    if ((congestion->sources.notice.flags & TRP_NOTICE_FULL) == 0 &&
+        trp_limit_lacks_memory(d, congestion)) {
+        congestion->sources.notice.flags |= TRP_NOTICE_FULL;
+        congestion->renew_at = 0;
+        trp_congestion_arm(d, congestion, 0);
+    }
+    return !is_free && (is_limited || congestion->sources.by_key.len != sources_len);
+}
+
+/* The message that makes an actor congested limits nobody, since its topic may not be known. */
+bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
+                          const trp_arrival_t *arrival)
+{
+    if (trp_id_is_ask(message->sender) &&
+        ((cell->flags & TRP_CELL_PAUSED) != 0 ||
+         (trp_congestion_of(cell) != NULL && trp_congestion_of(cell)->owed_key != 0))) {
+        trp_pause_note_question(d, cell, trp_message_sender(d, message));
+    }
+    const size_t weight = trp_congestion_weight(cell) + trp_message_weight(message);
+    const bool is_blocked = (cell->flags & TRP_CELL_BLOCKED) != 0;
+    const bool is_lossy = (arrival != NULL && arrival->is_lossy) ||
+                          (trp_congestion_is_inbox(cell) && cell->extra->queue->is_dropping);
+    if ((cell->flags & TRP_CELL_CONGESTED) == 0) {
+        if (weight >= trp_limit_min_weight(d) && (is_blocked || trp_mailbox_is_full(cell))) {
+            trp_congestion_begin(d, cell);
+        } else if ((cell->flags & TRP_CELL_HELD) != 0 &&
+                   cell->mail_len >= TRP_CONGESTION_MEASURED_LEN) {
+            (void)trp_congestion_measure(d, cell);
+        }
+        return !is_lossy && admission_is_lossless(cell);
+    }
+    trp_congestion_t *congestion = trp_congestion_of(cell);
+    const trp_backlog_t backlog = trp_congestion_backlog(cell);
+    trp_limit_update_share(d, congestion);
+    const bool is_high = trp_controller_has_reached(&congestion->controller, backlog, 1);
+    congestion->is_stalled =
+        congestion->is_stalled && backlog.taken == congestion->controller.sample.taken;
+    const bool may_limit = !is_lossy && !trp_congestion_is_left_behind(d, congestion);
+    if (!is_lossy && !may_limit) {
+        admission_check_overrun(d, cell, is_high);
+    }
+    const bool is_limited = !congestion->is_stalled && may_limit &&
+                            (is_high || !trp_sources_is_empty(&congestion->sources)) &&
+                            admission_note(d, congestion, message, arrival, is_high);
+    /* Neither the mail of an actor that cannot run nor mail that credit limits is a reason to stop draining. */
+    congestion->is_counted =
+        !is_blocked && may_limit && !trp_congestion_is_inbox(cell) &&
+        (congestion->is_counted || (is_high && !is_limited && trp_mailbox_is_half_full(cell)));
+    trp_congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
+    const bool may_overdraw = !is_lossy && trp_congestion_may_overdraw(d, cell);
+    if (may_overdraw && congestion->is_quick && !congestion->is_counted &&
+        (cell->flags & TRP_CELL_CLIENT) == 0) {
+        /* A fixed gap could always miss the same source. */
+        congestion->skip_size =
+            (uint32_t)(trp_hash_u64(backlog.taken + backlog.len) % ADMISSION_SKIP_SIZE);
+        congestion->are_skipped_limited = is_limited;
+    }
+    return may_overdraw;
+}
+
+uint32_t trp_congestion_skip(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t len, uint32_t size)
+{
+    if ((cell->flags & TRP_CELL_SPECIAL) != TRP_CELL_CONGESTED) {
+        return 0;
+    }
+    trp_congestion_t *congestion = cell->extra->congestion;
+    const size_t each = sizeof(trp_message_t) + size;
+    len = len * each <= congestion->skip_size ? len : (uint32_t)(congestion->skip_size / each);
+    congestion->skip_size -= (uint32_t)(len * each);
+    congestion->controller.arrived += congestion->are_skipped_limited ? len : 0;
+    trp_congestion_exclude(d, congestion,
+                           congestion->excluded + len * ((size_t)TRP_MESSAGE_WEIGHT + size));
+    return len;
+}
+
+bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message)
+{
+    trp_congestion_t *congestion = cell->extra->congestion;
+    trp_limit_update_share(d, congestion);
+    if (cell->mail_len >= congestion->controller.len_max ||
+        cell->mail_size >= trp_controller_size_max(&congestion->controller) ||
+        congestion->is_counted || congestion->is_stalled ||
+        !trp_sources_is_empty(&congestion->sources) || trp_congestion_is_inbox(cell) ||
+        cell->extra->bounds.stash_len > 0) {
+        return false;
+    }
+    trp_congestion_exclude(d, congestion,
+                           trp_congestion_weight(cell) + trp_message_weight(message));
+    return true;
+}
