@@ -137,6 +137,7 @@ static troupe_node_t *start_node(const char *address, const char *seed)
     options.bind = address;
     options.on_state = on_state;
     options.seeds = (troupe_string_list_t){&seed, seed != NULL ? 1 : 0};
+    options.guest = seed != NULL; /* Whoever joins may be killed without harm to the others. */
     must(troupe_node_create(&options, &node), "create");
     must(troupe_node_start(node), "start");
     must(troupe_node_wait_up(node, 20000), "join");

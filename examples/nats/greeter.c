@@ -4,7 +4,7 @@
 /* A C actor that answers requests on the topic "greet". A Node.js script asks it through another node:
  *
  *     troupe node --node.bind=127.0.0.1:7001 --cluster.seeds=127.0.0.1:7001 --nats.address=127.0.0.1:4222
- *     greeter --node.bind=127.0.0.1:7002 --cluster.seeds=127.0.0.1:7001
+ *     greeter --cluster.guest=true --node.bind=127.0.0.1:0 --cluster.seeds=127.0.0.1:7001
  *     npm ci && node ask.js Ann */
 
 #include <stdio.h>

@@ -129,7 +129,11 @@ static void act_event(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_out
     /* A member that leaves is never down, so both events count. Reporting a node twice is harmless. */
     bool is_gone =
         output->event == TROUPE_MEMBER_EVENT_DOWN || output->event == TROUPE_MEMBER_EVENT_REMOVED;
-    if (is_gone && !event.member.is_self) {
+    /* A guest does not linger, so its last replies may still be on their way to a busy dispatcher. The link reports its
+     * end behind them. */
+    const bool is_left_to_link =
+        output->event == TROUPE_MEMBER_EVENT_REMOVED && output->who->is_guest;
+    if (is_gone && !event.member.is_self && !is_left_to_link) {
         trp_runtime_node_down(cluster->runtime, output->uid, TROUPE_EUNREACHABLE);
     }
     trp_subscribers_tell(cluster, d, &event);

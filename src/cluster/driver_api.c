@@ -117,6 +117,9 @@ static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *
     if (driver_is_failed_dial(event)) {
         trp_cluster_core_dial_failed(core, event->address, event->reason, event->text);
     }
+    if (event->closed_uid != 0) {
+        trp_cluster_core_port_closed(core, now, event->closed_uid);
+    }
 }
 
 static void driver_on_link_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)

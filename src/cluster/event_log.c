@@ -16,8 +16,10 @@ static troupe_log_level_t event_log_level(const troupe_member_event_t *event)
 {
     switch (event->kind) {
     case TROUPE_MEMBER_EVENT_DOWN:
-    case TROUPE_MEMBER_EVENT_UNREACHABLE:
         return TROUPE_LOG_WARN;
+    case TROUPE_MEMBER_EVENT_UNREACHABLE: /* A guest may have left before this node could connect. */
+        return troupe_member_has_role(&event->member, TROUPE_ROLE_GUEST) ? TROUPE_LOG_DEBUG
+                                                                         : TROUPE_LOG_WARN;
     case TROUPE_MEMBER_EVENT_JOINED: /* These are steps on the way to "up" and "removed". */
     case TROUPE_MEMBER_EVENT_LEAVING:
     case TROUPE_MEMBER_EVENT_EXITED:

@@ -36,9 +36,10 @@
 #define TRP_RANGES 16        /* Ranges of the uid space that are hashed separately. */
 #define TRP_POLL_LEN 100     /* Unreachable members listed in a poll. */
 
-#define TRP_INDIRECT_LEN 3  /* Members asked to probe for us. */
-#define TRP_GOSSIP_FANOUT 3 /* Targets of one gossip round. */
-#define TRP_CONFIRM_MAX 4   /* Independent suspicions that still shorten the wait. */
-#define TRP_HEALTH_MAX 8    /* Worst local health; 0 is the best. */
+#define TRP_INDIRECT_LEN 3     /* Members asked to probe for us. */
+#define TRP_GOSSIP_FANOUT 3    /* Targets of one gossip round. */
+#define TRP_CONFIRM_MAX 4      /* Independent suspicions that still shorten the wait. */
+#define TRP_RECONNECT_FACTOR 3 /* Times stable_after: to reconnect after a blackout. */
+#define TRP_HEALTH_MAX 8       /* Worst local health; 0 is the best. */
 
 #endif

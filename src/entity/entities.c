@@ -142,7 +142,8 @@ static troupe_err_t entities_register(trp_entities_t *entities)
 }
 
 troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
-                                 troupe_split_policy_t policy, trp_entities_t **ret_entities)
+                                 const troupe_node_options_t *options,
+                                 trp_entities_t **ret_entities)
 {
     trp_entities_t *entities = trp_calloc(1, sizeof(*entities));
     if (entities == NULL) {
@@ -151,7 +152,8 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
     entities->runtime = runtime;
     entities->link = link;
     entities->log = runtime->log;
-    entities->strategy = (trp_quorum_strategy_t)policy;
+    entities->strategy = (trp_quorum_strategy_t)options->split_policy;
+    entities->self.is_guest = options->guest;
     entities->step_fn = trp_placement_on_poke;
     entities->lanes_fn = trp_shards_follow;
     entities->routes_fn = trp_router_on_offers;

@@ -18,7 +18,8 @@ typedef struct trp_link trp_link_t;
 
 /* Registers with the runtime and the link, before either starts. `link` may be NULL. */
 troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
-                                 troupe_split_policy_t policy, trp_entities_t **ret_entities);
+                                 const troupe_node_options_t *options,
+                                 trp_entities_t **ret_entities);
 /* After the dispatchers have ended. NULL is allowed. */
 void trp_entities_destroy(trp_entities_t **entities_p);
 

@@ -25,7 +25,7 @@ typedef struct trp_link trp_link_t;
 typedef struct trp_entities trp_entities_t;
 typedef struct trp_durable trp_durable_t;
 
-#define TRP_ENTITIES_GONE_LEN 64u
+#define TRP_ENTITIES_GONE_LEN 128u /* All guests of a large cluster may end at once. */
 
 /* Hooks and settings of other modules, for the kinds that they offer. */
 typedef struct trp_kind_extension {
@@ -129,6 +129,8 @@ typedef struct trp_entity_peer {
     uint64_t uid;
     uint64_t up_number;
     uint32_t state; /* troupe_member_state_t; 0: it is not a member. */
+    bool
+        is_guest; /* It hosts nothing, so placement never waits for it. In `self`, it is constant. */
     bool is_unreachable;
     bool has_session;
     /* Other members reach the peer, but this node has long had no session with it. In `self`: such a peer

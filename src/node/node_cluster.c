@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/file_path.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/driver.h"
 #include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
@@ -21,9 +22,9 @@
 #include "node/module.h"
 #include "node/node_private.h"
 
-/* A joining node is up once it has the other members' subscriptions. These are the interval and the timeout of that
- * check. */
-#define CLUSTER_SYNC_LOOK_MS 10u
+/* A joining node is up once it has the other members' subscriptions. These are the first interval and the timeout
+ * of that check. The interval grows by an eighth of the time waited. */
+#define CLUSTER_SYNC_LOOK_MS 1u
 #define CLUSTER_SYNC_MAX_MS 5000u
 #define CLUSTER_LEN_MARGIN 16u /* Members that may join between two looks at how many there are. */
 
@@ -47,7 +48,7 @@ struct trp_node_cluster {
     bool lacks_descriptors;
     uint32_t members_len;
     trp_alarm_t sync;
-    uint64_t sync_until;
+    uint64_t sync_since;
 };
 
 _Static_assert((int)TROUPE_SPLIT_KEEP_MAJORITY == (int)TRP_QUORUM_MAJORITY, "same numbers");
@@ -113,8 +114,11 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     uint64_t now = trp_clock_now();
     bool is_synced =
         trp_cluster_knows_settled(own->cluster) && trp_pubsub_is_synced(own->node->pubsub);
-    if (!is_synced && now < own->sync_until) {
-        trp_alarm_set(d, alarm, now + trp_clock_from_ms(CLUSTER_SYNC_LOOK_MS));
+    const uint64_t until = own->sync_since + trp_clock_from_ms(CLUSTER_SYNC_MAX_MS);
+    if (!is_synced && now < until) {
+        const uint64_t interval =
+            trp_clock_from_ms(CLUSTER_SYNC_LOOK_MS) + (now - own->sync_since) / 8;
+        trp_alarm_set(d, alarm, trp_min(now + interval, until));
         return;
     }
     TRP_LOG(is_synced ? NULL : &own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN,
@@ -140,6 +144,9 @@ static void cluster_tell_peers(trp_node_cluster_t *own, const troupe_member_even
         }
         return;
     }
+    if (troupe_member_has_role(&event->member, TROUPE_ROLE_GUEST)) {
+        return; /* A guest admits no node. */
+    }
     if (event->kind == TROUPE_MEMBER_EVENT_JOINED || event->kind == TROUPE_MEMBER_EVENT_UP) {
         trp_known_peers_add(&own->peers, event->member.address);
     } else if (event->kind == TROUPE_MEMBER_EVENT_EXITED) {
@@ -153,9 +160,11 @@ static void cluster_tell_self(trp_node_cluster_t *own, trp_dispatcher_t *d,
                               const troupe_member_event_t *event)
 {
     if (event->kind == TROUPE_MEMBER_EVENT_JOINED && own->node->pubsub != NULL) {
-        own->sync_until = trp_clock_now() + trp_clock_from_ms(CLUSTER_SYNC_MAX_MS);
+        own->sync_since = trp_clock_now();
         trp_alarm_set(d, &own->sync, trp_clock_now());
-    } else if (event->kind == TROUPE_MEMBER_EVENT_UP) {
+    } else if (event->kind == TROUPE_MEMBER_EVENT_UP ||
+               (event->kind == TROUPE_MEMBER_EVENT_WEAKLY_UP &&
+                own->node->settings.values.node.guest)) {
         trp_node_set_state(own->node, TROUPE_NODE_UP, TROUPE_OK);
     } else if (event->kind == TROUPE_MEMBER_EVENT_LEAVING) {
         trp_history_owner_leave(own->node->history_owner);
@@ -210,6 +219,12 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
     bool has_left = reason == TRP_STOP_LEFT;
     if (trp_cluster_last_view(own->cluster, &own->peers.last_view)) {
         own->peers.is_changed = true;
+    }
+    if (reason == TRP_STOP_SPLIT && !own->node->settings.values.node.guest) {
+        TRP_LOG(&own->node->log, TROUPE_LOG_CLUSTER, TROUPE_LOG_WARN, "cluster.no_majority",
+                "advice=%s",
+                "this node reaches too few voters to go on; if the lost members are workers or "
+                "scripts, start those with cluster.guest");
     }
     if (!has_left) {
         /* The cluster goes on without this node, and may have replaced its actors already. */
@@ -428,7 +443,15 @@ static troupe_err_t cluster_on_seeds(trp_node_t *node, const troupe_string_list_
 
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
 {
+    const trp_settings_t *settings = &own->node->settings;
     troupe_err_t err = TROUPE_OK;
+    if (settings->bind.port == 0 && own->seeds.len > 0 && !settings->values.node.guest &&
+        !own->is_rejoin && settings->values.node.split_policy != TROUPE_SPLIT_KEEP_ALL) {
+        TRP_LOG(&own->node->log, TROUPE_LOG_CLUSTER, TROUPE_LOG_INFO, "cluster.voter_on_free_port",
+                "advice=%s",
+                "this node votes, so its crash counts against the majority; for a worker or a "
+                "script, set cluster.guest");
+    }
     if (own->node->settings.values.node.peers_file != NULL) {
         err = trp_known_peers_keep(own->node, own->cluster, &own->peers, &own->saver);
     }
@@ -525,6 +548,19 @@ troupe_err_t trp_node_cluster_members(trp_node_cluster_t *own, troupe_member_t *
     *ret_members = members;
     *ret_len = len;
     return TROUPE_OK;
+}
+
+bool trp_node_is_working_guest(const troupe_member_t *member)
+{
+    return member->state == TROUPE_MEMBER_WEAKLY_UP &&
+           troupe_member_has_role(member, TROUPE_ROLE_GUEST);
+}
+
+const char *trp_node_member_state(const troupe_member_t *member)
+{
+    return trp_node_is_working_guest(member)
+               ? "guest"
+               : troupe_member_state_name((troupe_member_state_t)member->state);
 }
 
 bool trp_node_cluster_is_rejoin(const trp_node_cluster_t *own)

@@ -47,4 +47,8 @@ void trp_node_cluster_destroy(trp_node_cluster_t **cluster_p);
 /* Whether an earlier incarnation has run in this process. NULL is allowed. */
 bool trp_node_cluster_is_rejoin(const trp_node_cluster_t *own);
 
+/* Whether the member is a guest that has joined, and is not leaving. Tools show that as a state of its own. */
+bool trp_node_is_working_guest(const troupe_member_t *member);
+const char *trp_node_member_state(const troupe_member_t *member);
+
 #endif

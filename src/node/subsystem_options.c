@@ -171,5 +171,5 @@ troupe_err_t trp_node_make_pubsub(trp_node_t *node)
         return err;
     }
     return trp_history_owner_create(node->pubsub, own->pubsub_history_size_max,
-                                    own->pubsub_histories_max, &node->history_owner);
+                                    own->pubsub_histories_max, own->guest, &node->history_owner);
 }

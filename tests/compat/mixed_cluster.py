@@ -125,6 +125,25 @@ def a_keyed_service_of_both_releases_has_one_instance_for_each_key():
             wait(20, "the same after a leave", lambda: [n + 1 for n in call_all(nodes[0])] == call_all(nodes[1]))
 
 
+def a_server_of_the_release_outlives_its_guests():
+    with Fleet(4, Puppets) as fleet:
+        server, *guests = fleet.nodes
+        server.program, server.seeds = OLD / "tests" / "troupe-puppet", []
+        for guest in guests:
+            guest.seeds, guest.options = [server.address], {**guest.options, "cluster.guest": "true"}
+        for count, node in enumerate(fleet.nodes, 1):
+            assert node.start().wait_event(event="up")["error"] == "TROUPE_OK"
+            node.ask("spawn subscriber")
+            node.ask(f"subscribe subscriber {hexed('news')} cluster")
+            assert node.wait_event(event="ack")["nodes"] == count
+            node.ask(f"confirm subscriber {hexed('news')}")
+            assert node.wait_event(event="published")["subscribers"] == count
+        alone = {server.address: server.members()[server.address]}
+        for guest in guests:
+            guest.kill()
+        wait(30, "the server to be alone", lambda: server.members() == alone)
+
+
 CASES = [
     publishes_arrive_in_both_directions,
     asks_and_watches_work_in_both_directions,
@@ -133,6 +152,8 @@ CASES = [
 ]
 if OLD.parent.name != "0.1.0":
     CASES.append(a_receiver_that_holds_loses_nothing_in_both_directions)
+if OLD.parent.name not in ("0.1.0", "0.2.0", "0.3.0"):
+    CASES.append(a_server_of_the_release_outlives_its_guests)
 
 if __name__ == "__main__":
     sys.exit(run(CASES))

@@ -116,7 +116,10 @@ static void members_killed_while_leaving_are_named_and_newcomers_get_up(void)
     for (size_t i = 50; i < 62; i++) {
         world_leave(&world, i);
     }
-    world_run(&world, 45 * WORLD_MS); /* Their first gossip is out, and no change is settled. */
+    /* Until their first news is out, and no change is settled. */
+    for (size_t step = 0; step < 450 && world.counts.leaving <= 12; step++) {
+        world_run(&world, WORLD_MS / 10);
+    }
     REQUIRE(world.counts.leaving > 12);
     REQUIRE(world.counts.exited == 0);
     for (size_t i = 50; i < 62; i++) {

@@ -46,7 +46,7 @@ static excuse_t availability_excuse_of(const trp_fault_t *fault)
 static bool availability_is_up(uint32_t host)
 {
     const life_t *life = record.hosts[host].life;
-    return life != NULL && !life->has_ended && !record.hosts[host].is_paused;
+    return life != NULL && !life->is_guest && !life->has_ended && !record.hosts[host].is_paused;
 }
 
 static bool availability_is_cut(uint32_t a, uint32_t b)
@@ -95,7 +95,7 @@ void availability_on_result(const life_t *life, const char *kind, troupe_err_t e
         lingering[life->index].until_ms = now + AVAILABILITY_LINGER_MS;
     }
     excuse = excuse_if(now < lingering[life->index].until_ms, lingering[life->index].excuse);
-    if (!has_fault || !life->was_up || life->has_ended || life->is_given_up ||
+    if (!has_fault || life->up_ms == 0 || life->has_ended || life->is_given_up ||
         now < changed_ms + AVAILABILITY_SETTLE_MS + (missing_len > 0 ? AVAILABILITY_ASK_MS : 0)) {
         return;
     }

@@ -151,15 +151,16 @@ bool cloud_must_wait(void)
     uint32_t seeds = 0;
     bool is_seed_dead = false;
     bool is_remembered = false;
-    for (uint32_t i = 0; i < plan->nodes; i++) {
+    for (uint32_t i = 0; i < plan_servers(plan); i++) {
         living += !record.hosts[i].is_lost;
     }
     for (uint32_t i = 0; i < record.lives_len && plan->strategy == TROUPE_SPLIT_LEASE; i++) {
         if (record.lives[i]->was_up && database_may_lose() == EXCUSE_NONE) {
-            return living == 0; /* The lease exists, so any node can take it. */
+            /* The lease exists, so any server can take it. A guest cannot read it. */
+            return living == 0 || (plan->guests > 0 && cloud_has_stranded_node());
         }
     }
-    for (uint32_t i = 0; i < plan->nodes; i++) {
+    for (uint32_t i = 0; i < plan_servers(plan); i++) {
         if (!record.hosts[i].is_lost && troupe_node_is_up(troupe_sim_node(record.sim, i))) {
             return cloud_has_stranded_node();
         }
@@ -179,6 +180,7 @@ bool cloud_must_wait(void)
     /* Without an old cluster to count, a lone seed founds only if it is the first. */
     const bool is_lone =
         seeds == 1 && plan->names == PLAN_NAMES_HOSTS && record.hosts[0].is_lost && !is_remembered;
-    return is_seed_dead || is_lone || seeds == 0 || (seeds < 3 && 2 * living <= plan->nodes) ||
+    return is_seed_dead || is_lone || seeds == 0 ||
+           (seeds < 3 && 2 * living <= plan_servers(plan)) ||
            (plan->names == PLAN_NAMES_SEEDS_DNS && seeds < plan->form_quorum);
 }

@@ -154,7 +154,9 @@ static bool may_drop(void)
             return true;
         }
     }
-    return record.may_down != EXCUSE_NONE || stops == (1u << record.plan->nodes) - 1 ||
+    const uint32_t servers = (1u << plan_servers(record.plan)) - 1;
+    return record.may_down != EXCUSE_NONE || record.guests_may_down != EXCUSE_NONE ||
+           (stops & servers) == servers ||
            plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, UINT32_MAX) ||
            plan_has(TRP_FAULT_STORE_FULL, TRP_FAULT_STORE_RESTORE, UINT32_MAX);
 }
@@ -537,7 +539,8 @@ static troupe_err_t ledger_offer(troupe_node_t *node, client_t *client, ledger_k
                                            .restore = kind != LEDGER_CLOCK ? entity_restore : NULL,
                                            .apply = kind == LEDGER_BOOK ? entity_apply : NULL,
                                            .spawn = &spawn};
-    return troupe_kind_offer(node, &options, &client->kinds[kind]);
+    return client->life->is_guest ? troupe_kind_open(node, options.name, &client->kinds[kind])
+                                  : troupe_kind_offer(node, &options, &client->kinds[kind]);
 }
 
 void ledger_start(life_t *life, troupe_node_t *node)

@@ -42,6 +42,7 @@ typedef struct options {
     const char *plan;
     const char *plans_file;
     plan_lease_t lease;
+    bool needs_guests;
     bool draws_programs;
     bool is_one;
     bool is_verbose;
@@ -158,7 +159,8 @@ static void report(const plan_t *plan, const outcome_t *outcome)
            (double)outcome->virtual_ms / 1000, outcome->detail);
     if (options.plan == NULL && options.plans_file == NULL) {
         static const char *const flags[] = {"", "--lease ", "--no-lease "};
-        printf("replay: scripts/sim %s--seed %" PRIu64 "\n",
+        printf("replay: scripts/sim %s%s--seed %" PRIu64 "\n",
+               options.needs_guests ? "--guests " : "",
                plan->program ? "--programs " : flags[options.lease], plan->seed);
     }
     printf("shrunk from %u to %u faults: scripts/sim --plan '", plan->faults.len, small.faults.len);
@@ -232,8 +234,9 @@ static void work(time_t end)
             return;
         }
         const uint64_t seed = options.first_seed + index;
-        const plan_t plan =
-            options.draws_programs ? plan_draw_program(seed) : plan_draw(seed, options.lease);
+        const plan_t plan = options.draws_programs
+                                ? plan_draw_program(seed)
+                                : plan_draw(seed, options.lease, options.needs_guests);
         try_plan(&plan);
     }
 }
@@ -297,6 +300,9 @@ static bool parse_option(int letter, const char *value)
     case 'g':
         options.draws_programs = true;
         return true;
+    case 'G':
+        options.needs_guests = true;
+        return true;
     case 'L':
     case 'N':
         options.lease = letter == 'L' ? PLAN_LEASE_ALWAYS : PLAN_LEASE_NEVER;
@@ -316,7 +322,8 @@ static bool parse_options(int argc, char **argv)
         {"minutes", 1, NULL, 'm'},  {"jobs", 1, NULL, 'j'},     {"failures", 1, NULL, 'x'},
         {"plan", 1, NULL, 'p'},     {"plans", 1, NULL, 'P'},    {"log", 0, NULL, 'l'},
         {"programs", 0, NULL, 'g'}, {"scale", 1, NULL, 'n'},    {"strict", 1, NULL, 'S'},
-        {"lease", 0, NULL, 'L'},    {"no-lease", 0, NULL, 'N'}, {NULL, 0, NULL, 0}};
+        {"lease", 0, NULL, 'L'},    {"no-lease", 0, NULL, 'N'}, {"guests", 0, NULL, 'G'},
+        {NULL, 0, NULL, 0}};
     if (getrandom(&options.first_seed, sizeof(options.first_seed), 0) < 0) {
         return false;
     }

@@ -204,7 +204,7 @@ static bool loses_among(const life_t *life, bool counts_downed)
     case TROUPE_SPLIT_LEASE:
         return 2 * side + can_talk(life, lowest) <= members;
     case TROUPE_SPLIT_STATIC_QUORUM:
-        return 2 * side <= members || 2 * side <= record.plan->nodes;
+        return 2 * side <= members || 2 * side <= plan_servers(record.plan);
     case TROUPE_SPLIT_KEEP_OLDEST:
         return side == 1 ? oldest != life || members > 2
                          : !can_talk(life, oldest) && side + 1 < members;
@@ -289,6 +289,10 @@ excuse_t membership_may_not_serve(const life_t *life)
             cut_off += !can_talk(life, other); /* It came up just before the cut. */
         }
     }
+    if (life->is_guest &&
+        (cut_off > 0 || side == 0)) { /* No shard moves for a guest's missing link. */
+        return EXCUSE_PARTITION;
+    }
     if (keeps_all()) {
         return excuse_if(cut_off > 0, EXCUSE_KEEP_ALL);
     }
@@ -354,6 +358,15 @@ static void check_down(const life_t *life)
     }
 }
 
+/* A guest ends with its servers, and begins anew if they could not reach it. */
+static void check_guest_down(const life_t *life)
+{
+    const excuse_t excuse = excuse_either(record.guests_may_down, record.may_down);
+    if (record_check("needless-down", !is_orphan(life) && !life->has_yielded, excuse)) {
+        record_fail("needless-down", "guest %u is down, and no fault explains it", life->host);
+    }
+}
+
 /* ---- what nodes report ----------------------------------------------------------------------- */
 
 /* A run counts as a check only if a node could not have gone down at any time. */
@@ -372,7 +385,7 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
     (void)node;
     life->state = state;
     if (state == TROUPE_NODE_UP) {
-        life->was_up = true;
+        life->was_up = !life->is_guest;
         life->up_ms = record_now();
         record.hosts[life->host].knows_peers = record.plan->peers_file;
         record.hosts[life->host].has_been_member = true;
@@ -382,7 +395,7 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
         record_fail("refused", "node %u is refused: %s", life->host, troupe_err_name(reason));
     }
     if (state == TROUPE_NODE_DOWN && !life->has_ended) {
-        check_down(life);
+        (life->is_guest ? check_guest_down : check_down)(life);
     }
     life->has_failed |= state == TROUPE_NODE_DOWN;
     life->has_ended = life->has_ended || state >= TROUPE_NODE_LEAVING;
@@ -457,7 +470,8 @@ static void on_member_down(life_t *life, life_t *member)
     opinion->is_down = true;
     member->is_given_up = member->is_given_up || cluster_of(member) == cluster_of(life);
     /* A node that is still joining reads the winners' verdicts in the lease, but is no side of the split. */
-    const bool are_sides = !has_lease() || (life->was_up && member->was_up);
+    const bool are_sides =
+        !life->is_guest && !member->is_guest && (!has_lease() || (life->was_up && member->was_up));
     const bool do_both_go_on =
         are_sides && other->is_down && !member->has_ended && !life->has_ended;
     const bool was_cut = other->may_be_lost || repeats_lost_verdict(life, member) ||
@@ -496,8 +510,11 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
     }
     opinion->is_member = true;
     opinion->up_ms = opinion->is_up ? opinion->up_ms : record_now();
-    opinion->is_up =
-        event->kind == TROUPE_MEMBER_EVENT_UP || event->kind == TROUPE_MEMBER_EVENT_LEAVING;
+    opinion->is_up = event->kind == TROUPE_MEMBER_EVENT_UP ||
+                     (event->kind == TROUPE_MEMBER_EVENT_LEAVING && !member->is_guest);
+    if (record_check("membership", opinion->is_up && member->is_guest, EXCUSE_NONE)) {
+        record_fail("membership", "guest %u has become a voter", member->host);
+    }
     if (member == life && event->kind == TROUPE_MEMBER_EVENT_UP &&
         event->member.up_number == trp_voters_up_number(1, 0)) {
         check_founding(life);
@@ -540,6 +557,9 @@ static excuse_t loser_excuse(const life_t *life)
 {
     if (record.hosts[life->host].is_paused) {
         return EXCUSE_PAUSE;
+    }
+    if (life->is_guest && keeps_all()) {
+        return EXCUSE_KEEP_ALL;
     }
     if (has_lease() && awaits_failover(life)) {
         return EXCUSE_STORE;
@@ -599,8 +619,8 @@ static const char *view_divergence(uint32_t index, uint32_t running)
         if (life == NULL || life->has_ended) {
             return "has a member that has ended";
         }
-        if (members[i].state != TROUPE_MEMBER_UP || members[i].is_unreachable ||
-            members[i].is_suspected || members[i].is_unlinked) {
+        if (members[i].state != (life->is_guest ? TROUPE_MEMBER_WEAKLY_UP : TROUPE_MEMBER_UP) ||
+            members[i].is_unreachable || members[i].is_suspected || members[i].is_unlinked) {
             return "has a member that is not up and reachable";
         }
         living++;

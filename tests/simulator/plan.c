@@ -39,6 +39,7 @@ static const struct {
     {"window_kib", offsetof(plan_t, window_kib), 0, 4096},
     {"memory_mib", offsetof(plan_t, memory_mib), 0, 1024},
     {"direct", offsetof(plan_t, direct), 0, PLAN_DIRECT_ALL},
+    {"guests", offsetof(plan_t, guests), 0, PLAN_NODES_MAX - 1},
 };
 
 /* ---- drawing --------------------------------------------------------------------------------- */
@@ -105,7 +106,7 @@ static void draw_store_faults(trp_random_t *random, plan_t *plan)
     database_draw(random, plan);
 }
 
-plan_t plan_draw(uint64_t seed, plan_lease_t lease)
+static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
 {
     static const troupe_split_policy_t strategies[] = {
         TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY,
@@ -157,6 +158,27 @@ plan_t plan_draw(uint64_t seed, plan_lease_t lease)
     if (lease == PLAN_LEASE_ALWAYS ||
         (lease == PLAN_LEASE_SOMETIMES && trp_plan_one_in(&random, 4))) {
         plan.strategy = TROUPE_SPLIT_LEASE;
+    }
+    return plan;
+}
+
+/* No seed may lead to a guest. */
+static uint32_t plan_guests_max(const plan_t *plan)
+{
+    return plan->names != PLAN_NAMES_BALANCER ? plan->nodes - plan->seeds : 0;
+}
+
+plan_t plan_draw(uint64_t seed, plan_lease_t lease, bool needs_guests)
+{
+    trp_random_t random;
+    trp_random_seed(&random, seed ^ UINT16_MAX);
+    plan_t plan = draw_servers(seed, lease);
+    while (needs_guests && plan_guests_max(&plan) == 0) {
+        plan = draw_servers(trp_random_next(&random), lease);
+        plan.seed = seed;
+    }
+    if (plan_guests_max(&plan) > 0 && (needs_guests || trp_plan_one_in(&random, 3))) {
+        plan.guests = trp_plan_between(&random, 1, plan_guests_max(&plan));
     }
     return plan;
 }
@@ -347,6 +369,6 @@ bool plan_parse(const char *text, plan_t *ret_plan)
         is_good = is_good && step_is_valid(&plan.faults.items[i]);
     }
     *ret_plan = plan;
-    return is_good && plan.seeds <= plan.nodes &&
+    return is_good && plan.seeds + plan.guests <= plan.nodes &&
            (plan.store || plan.strategy != TROUPE_SPLIT_LEASE);
 }

@@ -49,13 +49,19 @@ typedef struct plan {
         window_kib; /* A program's link.window, and a quarter of its link.queue_size; 0: the defaults. */
     uint32_t memory_mib; /* A program's limits.memory; 0: the default. */
     uint32_t direct;     /* A bit for each node that has link.direct. */
+    uint32_t guests;     /* The last so many nodes are guests. */
     trp_plan_t faults;
 } plan_t;
 
 /* In which seeds the strategy is `lease`. */
 typedef enum plan_lease { PLAN_LEASE_SOMETIMES, PLAN_LEASE_ALWAYS, PLAN_LEASE_NEVER } plan_lease_t;
 
-plan_t plan_draw(uint64_t seed, plan_lease_t lease);
+static inline uint32_t plan_servers(const plan_t *plan)
+{
+    return plan->nodes - plan->guests;
+}
+
+plan_t plan_draw(uint64_t seed, plan_lease_t lease, bool needs_guests);
 plan_t plan_draw_program(uint64_t seed);
 void plan_print(const plan_t *plan, FILE *out);
 /* False if the text is no plan. */

@@ -27,6 +27,7 @@ life_t *record_add_life(uint32_t host)
     life->index = record.lives_len;
     life->cluster = life->index;
     life->host = host;
+    life->is_guest = host >= plan_servers(record.plan);
     life->began_ms = record_now();
     record.lives[record.lives_len++] = life;
     return life;

@@ -50,7 +50,8 @@ typedef struct life {
     bool has_failed; /* It has crashed or is down, so it has handed nothing over. */
     bool has_joined;
     bool doubts_store; /* It founds no cluster, because the last one has refused its database. */
-    bool was_up;
+    bool is_guest;
+    bool was_up; /* Never set for a guest, which counts on no side. */
     uint64_t up_number;
     uint64_t split_for_ms; /* For how long it has been unable to talk to some member. */
     uint64_t must_lose_ms; /* When its side of such a lasting split last had to lose; 0: never. */
@@ -113,12 +114,13 @@ typedef struct record {
     troupe_sim_t *sim;
     const char *strict; /* The invariant for which no excuse counts, or NULL. */
     bool is_verbose;
-    bool is_quiet;        /* The workload starts nothing new but publishes. */
-    bool is_over;         /* Nothing is checked any more. */
-    excuse_t may_down;    /* A fault has happened that can make a strategy stop a running node. */
-    uint64_t may_down_ms; /* When such a fault was last active. */
-    uint64_t restored_ms; /* When the store went back to a backup; 0: it has not. */
-    bool is_copy_harmful; /* A node may run durable kinds on a copy of the store. */
+    bool is_quiet;     /* The workload starts nothing new but publishes. */
+    bool is_over;      /* Nothing is checked any more. */
+    excuse_t may_down; /* A fault has happened that can make a strategy stop a running node. */
+    excuse_t guests_may_down; /* The same for guests, with the faults that hit no server. */
+    uint64_t may_down_ms;     /* When such a fault was last active. */
+    uint64_t restored_ms;     /* When the store went back to a backup; 0: it has not. */
+    bool is_copy_harmful;     /* A node may run durable kinds on a copy of the store. */
     host_t hosts[PLAN_NODES_MAX];
     life_t *lives[RECORD_LIVES_MAX];
     uint32_t lives_len;

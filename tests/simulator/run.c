@@ -65,7 +65,7 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
     host_t *host = &record.hosts[index];
     life_t *life = record_add_life(index);
     (void)user;
-    life->is_uninformed = !host->has_been_member && !host->remembers_split;
+    life->is_uninformed = !life->is_guest && !host->has_been_member && !host->remembers_split;
     (void)snprintf(life->address, sizeof(life->address), "%s", options->advertise);
     host->life = life;
     options->seeds = (troupe_string_list_t){run.seeds, plan->seeds};
@@ -74,7 +74,9 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
         options->seeds_dns = "cluster:7000";
     }
     options->split_policy = (troupe_split_policy_t)plan->strategy;
-    options->quorum_len = plan->strategy == TROUPE_SPLIT_STATIC_QUORUM ? plan->nodes / 2 + 1 : 0;
+    options->quorum_len =
+        plan->strategy == TROUPE_SPLIT_STATIC_QUORUM ? plan_servers(plan) / 2 + 1 : 0;
+    options->guest = life->is_guest;
     options->form_quorum = plan->form_quorum;
     options->dispatchers = plan->dispatchers;
     options->link_direct = (plan->direct >> index & 1) != 0;
@@ -139,7 +141,7 @@ static bool is_anybody_joining(void)
 {
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         const life_t *life = record.hosts[i].life;
-        if (life != NULL && !life->has_ended &&
+        if (life != NULL && !life->is_guest && !life->has_ended &&
             (!life->was_up || life->began_ms + 4000 > record_now())) {
             return true;
         }
@@ -150,6 +152,14 @@ static bool is_anybody_joining(void)
 static bool has(uint32_t nodes, uint32_t index)
 {
     return (nodes >> index & 1) != 0;
+}
+
+/* A fault that hits only guests, or only their links, excuses no server. */
+static void run_allow_down(uint32_t from, uint32_t to, excuse_t excuse)
+{
+    const uint32_t servers = (1u << plan_servers(record.plan)) - 1;
+    record.guests_may_down = excuse_either(record.guests_may_down, excuse);
+    record_allow_down(excuse_if((from & servers) != 0 && (to & servers) != 0, excuse));
 }
 
 /* Hinders the links between two sets of hosts. */
@@ -169,7 +179,7 @@ static void run_hinder(uint32_t from, uint32_t to, uint64_t until_ms)
 static void run_judge_silence(uint32_t a, uint32_t b)
 {
     bool *was_silenced = a < b ? &run.was_silenced[a][b] : &run.was_silenced[b][a];
-    record_allow_down(EXCUSE_SILENCE);
+    run_allow_down(1u << a, 1u << b, EXCUSE_SILENCE);
     if (*was_silenced) {
         const uint64_t until_ms = record_now() + RUN_REPEATED_SILENCE_MS + RECORD_RECOVERY_MS;
         run_hinder(1u << a, 1u << b, until_ms);
@@ -183,7 +193,8 @@ static bool is_anybody_stopping(void)
 {
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (life->has_ended && !life->has_failed && life->state != TROUPE_NODE_STOPPED) {
+        if (!life->is_guest && life->has_ended && !life->has_failed &&
+            life->state != TROUPE_NODE_STOPPED) {
             return true;
         }
     }
@@ -200,7 +211,7 @@ static bool run_is_mild_blackout(const trp_fault_t *fault)
     }
     return fault->kind == TRP_FAULT_BLACKOUT && len == 1 && fault->duration_ms <= RUN_BLACKOUT_MS &&
            fault->from == (1u << record.plan->nodes) - 1 && !is_anybody_joining() &&
-           !is_anybody_stopping() &&
+           !is_anybody_stopping() && (record.plan->guests == 0 || count_up() > 1) &&
            (record.plan->strategy != TROUPE_SPLIT_LEASE || count_up() > 2);
 }
 
@@ -241,14 +252,14 @@ static void run_judge_faults(void)
         delay_ms += fault->kind == TRP_FAULT_DELAY ? fault->value : 0;
         const excuse_t excuse = run_severity(fault, delay_ms);
         severe = excuse_either(severe, excuse);
-        record_allow_down(excuse_if(!run_is_mild_blackout(fault), excuse));
+        const uint32_t to = fault->kind < TRP_FAULT_PAUSE ? fault->to : UINT32_MAX;
+        run_allow_down(fault->from, to, excuse_if(!run_is_mild_blackout(fault), excuse));
         const bool is_dns =
             fault->kind == TRP_FAULT_DNS_SLOW || fault->kind == TRP_FAULT_DNS_FAIL ||
             fault->kind == TRP_FAULT_DNS_STALE || fault->kind == TRP_FAULT_DNS_MISSING;
         misled |= is_dns ? fault->from : 0;
         if (excuse != EXCUSE_NONE || is_dns) {
-            run_hinder(fault->from, fault->kind < TRP_FAULT_PAUSE ? fault->to : UINT32_MAX,
-                       record_now() + RECORD_RECOVERY_MS);
+            run_hinder(fault->from, to, record_now() + RECORD_RECOVERY_MS);
         }
     }
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
@@ -285,7 +296,9 @@ static void run_on_ended(const trp_fault_t *fault, uint32_t index)
 {
     host_t *host = &record.hosts[index];
     const bool is_crash = fault->kind != TRP_FAULT_STOP && fault->kind != TRP_FAULT_SCALE;
-    run_judge_end(is_crash);
+    if (!host->life->is_guest) {
+        run_judge_end(is_crash);
+    }
     host->life->has_failed |= is_crash;
     host->life->has_ended = true;
     host->is_running = false;
@@ -406,7 +419,7 @@ static void run_replace_lost_hosts(void)
             host->loses_files = true;
             trp_world.hosts[i].is_unlisted = false;
             trp_files_close(&trp_world.hosts[i]);
-        } else if (record_check("waiting", !host->life->was_up && !host->life->has_told_of_wait,
+        } else if (record_check("waiting", host->life->up_ms == 0 && !host->life->has_told_of_wait,
                                 EXCUSE_NONE)) {
             record_fail("waiting", "node %u finds no cluster, and does not log why", i);
         }

@@ -160,8 +160,11 @@ void trp_cluster_core_refused_removed(trp_cluster_core_t *core, uint64_t now, ui
 /* A dial of `address` failed or was refused. */
 void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address, troupe_err_t error,
                                   const char *problem);
+/* The address of the member `uid` accepts no connection. That counts as a failed probe, but not as proof of the
+ * member's end, because a firewall has the same effect. */
+void trp_cluster_core_port_closed(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 /* An operator's command to found a cluster, whatever the seeds and the last view say. The node still
- * joins a cluster that it finds. EEXIST: it is a member. */
+ * joins a cluster that it finds. EEXIST: it is a member. EPERM: it is a guest. */
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now);
 /* A last view with a promise to `uid` is saved, or cannot be. The candidate now gets its answer. */
 void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
@@ -195,7 +198,7 @@ uint64_t trp_cluster_core_wakeup(const trp_cluster_core_t *core);
 
 /* ---- queries -- -------------------------------------------------------------------------------- */
 
-/* Whether the core knows all settled members. A WELCOME names only its sender. */
+/* Whether the core knows all settled members and the guests. A WELCOME names only its sender. */
 bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core);
 size_t trp_cluster_core_len(const trp_cluster_core_t *core);
 /* Members in order of uid, self among them; borrowed until the next input. */
@@ -205,7 +208,7 @@ const trp_member_t *trp_cluster_core_find(const trp_cluster_core_t *core, uint64
 /* 0 when there is none. */
 uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core);
 uint64_t trp_cluster_core_oldest(const trp_cluster_core_t *core);
-/* The id of its cluster. 0: it has none. */
+/* The id of its cluster. 0: it has none, or is a guest, which speaks for no cluster. */
 uint64_t trp_cluster_core_id(const trp_cluster_core_t *core);
 /* The mark to save with the members' addresses, so that they recognize a later process (membership/marks.h). */
 uint64_t trp_cluster_core_mark(const trp_cluster_core_t *core);

@@ -15,10 +15,12 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/gossip/detector.h"
+#include "cluster/gossip/first_sync.h"
 #include "cluster/gossip/missing_links.h"
 #include "cluster/gossip/suspicion.h"
 #include "cluster/membership/contacts.h"
 #include "cluster/membership/founding.h"
+#include "cluster/membership/guests.h"
 #include "cluster/membership/join.h"
 #include "cluster/membership/keep_all.h"
 #include "cluster/membership/marks.h"
@@ -85,6 +87,13 @@ static troupe_err_t core_add_self(trp_cluster_core_t *core, const trp_identity_v
     }
     trp_identity_unref(&identity);
     return err;
+}
+
+/* No proposer of any release makes a voter of a member that lacks the flag. */
+static void core_init_ready(trp_cluster_core_t *core, bool is_ready)
+{
+    core->guests.is_ready = is_ready;
+    core->self->flags = is_ready && !trp_member_is_guest(core->self) ? TRP_FLAG_READY : 0;
 }
 
 static troupe_err_t core_add_contacts(trp_cluster_core_t *core, const char *const *addresses,
@@ -165,11 +174,11 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
         return TROUPE_ENOMEM;
     }
     bool has_last_view = options->last_view != NULL && options->last_view->len > 0 &&
-                         options->strategy != TRP_QUORUM_KEEP_ALL;
+                         options->strategy != TRP_QUORUM_KEEP_ALL && !trp_identity_is_guest(&view);
     core_init(core, options, now);
     troupe_err_t err = core_add_self(core, &view);
     if (err == TROUPE_OK) {
-        core->self->flags = options->hold_ready ? 0 : TRP_FLAG_READY;
+        core_init_ready(core, !options->hold_ready);
         trp_view_changed(core);
         err = trp_contacts_list(core, options->seeds, options->seeds_len);
     }
@@ -252,6 +261,7 @@ static uint64_t core_next_wakeup(const trp_cluster_core_t *core)
         next = trp_min(next, core->gossip_at);
         next = trp_min(next, core->finish_at);
         next = trp_min(next, trp_detector_wakeup(core));
+        next = trp_min(next, trp_guests_wakeup(core));
         next = trp_min(next, trp_propose_wakeup(core));
         next = trp_min(next, core->strategy == TRP_QUORUM_KEEP_ALL ? trp_keep_all_wakeup(core)
                                                                    : trp_split_brain_wakeup(core));
@@ -271,7 +281,16 @@ static bool core_begin(trp_cluster_core_t *core, uint64_t now)
     if (core->phase == TRP_PHASE_STOPPED) {
         return false;
     }
+    const uint64_t skipped = core->time.skipped;
     core_advance(core, now);
+    /* After so long a pause, the servers have removed a guest, and its tombstone may be gone too. */
+    if (core->phase == TRP_PHASE_MEMBER && trp_member_is_guest(core->self) &&
+        core->time.skipped - skipped >=
+            trp_max(core->timings.blackout, CORE_BLACKOUT_FACTOR * core->timings.stable_after)) {
+        trp_gossip_send_stop(core, TRP_STOP_DOWNED);
+        core->time.wakeup = TRP_CLOCK_NEVER;
+        return false;
+    }
     return true;
 }
 
@@ -295,6 +314,7 @@ static void core_leave_tick(trp_cluster_core_t *core)
 
 static void core_member_tick(trp_cluster_core_t *core)
 {
+    trp_first_sync_tick(core);
     trp_detector_tick(core);
     trp_suspicion_tick(core);
     trp_missing_links_tick(core);
@@ -321,6 +341,9 @@ static void core_end(trp_cluster_core_t *core)
 {
     if (core->phase != TRP_PHASE_STOPPED) {
         trp_join_tick(core);
+    }
+    if (core->phase == TRP_PHASE_MEMBER) {
+        trp_guests_tick(core);
     }
     if (core->phase == TRP_PHASE_MEMBER) {
         core_member_tick(core);
@@ -426,8 +449,23 @@ void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address,
     trp_contacts_set_result(core, address, error, problem);
 }
 
+void trp_cluster_core_port_closed(trp_cluster_core_t *core, uint64_t now, uint64_t uid)
+{
+    trp_member_t *member = trp_members_find(&core->members, uid);
+    if (member == NULL || member == core->self || trp_view_is_connected(core, uid) ||
+        !core_begin(core, now)) {
+        return;
+    }
+    trp_suspicion_confirm(core, member, member->incarnation, core->self->uid, true);
+    trp_suspicion_cut_short(core, member);
+    core_end(core);
+}
+
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now)
 {
+    if (trp_member_is_guest(core->self)) {
+        return TROUPE_EPERM;
+    }
     if (core->phase != TRP_PHASE_SEEKING) {
         return core->phase == TRP_PHASE_MEMBER ? TROUPE_EEXIST : TROUPE_ENOTREADY;
     }
@@ -500,6 +538,7 @@ void trp_cluster_core_leave(trp_cluster_core_t *core, uint64_t now)
         trp_gossip_send_stop(core, TRP_STOP_LEFT);
     } else {
         trp_view_set_state(core, core->self, TROUPE_MEMBER_LEAVING);
+        trp_gossip_send_record(core, trp_voters_leader(core), core->self);
     }
     core_end(core);
 }
@@ -517,7 +556,12 @@ void trp_cluster_core_ready(trp_cluster_core_t *core, uint64_t now)
     if (!core_begin(core, now)) {
         return;
     }
-    trp_view_set_flags(core, core->self, TRP_FLAG_READY);
+    if (trp_member_is_guest(core->self)) {
+        core->guests.is_ready = true;
+    } else {
+        trp_view_set_flags(core, core->self, TRP_FLAG_READY);
+        trp_gossip_send_record(core, trp_voters_leader(core), core->self);
+    }
     /* The founder is settled already, and was only waiting for this. */
     if (core->phase == TRP_PHASE_MEMBER && (core->members_min <= 1 || core->settle.epoch > 1) &&
         trp_uids_has(&core->settle.settled, core->self->uid)) {
@@ -573,6 +617,9 @@ uint64_t trp_cluster_core_wakeup(const trp_cluster_core_t *core)
 bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core)
 {
     const trp_uids_t *settled = &core->settle.settled;
+    if (core->first_sync.is_open) {
+        return false;
+    }
     if (core->strategy == TRP_QUORUM_KEEP_ALL) {
         return core->members.len >= core->keep_all.welcomed_len;
     }
@@ -610,7 +657,7 @@ bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address)
 
 uint64_t trp_cluster_core_id(const trp_cluster_core_t *core)
 {
-    return core->phase == TRP_PHASE_MEMBER ? core->cluster : 0;
+    return core->phase == TRP_PHASE_MEMBER && !trp_member_is_guest(core->self) ? core->cluster : 0;
 }
 
 uint64_t trp_cluster_core_mark(const trp_cluster_core_t *core)
@@ -680,7 +727,8 @@ bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t 
     bool has_lost = core->stop_reason == TRP_STOP_SPLIT || core->stop_reason == TRP_STOP_DOWNED;
     /* Members without an address could never agree to a new cluster, so an earlier view stays. */
     bool is_complete = core->self->is_settled || trp_voters_are_known(core);
-    if (has_lost && core->settle.settled.len > 0 && is_complete) {
+    if (has_lost && core->settle.settled.len > 0 && is_complete &&
+        !trp_member_is_guest(core->self)) {
         trp_founding_remember(core, ret_view);
         /* A newcomer's promise may have founded another cluster, which this view does not cover. */
         if (core->join.last_view != NULL && core->self->up_number == 0 &&

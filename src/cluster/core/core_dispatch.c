@@ -8,7 +8,9 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/gossip/detector.h"
+#include "cluster/gossip/first_sync.h"
 #include "cluster/gossip/merge.h"
+#include "cluster/membership/guests.h"
 #include "cluster/membership/join.h"
 #include "cluster/membership/keep_all.h"
 #include "cluster/membership/marks.h"
@@ -108,12 +110,14 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
         break;
     case TRP_WIRE_ACK:
         trp_detector_on_ack(core, from, wire);
+        trp_first_sync_on_ack(core, from, wire->seq);
         break;
     case TRP_WIRE_PING_REQ:
         trp_detector_on_ping_req(core, from, wire);
         break;
     case TRP_WIRE_RELAYED:
         trp_detector_on_relayed(core, wire);
+        trp_guests_on_relayed(core, wire);
         break;
     case TRP_WIRE_NACK:
         trp_detector_on_nack(core, wire);

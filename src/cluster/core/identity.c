@@ -39,6 +39,16 @@ bool trp_identity_is_valid(const trp_identity_view_t *view)
     return true;
 }
 
+bool trp_identity_is_guest(const trp_identity_view_t *view)
+{
+    for (size_t i = 0; i < view->roles_len; i++) {
+        if (trp_view_equal_string(view->roles[i], TROUPE_ROLE_GUEST)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static size_t identity_text_size(const trp_identity_view_t *view)
 {
     size_t size = view->address.size + 1 + view->name.size + 1 + view->key.size + 1;
@@ -73,6 +83,7 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
     identity->strategy = view->strategy;
     identity->quorum_len = view->quorum_len;
     identity->roles_len = (uint32_t)view->roles_len;
+    identity->is_guest = trp_identity_is_guest(view);
     char *cursor = identity->text;
     identity->address = identity_put(&cursor, view->address);
     identity->name = identity_put(&cursor, view->name);

@@ -25,6 +25,7 @@ typedef struct trp_identity {
     uint32_t roles_len;
     uint32_t strategy; /* trp_quorum_strategy_t. 0: not known, as for a node of release 0.1.0. */
     uint32_t quorum_len;
+    bool is_guest;
     uint64_t uid;
     const char *address; /* These point into `text`. */
     const char *name;
@@ -48,6 +49,9 @@ typedef struct trp_identity_view {
 
 /* True when sizes are in bounds, the uid and the address are there and no text holds a zero byte. */
 bool trp_identity_is_valid(const trp_identity_view_t *view);
+
+/* A role marks a guest, because nodes of every release pass roles on. */
+bool trp_identity_is_guest(const trp_identity_view_t *view);
 
 /* Copies a valid view; the result has one reference. ENOMEM. */
 troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t **ret_identity);

@@ -33,7 +33,7 @@ typedef enum trp_member_link {
 } trp_member_link_t;
 
 #define TRP_FLAG_GONE 1u        /* The process has stopped for certain: it is on no side. */
-#define TRP_FLAG_READY 2u       /* May become up. */
+#define TRP_FLAG_READY 2u       /* May become up. A guest never sets it. */
 #define TRP_FLAG_UNREACHABLE 4u /* On the wire only: the sender can't reach the member. */
 #define TRP_FLAGS_KEPT (TRP_FLAG_GONE | TRP_FLAG_READY)
 
@@ -57,6 +57,7 @@ typedef struct trp_member {
     bool indirect_only; /* Its last probe was answered only through others. */
     bool was_closed;    /* Its last session ended while the network worked, as after a crash. */
     trp_member_link_t link;
+    uint32_t silent_checks;  /* For a guest: checks since its last sign of life. */
     uint64_t unlinked_since; /* 0 if it had a session at the last check. */
     uint64_t heard_at;       /* When it last sent anything. */
     uint64_t probe_at;       /* In a small cluster: when its next probe is due. */
@@ -113,6 +114,11 @@ void trp_members_remove(trp_members_t *members, trp_member_t *member);
 static inline bool trp_member_is_live(const trp_member_t *member)
 {
     return member->state < TROUPE_MEMBER_EXITING;
+}
+
+static inline bool trp_member_is_guest(const trp_member_t *member)
+{
+    return member->identity->is_guest;
 }
 
 /* The epoch in which the member entered the settled set, or 0. */

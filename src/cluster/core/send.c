@@ -40,14 +40,28 @@ bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wi
     return true;
 }
 
-bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire)
+static bool gossip_send_member(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
+                               const trp_member_t *about)
 {
     trp_item_t item;
-    trp_gossip_member_item(core->self, &item);
+    trp_gossip_member_item(about, &item);
     trp_items_clear(&core->items);
     bool fits = trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
     TRP_ASSERT(fits);
     return trp_gossip_send(core, to, wire, &core->items);
+}
+
+bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire)
+{
+    return gossip_send_member(core, to, wire, core->self);
+}
+
+void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to,
+                            const trp_member_t *about)
+{
+    if (to != NULL && to->state < TROUPE_MEMBER_DOWN && trp_view_is_connected(core, to->uid)) {
+        (void)gossip_send_member(core, to->uid, &(trp_wire_t){.type = TRP_WIRE_GOSSIP}, about);
+    }
 }
 
 bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type)
@@ -195,7 +209,7 @@ bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wir
     full.digest = trp_view_digest(core);
     full.epoch = core->settle.epoch;
     trp_items_clear(&core->items);
-    if (trp_view_is_connected(core, to)) {
+    if (rumors_size > 0 && trp_view_is_connected(core, to)) {
         gossip_send_fill_t fill = {.core = core, .size_max = rumors_size};
         trp_rumors_fill(&core->rumors, gossip_send_put, &fill);
     }
@@ -205,21 +219,22 @@ bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wir
 /* ---- gossip ----------------------------------------------------------------------------------- */
 
 static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_member_t *member,
-                                 uint64_t except)
+                                 uint64_t except, bool is_guest)
 {
-    return member != core->self && member->uid != except && trp_member_is_live(member) &&
+    return trp_member_is_guest(member) == is_guest && member != core->self &&
+           member->uid != except && trp_member_is_live(member) &&
            member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid);
 }
 
 /* Draws members at random. False if that did not soon give `len` different ones that qualify. */
-static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids,
-                             size_t len)
+static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, bool is_guest,
+                             uint64_t *ret_uids, size_t len)
 {
     size_t found = 0;
     for (size_t draw = 0; draw < len * GOSSIP_SEND_DRAWS && found < len; draw++) {
         const trp_member_t *member =
             core->members.items[trp_random_below(&core->random, core->members.len)];
-        bool qualifies = gossip_send_may_hear(core, member, except);
+        bool qualifies = gossip_send_may_hear(core, member, except, is_guest);
         for (size_t i = 0; i < found; i++) {
             qualifies = qualifies && ret_uids[i] != member->uid;
         }
@@ -231,16 +246,18 @@ static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, uint64_t
     return found == len;
 }
 
-size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len)
+/* Chooses either guests or servers. */
+static size_t gossip_send_choose(trp_cluster_core_t *core, uint64_t except, bool is_guest,
+                                 uint64_t *ret_uids, size_t len)
 {
     if (core->members.len > len * GOSSIP_SEND_DRAWS &&
-        gossip_send_draw(core, except, ret_uids, len)) {
+        gossip_send_draw(core, except, is_guest, ret_uids, len)) {
         return len;
     }
     size_t seen = 0;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (!gossip_send_may_hear(core, member, except)) {
+        if (!gossip_send_may_hear(core, member, except, is_guest)) {
             continue;
         }
         /* Reservoir sampling: each has the same chance, in one pass. */
@@ -253,17 +270,41 @@ size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *re
     return seen < len ? seen : len;
 }
 
+size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len)
+{
+    return gossip_send_choose(core, except, false, ret_uids, len);
+}
+
+/* Guests get copies of the messages to servers, so that they do not use up the transmissions of a rumor. */
+static void gossip_send_round(trp_cluster_core_t *core)
+{
+    const trp_wire_t wire = {.type = TRP_WIRE_GOSSIP};
+    uint64_t servers[TRP_GOSSIP_FANOUT];
+    uint64_t guests[TRP_GOSSIP_FANOUT];
+    size_t servers_len = 0;
+    size_t guests_len = 0;
+    if (!trp_member_is_guest(core->self)) {
+        servers_len = gossip_send_choose(core, 0, false, servers, TRP_GOSSIP_FANOUT);
+    }
+    if (core->totals.servers_len < core->members.len) {
+        guests_len = gossip_send_choose(core, 0, true, guests, TRP_GOSSIP_FANOUT);
+    }
+    const uint64_t *targets = servers_len > 0 ? servers : guests;
+    const size_t len = servers_len > 0 ? servers_len : guests_len;
+    for (size_t i = 0; i < len && core->rumors.len > 0; i++) {
+        (void)trp_gossip_send_rumors(core, targets[i], &wire, TRP_GOSSIP_SIZE);
+        if (i < servers_len && i < guests_len) {
+            (void)trp_gossip_send(core, guests[i], &wire, &core->items);
+        }
+    }
+}
+
 void trp_gossip_tick(trp_cluster_core_t *core)
 {
     if (core->time.now < core->gossip_at) {
         return;
     }
-    uint64_t targets[TRP_GOSSIP_FANOUT];
-    trp_wire_t wire = {.type = TRP_WIRE_GOSSIP};
-    size_t len = trp_gossip_choose(core, 0, targets, TRP_GOSSIP_FANOUT);
-    for (size_t i = 0; i < len && core->rumors.len > 0; i++) {
-        (void)trp_gossip_send_rumors(core, targets[i], &wire, TRP_GOSSIP_SIZE);
-    }
+    gossip_send_round(core);
     if (core->members.len == 1) { /* No rumors are needed: a joining node gets the whole view. */
         core->rumors.len = 0;
     }

@@ -20,6 +20,10 @@ bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wir
 /* A message with this node's own record as its item. */
 bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire);
 
+/* Sends one record at once, if `to` is connected. Gossip would take several rounds. `to` may be NULL. */
+void trp_gossip_send_record(trp_cluster_core_t *core, const trp_member_t *to,
+                            const trp_member_t *about);
+
 /* Sends a message without fields or items. */
 bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type);
 
@@ -38,7 +42,7 @@ void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item);
 /* An item that says that `uid` is removed. */
 void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item);
 
-/* Chooses up to `len` random members that are connected, live and not unreachable, other than this node and
+/* Chooses up to `len` random servers that are connected, live and not unreachable, other than this node and
  * `except`. Returns their number. */
 size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len);
 

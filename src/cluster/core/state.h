@@ -39,12 +39,13 @@ typedef struct trp_time {
  * does not walk the member table. */
 typedef struct trp_totals {
     uint64_t ranges[TRP_RANGES]; /* The members' hashes, by range of the uid space. */
+    uint64_t ending_len;         /* Exiting or down. */
+    uint64_t servers_len;        /* Not guests. The following sums count only these. */
     uint64_t unreachable_hash; /* trp_mix64 of the uids of the live members that are unreachable. */
     uint64_t live_len;         /* Live, and not unreachable. */
     uint64_t live_settled_len; /* The same, and in the settled set. */
     uint64_t reachable_len;    /* Live, and neither suspected nor unreachable. */
     uint64_t unreachable_len;  /* Unreachable, in any state. */
-    uint64_t ending_len;       /* Exiting or down. */
     uint64_t settled_len;      /* In the settled set, which may also hold uids of no member. */
 } trp_totals_t;
 
@@ -85,7 +86,7 @@ typedef struct trp_detector {
     size_t relays_len; /* Active ones. */
     uint64_t next_probe_at;
     uint64_t next_seq;
-    uint64_t heard_at;    /* When any member last sent anything. */
+    uint64_t heard_at;    /* When any server last sent anything. */
     uint64_t failed_at;   /* When the last probe that failed was begun. */
     uint64_t hears_since; /* When a long silence of all members last ended, or 0. */
     uint32_t health;
@@ -140,7 +141,9 @@ typedef struct trp_contact {
     trp_contact_origin_t origin;
     bool is_first; /* The first seed, which may found a cluster. */
     bool is_self;
-    bool is_alias;   /* The node that was found there advertises another address. */
+    bool is_alias; /* The node that was found there advertises another address. */
+    bool
+        is_guest; /* The node there has called as a guest, so a founder needs no promise from it. */
     bool is_unnamed; /* The name service says that it does not exist. */
     /* An alias of this node counts as one until then, wherever else it leads. */
     uint64_t self_until;
@@ -238,6 +241,19 @@ typedef struct trp_keep_all {
     trp_uids_t larger_side; /* Members that were long lost while this side was the smaller one. */
 } trp_keep_all_t;
 
+typedef struct trp_guests {
+    bool is_ready; /* On a guest, this replaces TRP_FLAG_READY. */
+    uint64_t check_at;
+    uint64_t spared_until; /* No guest is downed before this time. */
+} trp_guests_t;
+
+typedef struct trp_first_sync {
+    bool is_open;
+    uint32_t pings_left;
+    uint64_t with;
+    uint64_t seq; /* The ping whose answer is awaited. */
+} trp_first_sync_t;
+
 struct trp_cluster_core {
     trp_phase_t phase;
     trp_stop_reason_t stop_reason; /* Once the phase is TRP_PHASE_STOPPED. */
@@ -265,6 +281,8 @@ struct trp_cluster_core {
     trp_split_t split;
     trp_split_lease_t lease;
     trp_keep_all_t keep_all;
+    trp_guests_t guests;
+    trp_first_sync_t first_sync;
 
     uint64_t links_at; /* When to look for members without a session; NEVER: all have one. */
     uint64_t leave_until;

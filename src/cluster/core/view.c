@@ -40,12 +40,16 @@ static void view_count(trp_totals_t *totals, const trp_member_t *member, int sig
     bool is_unreachable = member->reach == TRP_UNREACHABLE;
     /* Uids are random, so their top bits spread them evenly. */
     totals->ranges[member->uid / (UINT64_MAX / TRP_RANGES + 1)] += one * trp_view_hash(member);
+    totals->ending_len += is_live ? 0 : one;
+    if (trp_member_is_guest(member)) {
+        return;
+    }
+    totals->servers_len += one;
     totals->unreachable_hash += is_live && is_unreachable ? one * trp_mix64(member->uid) : 0;
     totals->live_len += is_live && !is_unreachable ? one : 0;
     totals->live_settled_len += is_live && !is_unreachable && member->is_settled ? one : 0;
     totals->reachable_len += is_live && member->reach == TRP_REACHABLE ? one : 0;
     totals->unreachable_len += is_unreachable ? one : 0;
-    totals->ending_len += is_live ? 0 : one;
     totals->settled_len += member->is_settled ? one : 0;
 }
 
@@ -227,7 +231,9 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
     member->heard_at = core->time.now;
     core->links_at = core->links_at == TRP_CLOCK_NEVER ? core->time.now : core->links_at;
     member->probe_at = core->time.now + 2 * core->timings.probe_interval; /* Time to connect. */
-    core->detector.order_len = 0; /* Start a new probe round, since one can take minutes. */
+    if (!trp_member_is_guest(member)) {
+        core->detector.order_len = 0; /* Start a new probe round, since one can take minutes. */
+    }
     member->is_settled = trp_uids_has(&core->settle.settled, member->uid);
     view_edit_end(core, member);
     core->changed_at = core->time.now;
@@ -303,6 +309,10 @@ void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_memb
     }
     if (before != TRP_UNREACHABLE && reach != TRP_UNREACHABLE) {
         return;
+    }
+    if (reach == TRP_REACHABLE && !trp_member_is_guest(member)) {
+        core->guests.spared_until =
+            core->time.now + TRP_RECONNECT_FACTOR * core->timings.stable_after;
     }
     core->changed_at = core->time.now;
     view_event(core,

@@ -8,6 +8,7 @@
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/gossip/suspicion.h"
@@ -66,9 +67,16 @@ static uint64_t detector_stretch(const trp_cluster_core_t *core, uint64_t time)
 
 /* ---- choosing a member ------------------------------------------------------------------------ */
 
+/* This node and the members that it probes. Guests are watched by membership/guests.c instead. */
+static size_t detector_members_len(const trp_cluster_core_t *core)
+{
+    return (size_t)core->totals.servers_len + trp_member_is_guest(core->self);
+}
+
 static bool detector_may_probe(const trp_cluster_core_t *core, const trp_member_t *member)
 {
-    return member != core->self && trp_member_is_live(member) && member->reach != TRP_UNREACHABLE;
+    return member != core->self && !trp_member_is_guest(member) && trp_member_is_live(member) &&
+           member->reach != TRP_UNREACHABLE;
 }
 
 /* Puts all members into a new random order. */
@@ -129,8 +137,8 @@ static trp_member_t *detector_urgent(trp_cluster_core_t *core)
  * A round of a large cluster is too long for that: it relies on a new random order. */
 static bool detector_is_paired(const trp_cluster_core_t *core)
 {
-    return core->members.len <= DETECTOR_PAIRED_MAX &&
-           core->totals.reachable_len == core->members.len && core->detector.health == 0 &&
+    return detector_members_len(core) <= DETECTOR_PAIRED_MAX &&
+           core->totals.reachable_len == core->totals.servers_len && core->detector.health == 0 &&
            !core->detector.has_urgent;
 }
 
@@ -138,7 +146,7 @@ static bool detector_is_paired(const trp_cluster_core_t *core)
  * which member of a pair pings. */
 static void detector_postpone(trp_cluster_core_t *core, trp_member_t *member)
 {
-    size_t len = core->members.len < DETECTOR_PAIRED_MAX ? core->members.len : DETECTOR_PAIRED_MAX;
+    size_t len = trp_min(detector_members_len(core), DETECTOR_PAIRED_MAX);
     uint64_t round = core->timings.probe_interval * (len - 1);
     member->probe_at =
         core->time.now + round / 10 * 8 + trp_random_below(&core->random, round / 4 + 1);
@@ -150,7 +158,8 @@ static trp_member_t *detector_next_paired(const trp_cluster_core_t *core)
     trp_member_t *next = NULL;
     for (size_t i = 0; detector_is_paired(core) && i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
-        if (member != core->self && (next == NULL || member->probe_at < next->probe_at)) {
+        if (detector_may_probe(core, member) &&
+            (next == NULL || member->probe_at < next->probe_at)) {
             next = member;
         }
     }
@@ -185,6 +194,12 @@ static trp_member_t *detector_choose(trp_cluster_core_t *core)
 
 /* ---- sending ---------------------------------------------------------------------------------- */
 
+/* Many guests would use up the transmissions of a rumor before any server has heard it. */
+static size_t detector_piggyback_size(const trp_member_t *to)
+{
+    return to != NULL && trp_member_is_guest(to) ? 0 : TRP_PIGGYBACK_SIZE;
+}
+
 /* Pings a member, and tells it when it is suspected, so that it can refute in its answer. */
 static bool detector_ping(trp_cluster_core_t *core, const trp_member_t *member, uint64_t seq)
 {
@@ -196,7 +211,7 @@ static bool detector_ping(trp_cluster_core_t *core, const trp_member_t *member, 
     if (detector_is_paired(core) && !member->indirect_only && !core->detector.probe.asked) {
         wire.code = TRP_WIRE_PING_PAIRED;
     }
-    return trp_gossip_send_rumors(core, member->uid, &wire, TRP_PIGGYBACK_SIZE);
+    return trp_gossip_send_rumors(core, member->uid, &wire, detector_piggyback_size(member));
 }
 
 /* Unreachable members are not probed. They are pinged in turn instead, so that they can refute. */
@@ -208,7 +223,8 @@ static void detector_ping_unreachable(trp_cluster_core_t *core)
     size_t start = trp_members_position(&core->members, core->detector.unreachable_next);
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[(start + i) % core->members.len];
-        if (member->reach == TRP_UNREACHABLE && trp_member_is_live(member)) {
+        if (member->reach == TRP_UNREACHABLE && trp_member_is_live(member) &&
+            !trp_member_is_guest(member)) {
             core->detector.unreachable_next = member->uid + 1;
             (void)detector_ping(core, member, core->detector.next_seq);
             core->detector.next_seq++;
@@ -395,7 +411,7 @@ uint64_t trp_detector_wakeup(const trp_cluster_core_t *core)
     const trp_detector_t *detector = &core->detector;
     uint64_t next = detector_relay_wakeup(core);
     next = detector->suspicion_at < next ? detector->suspicion_at : next;
-    if (core->members.len < 2) {
+    if (detector_members_len(core) < 2) {
         return next;
     }
     uint64_t step = detector_next_probe_at(core);
@@ -427,12 +443,16 @@ void trp_detector_dial_all(trp_cluster_core_t *core)
 
 void trp_detector_on_heard(trp_cluster_core_t *core, trp_member_t *member)
 {
+    member->heard_at = core->time.now;
+    if (trp_member_is_guest(member)) {
+        member->silent_checks = 0;
+        return;
+    }
     if (core->detector.heard_at != 0 && trp_detector_is_deaf(core) &&
-        core->totals.reachable_len < core->members.len) {
+        core->totals.reachable_len < core->totals.servers_len) {
         core->detector.hears_since = core->time.now;
         trp_detector_dial_all(core);
     }
-    member->heard_at = core->time.now;
     core->detector.heard_at = core->time.now;
 }
 
@@ -450,7 +470,7 @@ void trp_detector_on_ping(trp_cluster_core_t *core, uint64_t from, const trp_wir
     }
     trp_wire_t ack = {
         .type = TRP_WIRE_ACK, .seq = wire->seq, .incarnation = core->self->incarnation};
-    (void)trp_gossip_send_rumors(core, from, &ack, TRP_PIGGYBACK_SIZE);
+    (void)trp_gossip_send_rumors(core, from, &ack, detector_piggyback_size(member));
 }
 
 void trp_detector_on_ack(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
@@ -574,7 +594,7 @@ void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp
                        .seq = relay->seq,
                        .uid = wire->uid,
                        .incarnation = wire->incarnation};
-    (void)trp_gossip_send_rumors(core, wire->uid, &ping, TRP_PIGGYBACK_SIZE);
+    (void)trp_gossip_send_rumors(core, wire->uid, &ping, detector_piggyback_size(member));
 }
 
 /* Forwards the ACK of an indirect probe to its requester. */

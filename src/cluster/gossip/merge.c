@@ -29,6 +29,15 @@ static void merge_self(trp_cluster_core_t *core, const trp_item_t *item)
     trp_view_set_state(core, self, (troupe_member_state_t)item->state);
 }
 
+/* Servers take no suspicion of each other from a guest, and no refutation. */
+static bool merge_is_witness(const trp_cluster_core_t *core, uint64_t uid,
+                             const trp_member_t *about)
+{
+    const trp_member_t *witness = trp_members_find(&core->members, uid);
+    return witness == NULL || !trp_member_is_guest(witness) || about == core->self ||
+           trp_member_is_guest(about) || trp_member_is_guest(core->self);
+}
+
 static void merge_known(trp_cluster_core_t *core, uint64_t from, trp_member_t *member,
                         const trp_item_t *item)
 {
@@ -36,11 +45,14 @@ static void merge_known(trp_cluster_core_t *core, uint64_t from, trp_member_t *m
         trp_view_remove(core, member);
         return;
     }
-    trp_view_set_incarnation(core, member, item->incarnation);
+    const bool is_witness = merge_is_witness(core, from, member);
+    if (is_witness) {
+        trp_view_set_incarnation(core, member, item->incarnation);
+    }
     trp_view_set_flags(core, member, item->flags);
     trp_view_set_up_number(core, member, item->up_number);
     trp_view_set_state(core, member, (troupe_member_state_t)item->state);
-    if ((item->flags & TRP_FLAG_UNREACHABLE) != 0) {
+    if (is_witness && (item->flags & TRP_FLAG_UNREACHABLE) != 0) {
         trp_suspicion_confirm(core, member, item->incarnation, from, true);
     }
 }
@@ -63,7 +75,12 @@ static void merge_unknown(trp_cluster_core_t *core, uint64_t from, const trp_ite
         return;
     }
     trp_view_dial(core, member);
+    if (core->self->state < TROUPE_MEMBER_UP) {
+        trp_gossip_send_record(core, member, core->self);
+    }
     merge_known(core, from, member, item);
+    trp_suspicion_cut_short(core,
+                            member); /* It is a suspect only if the sender finds it unreachable. */
 }
 
 /* Merges one record or status. */
@@ -91,7 +108,7 @@ static void merge_status(trp_cluster_core_t *core, uint64_t from, const trp_item
 static void merge_suspect(trp_cluster_core_t *core, uint64_t from, const trp_item_t *item)
 {
     trp_member_t *member = trp_members_find(&core->members, item->uid);
-    if (member != NULL && item->by != 0) {
+    if (member != NULL && item->by != 0 && merge_is_witness(core, from, member)) {
         trp_suspicion_confirm(core, member, item->incarnation, item->by, true);
     }
     /* A member that brings its own suspicion of this node gets the refutation directly. */

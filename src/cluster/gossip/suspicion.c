@@ -66,9 +66,9 @@ static uint64_t suspicion_due_at(const trp_cluster_core_t *core, const trp_membe
 static void suspicion_recompute(trp_cluster_core_t *core)
 {
     size_t live_len = (size_t)core->totals.live_len;
-    /* Only other members that are not suspected can confirm. */
-    size_t reachable_len =
-        (size_t)core->totals.reachable_len - (trp_member_is_live(core->self) ? 1 : 0);
+    /* Only other servers that are not suspected can confirm. */
+    const bool counts_self = trp_member_is_live(core->self) && !trp_member_is_guest(core->self);
+    size_t reachable_len = (size_t)core->totals.reachable_len - counts_self;
     core->detector.must_recompute = false;
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
@@ -146,6 +146,18 @@ static void suspicion_expire(trp_cluster_core_t *core, trp_member_t *member)
     /* Add this node's confirmation, unless it has heard nothing during the suspicion. */
     if (core->detector.heard_at >= member->suspect_since) {
         trp_view_gossip(core, TRP_RUMOR_SUSPECT, member->uid, core->self->uid, member->incarnation);
+    }
+}
+
+void trp_suspicion_cut_short(trp_cluster_core_t *core, trp_member_t *member)
+{
+    const bool joins_without_voters =
+        core->strategy == TRP_QUORUM_KEEP_ALL && core->self->state == TROUPE_MEMBER_JOINING;
+    if (member->reach == TRP_SUSPECT && trp_member_is_live(member) &&
+        (trp_member_is_guest(member) || joins_without_voters) &&
+        !trp_view_is_connected(core, member->uid)) {
+        member->suspect_until = core->time.now;
+        trp_view_set_reach(core, member, TRP_UNREACHABLE);
     }
 }
 

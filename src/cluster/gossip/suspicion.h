@@ -3,7 +3,7 @@
 
 /* Suspicion is the time between a failed probe and "unreachable", in which the suspect can refute. It is long if
  * only one member suspects, and each independent confirmation shortens it. So one node that receives badly cannot
- * convince the others. Every node runs its own timer, and never copies "unreachable" from others.
+ * convince the others. Every node runs its own timer for a voter, and never copies its "unreachable" from others.
  *
  * Thread rule: the core's thread. */
 
@@ -16,6 +16,10 @@
  * member should not gossip it, because it is probably cut off itself. */
 void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint32_t incarnation,
                            uint64_t by, bool tell);
+
+/* Makes a suspect that is very likely dead unreachable at once, so that nothing waits for it. Applies only where
+ * that decides no split: to a guest, and to any member while this node joins with keep-all. */
+void trp_suspicion_cut_short(trp_cluster_core_t *core, trp_member_t *member);
 
 /* Turns suspects whose time has run out into unreachable ones. */
 void trp_suspicion_tick(trp_cluster_core_t *core);

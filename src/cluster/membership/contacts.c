@@ -48,6 +48,13 @@ void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, trou
     }
 }
 
+void trp_contacts_mark_guest(trp_cluster_core_t *core, uint64_t uid)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        core->join.contacts[i].is_guest |= core->join.contacts[i].uid == uid;
+    }
+}
+
 bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
     uint64_t fresh = core->timings.seek_interval * CONTACT_FRESH_FACTOR;

@@ -31,6 +31,8 @@ trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid);
 void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error,
                              const char *problem);
 
+void trp_contacts_mark_guest(trp_cluster_core_t *core, uint64_t uid);
+
 /* True if the contact has just answered that it has no cluster either. */
 bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact);
 

@@ -153,7 +153,7 @@ static founding_seeds_t founding_count_seeds(const trp_cluster_core_t *core)
     founding_seeds_t seeds = {0};
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         const trp_contact_t *contact = &core->join.contacts[i];
-        if (!trp_contact_is_seed(contact)) {
+        if (!trp_contact_is_seed(contact) || contact->is_guest) {
             continue;
         }
         seeds.first = contact->is_first ? contact : seeds.first;
@@ -229,6 +229,9 @@ static bool founding_knows_member(const trp_cluster_core_t *core)
 /* Why this node is no candidate. NULL: it is one. */
 static const char *founding_ineligible(const trp_cluster_core_t *core)
 {
+    if (trp_member_is_guest(core->self)) {
+        return "no seed has admitted this guest, and a guest founds no cluster";
+    }
     if (!core->join.is_forced && founding_knows_member(core)) {
         return "a member of a running cluster answers, but the two have no link yet";
     }
@@ -361,7 +364,7 @@ static const char *founding_unpromised(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         const trp_contact_t *contact = &core->join.contacts[i];
-        if (contact->is_self) {
+        if (contact->is_self || contact->is_guest) {
             continue;
         }
         if (trp_contact_is_seeking(core, contact) && !founding_holds_promise(core, contact)) {
@@ -390,7 +393,7 @@ const char *trp_founding_obstacle(const trp_cluster_core_t *core)
     static const char too_few[] = "fewer seeds agree than cluster.form_quorum asks for";
     const trp_join_t *join = &core->join;
     uint32_t quorum = join->is_forced ? 1 : core->form_quorum;
-    if (founding_has_only_callers(join)) {
+    if (founding_has_only_callers(join) && !trp_member_is_guest(core->self)) {
         return quorum <= 1 ? NULL : too_few;
     }
     if (founding_awaits_save(join) && core->time.raw < join->promised_until) {

@@ -12,6 +12,7 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/gossip/detector.h"
+#include "cluster/gossip/first_sync.h"
 #include "cluster/gossip/merge.h"
 #include "cluster/membership/contacts.h"
 #include "cluster/membership/founding.h"
@@ -206,9 +207,15 @@ static void join_seek(trp_cluster_core_t *core)
 
 /* ---- lost seeds ------------------------------------------------------------------------------- */
 
+/* A guest may have outlived its cluster, and must not make a new one give way. With keep-all, all sides merge. */
+static bool join_may_announce(const trp_cluster_core_t *core)
+{
+    return !trp_member_is_guest(core->self) || core->strategy == TRP_QUORUM_KEEP_ALL;
+}
+
 static bool join_is_lost(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
-    if (!trp_contact_is_seed(contact) || contact->is_self) {
+    if (!trp_contact_is_seed(contact) || contact->is_self || !join_may_announce(core)) {
         return false;
     }
     const trp_member_t *member = trp_members_find(&core->members, contact->uid);
@@ -248,7 +255,7 @@ static void join_look_for_seeds(trp_cluster_core_t *core)
 }
 
 /* If there is only one seed, its successor has no contacts, and founds after form_wait. Regular probes may be too
- * slow to notice, so the members that follow the seed in the table watch it. Returns NULL if this node is not one of
+ * slow to notice, so the servers that follow the seed in the table watch it. Returns NULL if this node is not one of
  * them. */
 static const trp_contact_t *join_watched_seed(const trp_cluster_core_t *core,
                                               const trp_member_t **ret_member)
@@ -265,11 +272,16 @@ static const trp_contact_t *join_watched_seed(const trp_cluster_core_t *core,
     if (member == NULL || !trp_member_is_live(member) || member->reach == TRP_UNREACHABLE) {
         return NULL;
     }
-    const size_t behind = core->members.len +
-                          trp_members_position(&core->members, core->self->uid) -
-                          trp_members_position(&core->members, member->uid);
     *ret_member = member;
-    return behind % core->members.len <= JOIN_SEED_WATCHERS ? seed : NULL;
+    size_t at = trp_members_position(&core->members, member->uid);
+    for (uint32_t passed = 0; passed < JOIN_SEED_WATCHERS && !trp_member_is_guest(core->self);) {
+        const trp_member_t *next = core->members.items[++at % core->members.len];
+        if (next == core->self) {
+            return seed;
+        }
+        passed += !trp_member_is_guest(next);
+    }
+    return NULL;
 }
 
 /* When to ping the seed. With three members, a regular probe comes just before that. */
@@ -356,6 +368,7 @@ static void join_link_contacts(trp_cluster_core_t *core, uint64_t uid, const cha
         const bool is_own = strcmp(contact->address, address) == 0;
         if (is_own || contact->alias_of == uid) {
             contact->uid = uid;
+            contact->is_guest = false;
             contact->is_self = contact->is_self && !(is_own && contact->is_alias);
             contact->is_alias = !is_own;
             trp_contacts_set_result(core, contact->address, TROUPE_OK, NULL);
@@ -387,6 +400,9 @@ void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *a
         trp_cluster_merge_announce(core, uid);
     } else {
         join_welcome_late(core, uid);
+        if (core->self->state < TROUPE_MEMBER_UP) {
+            trp_gossip_send_record(core, trp_members_find(&core->members, uid), core->self);
+        }
     }
 }
 
@@ -451,15 +467,19 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
         trp_view_note(core, TRP_NOTE_SPOOFED, from, seeker.uid);
         return;
     }
+    const bool is_guest = trp_identity_is_guest(&seeker.identity);
     if (core->phase == TRP_PHASE_MEMBER) {
-        if (core->self->state < TROUPE_MEMBER_LEAVING &&
+        if (core->self->state < TROUPE_MEMBER_LEAVING && !trp_member_is_guest(core->self) &&
             (core->strategy == TRP_QUORUM_KEEP_ALL ||
-             (join_reaches_voter(core) && trp_split_brain_on_seeker(core)))) {
+             (join_reaches_voter(core) && trp_split_brain_on_seeker(core, is_guest)))) {
             join_admit(core, &seeker);
         }
         return;
     }
-    if (trp_view_is_connected(core, from) && trp_uids_add(&core->join.callers, from) != TROUPE_OK) {
+    if (is_guest) {
+        trp_contacts_mark_guest(core, from);
+    } else if (trp_view_is_connected(core, from) &&
+               trp_uids_add(&core->join.callers, from) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }
     core->join.old_len = trp_max(core->join.old_len, wire->epoch);
@@ -565,7 +585,7 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
     if (item.state < TROUPE_MEMBER_REMOVED) {
         trp_view_set_state(core, member, (troupe_member_state_t)item.state);
     }
-    trp_anti_entropy_begin(core, from);
+    trp_first_sync_begin(core, from);
 }
 
 /* ---- admission ------------------------------------------------------------------------------- */
@@ -684,7 +704,9 @@ void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to)
                        .seq = trp_split_lease_is_confirmed(core),
                        .code = cluster_merge_standing(core),
                        .to = cluster_merge_strength(core)};
-    trp_marks_send(core, to, &wire);
+    if (join_may_announce(core)) {
+        trp_marks_send(core, to, &wire);
+    }
 }
 
 void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster)
@@ -700,7 +722,8 @@ void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64
 
 static void cluster_merge_yield(trp_cluster_core_t *core)
 {
-    if (!cluster_merge_is_alone(core) && cluster_merge_strength(core) > 0) {
+    if (!trp_member_is_guest(core->self) && !cluster_merge_is_alone(core) &&
+        cluster_merge_strength(core) > 0) {
         trp_gossip_send_all(core, TRP_WIRE_YIELD);
     }
     trp_gossip_send_stop(core, TRP_STOP_YIELDED);
@@ -716,6 +739,9 @@ void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, cons
         item.uid != from || wire->cluster == 0) {
         core->stats.malformed++;
         return;
+    }
+    if (trp_member_is_guest(core->self)) {
+        return; /* Its servers decide. */
     }
     /* A member that has never read the lease cannot speak for its cluster. */
     if (core->strategy == TRP_QUORUM_LEASE && item.identity.strategy == TRP_QUORUM_LEASE &&

@@ -41,6 +41,9 @@ static bool keep_all_is_outnumbered(const trp_cluster_core_t *core)
     size_t lost_len = 0;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
+        if (trp_member_is_guest(member)) {
+            continue;
+        }
         lost_len += keep_all_is_lost(member) ? 1 : 0;
         if (trp_identity_compare(member->identity, lowest->identity) < 0) {
             lowest = member;
@@ -74,7 +77,7 @@ static uint64_t keep_all_watch(trp_cluster_core_t *core, trp_member_t *member, b
     }
     uint64_t due = member->suspect_until + core->timings.remove_after;
     uint64_t long_lost_at = due - core->timings.remove_after / 2;
-    if (is_outnumbered && core->time.now >= long_lost_at &&
+    if (is_outnumbered && !trp_member_is_guest(member) && core->time.now >= long_lost_at &&
         trp_uids_add(larger_side, member->uid) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }
@@ -112,6 +115,9 @@ void trp_keep_all_tick(trp_cluster_core_t *core)
 uint64_t trp_keep_all_wakeup(const trp_cluster_core_t *core)
 {
     const trp_keep_all_t *state = &core->keep_all;
+    if (trp_member_is_guest(core->self)) {
+        return TRP_CLOCK_NEVER;
+    }
     uint64_t check_at = state->checked_at + trp_clock_from_ms(KEEP_ALL_CHECK_MS);
     return core->changed_at >= state->checked_at && check_at < state->due_at ? check_at
                                                                              : state->due_at;

@@ -15,8 +15,7 @@
 #include "cluster/membership/split_lease.h"
 #include "cluster/membership/voter_set.h"
 
-#define SPLIT_BRAIN_UNSTABLE_FACTOR 4  /* Times stable_after: the deadline if changes go on. */
-#define SPLIT_BRAIN_RECONNECT_FACTOR 3 /* Times stable_after: to reconnect after a blackout. */
+#define SPLIT_BRAIN_UNSTABLE_FACTOR 4 /* Times stable_after: the deadline if changes go on. */
 #define SPLIT_BRAIN_HEAD_START_FACTOR                                                              \
     3 /* Times stable_after: for the larger side, with the lease. */
 #define SPLIT_BRAIN_FAILOVER_FACTOR 10 /* Times blackout. */
@@ -136,7 +135,8 @@ static troupe_err_t split_brain_wins(const trp_cluster_core_t *core, split_brain
 
 static bool split_brain_is_target(const trp_member_t *member)
 {
-    return member->reach == TRP_UNREACHABLE && trp_member_is_live(member);
+    return member->reach == TRP_UNREACHABLE && trp_member_is_live(member) &&
+           !trp_member_is_guest(member);
 }
 
 static uint64_t split_brain_fingerprint(const trp_cluster_core_t *core)
@@ -395,8 +395,7 @@ static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
     const uint64_t now = core->time.now;
     const uint64_t hears_since = core->detector.hears_since;
     const bool is_reconnecting =
-        hears_since != 0 &&
-        now < hears_since + SPLIT_BRAIN_RECONNECT_FACTOR * core->timings.stable_after;
+        hears_since != 0 && now < hears_since + TRP_RECONNECT_FACTOR * core->timings.stable_after;
     if (now >= core->split.first_since + core->timings.blackout || core->settle.has_proposal ||
         !(is_reconnecting || trp_detector_is_deaf(core))) {
         return false;
@@ -404,7 +403,8 @@ static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
     bool has_silent = false;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if ((member->flags & TRP_FLAG_GONE) != 0 && member->heard_at == core->detector.heard_at) {
+        if ((member->flags & TRP_FLAG_GONE) != 0 && !trp_member_is_guest(member) &&
+            member->heard_at == core->detector.heard_at) {
             return false;
         }
         if (member->state >= TROUPE_MEMBER_DOWN && member->is_settled) {
@@ -417,7 +417,7 @@ static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
 
 /* A node that waits out a blackout may have been downed. If seekers replaced the members that did so, it would win among
  * the rest, and run its old entities. A seeker also shows that the network is back, so the members must answer soon. */
-bool trp_split_brain_on_seeker(trp_cluster_core_t *core)
+bool trp_split_brain_on_seeker(trp_cluster_core_t *core, bool is_guest)
 {
     bool wins = false;
     if (core->strategy == TRP_QUORUM_DOWN_ALL ||
@@ -425,6 +425,9 @@ bool trp_split_brain_on_seeker(trp_cluster_core_t *core)
         !split_brain_may_be_blackout(core) ||
         (split_brain_wins(core, SPLIT_BRAIN_POSSIBLE, &wins) == TROUPE_OK && wins)) {
         return true;
+    }
+    if (is_guest) {
+        return false;
     }
     if (core->split.sought_at <= core->detector.heard_at) {
         core->split.sought_at = core->time.now;
@@ -524,8 +527,8 @@ static bool split_brain_is_orphaned(trp_cluster_core_t *core)
 static void split_brain_note_pair(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
-    if (core->settle.settled.len != 2 || core->members.len != 2 ||
-        core->strategy == TRP_QUORUM_LEASE) {
+    if (core->settle.settled.len != 2 || core->totals.servers_len != 2 ||
+        trp_member_is_guest(core->self) || core->strategy == TRP_QUORUM_LEASE) {
         split->pair_note_at = 0;
     } else if (split->pair_note_at == 0) {
         split->pair_note_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_PAIR_MS);

@@ -28,7 +28,8 @@ void trp_split_brain_on_poll(trp_cluster_core_t *core, uint64_t from, const trp_
                              trp_unpack_t items);
 void trp_split_brain_on_vote(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
 
-/* A seeker has called. Returns whether it may be admitted now. If not, this node may have stopped. */
-bool trp_split_brain_on_seeker(trp_cluster_core_t *core);
+/* A seeker has called. Returns whether it may be admitted now. If not, this node may have stopped, unless the
+ * seeker is a guest. */
+bool trp_split_brain_on_seeker(trp_cluster_core_t *core, bool is_guest);
 
 #endif

@@ -476,7 +476,8 @@ static void lease_observe(trp_cluster_core_t *core, const lease_record_t *record
 void trp_split_lease_exchange(trp_cluster_core_t *core, trp_lease_exchange_t *exchange)
 {
     const lease_record_t record = lease_decode(exchange->record);
-    const bool is_calm = core->self->is_settled && core->totals.reachable_len == core->members.len;
+    const bool is_calm =
+        core->self->is_settled && core->totals.reachable_len == core->totals.servers_len;
     exchange->pause = is_calm ? LEASE_READ_NS : LEASE_READ_SOON_NS;
     core->lease.confirmed_until = 0;
     core->lease.database = exchange->database;

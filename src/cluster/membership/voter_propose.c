@@ -11,7 +11,8 @@
 #include "cluster/core/view.h"
 #include "cluster/membership/voter_set.h"
 
-#define PROPOSE_CHECK_DELAY_MS 20 /* Batches changes of the view. */
+#define PROPOSE_CHECK_DELAY_MS                                                                     \
+    20 /* The least time between checks, which batches changes of the view. */
 #define PROPOSE_NOTE_INTERVAL_MS 10000
 
 /* ---- removing ----- ---------------------------------------------------------------------------- */
@@ -46,7 +47,7 @@ static void propose_clear_gone(trp_cluster_core_t *core)
 static bool propose_may_enter(const trp_member_t *member)
 {
     return member->state < TROUPE_MEMBER_UP && (member->flags & TRP_FLAG_READY) != 0 &&
-           member->reach == TRP_REACHABLE && !member->is_settled;
+           member->reach == TRP_REACHABLE && !member->is_settled && !trp_member_is_guest(member);
 }
 
 /* Whether a settled uid is leaving or down, or was removed before the proposal that added it was settled. */
@@ -245,7 +246,7 @@ static void propose_ask_about_unknown(trp_cluster_core_t *core, bool is_over)
         if (!propose_is_unknown(core, item.uid)) {
             continue;
         }
-        if (is_over) {
+        if (is_over && !trp_member_is_guest(core->self)) {
             trp_view_add_tombstone(core, item.uid);
         } else if (!trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX)) {
             break;
@@ -362,7 +363,8 @@ static bool propose_strands_newcomer(const trp_cluster_core_t *core,
     }
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member->state < TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE) {
+        if (member->state < TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE &&
+            !trp_member_is_guest(member)) {
             return true;
         }
     }
@@ -443,8 +445,8 @@ uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
     }
     uint64_t next = propose_exit_wakeup(core);
     next = settle->unknown_ask_at < next ? settle->unknown_ask_at : next;
-    if (core->changed_at >= settle->checked_at && core->changed_at + delay < next) {
-        next = core->changed_at + delay;
+    if (core->changed_at >= settle->checked_at && settle->checked_at + delay < next) {
+        next = settle->checked_at + delay;
     }
     if (propose_is_mine(core)) {
         uint64_t step = settle->accept_came ? core->time.now : settle->resend_at;

@@ -222,6 +222,10 @@ static bool host_options_are_good(const troupe_kind_options_t *options)
 static const char *host_refusal(const trp_entities_t *entities,
                                 const troupe_kind_options_t *options)
 {
+    if (entities->self.is_guest) {
+        return "a guest hosts no entities; use troupe_kind_open to call those of the servers, or "
+               "unset cluster.guest";
+    }
     if (options->is_durable) {
         return atomic_load(&entities->writer) == NULL ? "a durable kind needs the option store.url"
                                                       : NULL;

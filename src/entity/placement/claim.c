@@ -180,7 +180,7 @@ static void claim_look(troupe_kind_t *kind)
 
 static bool claim_needs(const trp_entity_peer_t *peer)
 {
-    return peer->state != 0 && !peer->is_old;
+    return trp_peer_is_server(peer) && !peer->is_old;
 }
 
 static claim_grant_t *claim_find_grant(const trp_claim_t *claim, uint64_t node)

@@ -65,7 +65,7 @@ uint64_t trp_down_notice_step(trp_entities_t *entities, uint64_t now)
     trp_writer_t *writer = atomic_load(&entities->writer);
     bool has_unreachable = false;
     TRP_PEERS_FOREACH (peer, entities) {
-        has_unreachable |= peer->state != 0 && peer->is_unreachable;
+        has_unreachable |= trp_peer_is_server(peer) && peer->is_unreachable;
     }
     if (!has_unreachable) { /* An operator may have kept this side alive. */
         notice->is_found = false;

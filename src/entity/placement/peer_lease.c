@@ -9,7 +9,8 @@
 
 static bool peer_lease_is_voter(const trp_entity_peer_t *peer)
 {
-    return peer->state == TROUPE_MEMBER_UP || peer->state == TROUPE_MEMBER_LEAVING;
+    return !peer->is_guest &&
+           (peer->state == TROUPE_MEMBER_UP || peer->state == TROUPE_MEMBER_LEAVING);
 }
 
 /* Whether more than half of the members that answer pings, this node included, have answered. */
@@ -79,7 +80,7 @@ static void peer_lease_renew(trp_entities_t *entities, uint64_t stamp)
 
 void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *downed, uint64_t now)
 {
-    if (entities->strategy != TRP_QUORUM_LEASE) {
+    if (entities->strategy != TRP_QUORUM_LEASE || downed->is_guest) {
         return;
     }
     if ((entities->self.flags & TRP_STATUS_LEASED) != 0 && peer_lease_is_voter(downed) &&
@@ -109,7 +110,7 @@ uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now)
         entities->ping_at = now + TRP_LEASE_RENEW_NS;
         entities->self.acked = ping.id;
         TRP_PEERS_FOREACH (peer, entities) {
-            if (peer->state != 0 && peer->is_heard) {
+            if (trp_peer_is_server(peer) && peer->is_heard) {
                 trp_peers_send(entities, peer->uid, &ping);
             }
         }

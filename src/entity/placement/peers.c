@@ -63,11 +63,12 @@ void trp_peers_remove(trp_entities_t *entities, trp_entity_peer_t *peer)
     }
     /* Members without entities promise nothing, so the peer may have renewed its lease with their votes until now. */
     TRP_PEERS_FOREACH (other, entities) {
-        if (other->is_old && other->state != 0 && peer->promised_until != 0) {
+        if (other->is_old && trp_peer_is_server(other) && peer->promised_until != 0) {
             peer->promised_until = trp_clock_now() + TRP_LEASE_WAIT_NS;
         }
     }
-    if (peer->state != 0 && !peer->is_old && peer->promised_until > entities->vacant_until) {
+    if (trp_peer_is_server(peer) && !peer->is_old &&
+        peer->promised_until > entities->vacant_until) {
         entities->vacant_until = peer->promised_until;
     }
     trp_table_remove(&entities->peers, &peer->entry);
@@ -120,8 +121,8 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
 /* A peer that was never heard may be of any release. Yielding to it does no harm. */
 static bool peers_lacks_link(const trp_entity_peer_t *peer)
 {
-    return !peer->has_session && peer->state != 0 && !peer->is_unreachable && !peer->is_old &&
-           (!peer->is_heard || (peer->flags & TRP_STATUS_YIELDS) != 0);
+    return !peer->has_session && trp_peer_is_server(peer) && !peer->is_unreachable &&
+           !peer->is_old && (!peer->is_heard || (peer->flags & TRP_STATUS_YIELDS) != 0);
 }
 
 uint64_t trp_peers_check_links(trp_entities_t *entities, uint64_t now)

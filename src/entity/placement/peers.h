@@ -22,6 +22,12 @@ trp_entity_peer_t *trp_peers_add(trp_entities_t *entities, uint64_t uid);
 /* Forgets a node that is gone for good, with its offers. */
 void trp_peers_remove(trp_entities_t *entities, trp_entity_peer_t *peer);
 
+/* Whether it is a member other than a guest. */
+static inline bool trp_peer_is_server(const trp_entity_peer_t *peer)
+{
+    return peer->state != 0 && !peer->is_guest;
+}
+
 /* Whether its offers count. With keep-all no member goes down, so those that are unreachable are left out. */
 static inline bool trp_peer_counts(const trp_entities_t *entities, const trp_entity_peer_t *peer)
 {

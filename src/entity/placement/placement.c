@@ -75,7 +75,7 @@ static bool placement_may_move(trp_entities_t *entities, const troupe_kind_t *ki
         return trp_clock_boot() < atomic_load(&entities->store.lease_until);
     }
     TRP_PEERS_FOREACH (peer, entities) {
-        if (peer->state != 0 && peer->is_unreachable && !peer->is_old) {
+        if (trp_peer_is_server(peer) && peer->is_unreachable && !peer->is_old) {
             return false;
         }
     }
@@ -362,6 +362,9 @@ void trp_placement_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
         is_gone ? trp_peers_find(entities, member->uid) : trp_peers_add(entities, member->uid);
     if (peer == NULL) {
         return;
+    }
+    if (!member->is_self) {
+        peer->is_guest = troupe_member_has_role(member, TROUPE_ROLE_GUEST);
     }
     if (is_gone && peer->state != TROUPE_MEMBER_EXITING) {
         trp_peer_lease_on_down(entities, peer, trp_clock_now());

@@ -262,12 +262,19 @@ void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *p
     event_emit(link, &event);
 }
 
-void trp_events_failed(trp_link_t *link, const char *address, troupe_err_t reason, trp_view_t text)
+void trp_events_dial_failed(trp_link_t *link, const char *address, uint64_t closed_uid,
+                            troupe_err_t reason, trp_view_t text)
 {
-    trp_link_event_t event = {.kind = TRP_LINK_EVENT_FAILED, .reason = reason};
+    trp_link_event_t event = {
+        .kind = TRP_LINK_EVENT_FAILED, .reason = reason, .closed_uid = closed_uid};
     (void)trp_text_copy(event.address, sizeof(event.address), address);
     (void)trp_text_escape(event.text, sizeof(event.text), text.data, text.size);
     event_emit(link, &event);
+}
+
+void trp_events_failed(trp_link_t *link, const char *address, troupe_err_t reason, trp_view_t text)
+{
+    trp_events_dial_failed(link, address, 0, reason, text);
 }
 
 void trp_events_refused_by(trp_link_t *link, const char *address, const trp_refusal_t *refusal)

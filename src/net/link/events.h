@@ -36,6 +36,9 @@ void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *p
 
 /* An address could not be reached. */
 void trp_events_failed(trp_link_t *link, const char *address, troupe_err_t reason, trp_view_t text);
+/* The same with the event's `closed_uid`. */
+void trp_events_dial_failed(trp_link_t *link, const char *address, uint64_t closed_uid,
+                            troupe_err_t reason, trp_view_t text);
 
 /* The node at `address` has refused this node. */
 void trp_events_refused_by(trp_link_t *link, const char *address, const trp_refusal_t *refusal);

@@ -80,6 +80,9 @@
     X("cluster.peers_file", PATH, node.peers_file, "", 0, 0, "",                                   \
       "File in which the node keeps the addresses of members and whether it lost a split, for "    \
       "its next start. Each node needs its own.")                                                  \
+    X("cluster.guest", BOOL, node.guest, "false", 0, 1, "",                                        \
+      "Join without a vote, so that a crash of this process cannot harm the cluster. For workers " \
+      "and scripts. A guest needs seeds, hosts no entities, and ignores store.url.")               \
     X("cluster.roles", LIST, node.roles, "", 0, 0, "", "Roles of this node, free words.")          \
     X("cluster.members_min", U32, node.members_min, "1", 1, 10000, "",                             \
       "Joining members become up only when there are this many.")                                  \

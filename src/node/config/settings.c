@@ -13,6 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
+#include "node/config/guest_settings.h"
 #include "node/config/paths.h"
 #include "node/module.h"
 
@@ -100,6 +101,11 @@ static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_
                                   "other nodes dial");
     }
     return TROUPE_OK;
+}
+
+static troupe_err_t settings_take_guest(trp_settings_t *settings, char *ret_problem)
+{
+    return trp_guest_settings_apply(&settings->values.node, &settings->arena, ret_problem);
 }
 
 static troupe_err_t settings_check_exposure(trp_settings_t *settings, char *ret_problem)
@@ -274,9 +280,9 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
                                   const char *folder, char *ret_problem)
 {
     static troupe_err_t (*const steps[])(trp_settings_t *, char *) = {
-        settings_take_addresses, settings_take_keys,   settings_check_exposure,
-        settings_take_groups,    settings_take_levels, settings_check_names,
-        settings_check_link,
+        settings_take_addresses, settings_take_guest,  settings_take_keys,
+        settings_check_exposure, settings_take_groups, settings_take_levels,
+        settings_check_names,    settings_check_link,
     };
     troupe_err_t err = settings_adopt(settings, options, ret_problem);
     if (err == TROUPE_OK) {

@@ -21,6 +21,15 @@ static const char *const shared_keys[TRP_SHARED_SETTINGS_LEN] = {
     "cluster.probe_interval_ms", "cluster.remove_after_ms", "pubsub.role",
 };
 
+/* The first four keys concern only votes. A guest must still agree on keep-all. */
+static bool shared_applies(const trp_shared_settings_t *shared, size_t index)
+{
+    enum { KEYS_OF_VOTES = 4 };
+    const troupe_node_options_t *node = &shared->settings->values.node;
+    return !node->guest || index >= KEYS_OF_VOTES ||
+           (index == 0 && node->split_policy == TROUPE_SPLIT_KEEP_ALL);
+}
+
 static trp_view_t shared_value(const trp_shared_settings_t *shared, size_t index,
                                char text[SHARED_VALUE_SIZE])
 {
@@ -40,7 +49,7 @@ static troupe_err_t shared_get(void *context, trp_buf_t *out)
     trp_pack_array(&pack, 1 + 2 * TRP_SHARED_SETTINGS_LEN);
     trp_pack_text(&pack, trp_view_from_string(trp_link_address(shared->link)));
     for (size_t i = 0; i < TRP_SHARED_SETTINGS_LEN; i++) {
-        trp_pack_text(&pack, trp_view_from_string(shared_keys[i]));
+        trp_pack_text(&pack, trp_view_from_string(shared_applies(shared, i) ? shared_keys[i] : ""));
         trp_pack_text(&pack, shared_value(shared, i, value));
     }
     return pack.err;
@@ -54,7 +63,7 @@ static void shared_compare(trp_shared_settings_t *shared, size_t index, trp_view
     char their_text[SHARED_VALUE_SIZE];
     uint64_t suppressed = 0;
     (void)shared_value(shared, index, own);
-    if (trp_view_equal_string(theirs, own) ||
+    if (!shared_applies(shared, index) || trp_view_equal_string(theirs, own) ||
         !trp_log_limit_pass(&shared->limits[index], trp_clock_now(),
                             trp_clock_from_ms(SHARED_LOG_INTERVAL_MS), &suppressed)) {
         return;

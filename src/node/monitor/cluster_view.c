@@ -172,9 +172,9 @@ static void view_write_member(trp_monitor_t *monitor, trp_json_t *json,
 {
     char release[TRP_LINK_RELEASE_SIZE];
     char program[TRP_LINK_PROGRAM_SIZE];
-    const char *state = member->is_self
+    const char *state = member->is_self && !trp_node_is_working_guest(member)
                             ? troupe_node_state_name(troupe_node_state(&monitor->node->base))
-                            : troupe_member_state_name((troupe_member_state_t)member->state);
+                            : trp_node_member_state(member);
     trp_json_object_begin(json, NULL);
     trp_json_uid(json, "uid", member->uid);
     trp_json_text(json, "address", member->address);

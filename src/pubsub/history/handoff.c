@@ -13,23 +13,42 @@
 #define HANDOFF_ANSWER_NS (3 * TRP_NS_PER_S) /* The time for all PAUSED answers of a round. */
 #define HANDOFF_PAUSE_NS (10 * TRP_NS_PER_S) /* Renewed while the transfers last. */
 
-/* A node of the map that is not among the first `len` history owners; 0: there is none. */
-static uint64_t handoff_find_gone(const trp_map_t *nodes, const trp_snapshot_t *owners,
+/* The other nodes that send requests. */
+typedef struct handoff_peers {
+    const trp_snapshot_t *owners;
+    const trp_snapshot_t *guests;
+} handoff_peers_t;
+
+static uint32_t handoff_reachable_len(const handoff_peers_t *peers)
+{
+    return peers->owners->reachable_len + peers->guests->reachable_len;
+}
+
+static uint64_t handoff_reachable_at(const handoff_peers_t *peers, uint32_t index)
+{
+    const uint32_t owners_len = peers->owners->reachable_len;
+    return index < owners_len ? peers->owners->nodes[index]
+                              : peers->guests->nodes[index - owners_len];
+}
+
+/* A node of the map that is neither among the first `len` history owners nor a reachable guest; 0: there is none. */
+static uint64_t handoff_find_gone(const trp_map_t *nodes, const handoff_peers_t *peers,
                                   uint32_t len)
 {
     TRP_MAP_FOREACH(entry, nodes)
     {
-        if (!trp_array_has(owners->nodes, len, entry->key)) {
+        if (!trp_array_has(peers->owners->nodes, len, entry->key) &&
+            !trp_array_has(peers->guests->nodes, peers->guests->reachable_len, entry->key)) {
             return entry->key;
         }
     }
     return 0;
 }
 
-static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *owners, uint32_t len)
+static void handoff_forget_gone(trp_map_t *nodes, const handoff_peers_t *peers, uint32_t len)
 {
     uint64_t gone = 0;
-    while ((gone = handoff_find_gone(nodes, owners, len)) != 0) {
+    while ((gone = handoff_find_gone(nodes, peers, len)) != 0) {
         (void)trp_map_remove(nodes, gone, NULL);
     }
 }
@@ -37,24 +56,25 @@ static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *owners, 
 /* ---- who leaves ------------------------------------------------------------------------------ */
 
 /* The phase is the tag, so that a late answer to the first round does not count for the second. */
-static void handoff_begin_round(trp_history_owner_t *history_owner, const trp_snapshot_t *owners,
+static void handoff_begin_round(trp_history_owner_t *history_owner, const handoff_peers_t *peers,
                                 trp_history_owner_phase_t phase)
 {
     const trp_history_note_t pause = {.kind = TRP_NOTE_PAUSE, .tag = phase};
     history_owner->phase = phase;
     history_owner->awaited_until = troupe_now(history_owner->self) + HANDOFF_ANSWER_NS;
-    for (uint32_t i = 0; i < owners->reachable_len; i++) {
-        troupe_err_t err = trp_ownership_send(history_owner, owners->nodes[i], &pause, NULL);
+    for (uint32_t i = 0; i < handoff_reachable_len(peers); i++) {
+        troupe_err_t err =
+            trp_ownership_send(history_owner, handoff_reachable_at(peers, i), &pause, NULL);
         if (err == TROUPE_OK) {
-            err = trp_map_put(&history_owner->awaited, owners->nodes[i], 0);
+            err = trp_map_put(&history_owner->awaited, handoff_reachable_at(peers, i), 0);
         }
         trp_history_owner_report(history_owner, "pause", err);
     }
 }
 
-static bool handoff_is_round_over(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
+static bool handoff_is_round_over(trp_history_owner_t *history_owner, const handoff_peers_t *peers)
 {
-    handoff_forget_gone(&history_owner->awaited, owners, owners->reachable_len);
+    handoff_forget_gone(&history_owner->awaited, peers, peers->owners->reachable_len);
     return history_owner->awaited.len == 0 ||
            troupe_now(history_owner->self) >= history_owner->awaited_until;
 }
@@ -79,18 +99,18 @@ static troupe_err_t handoff_send(trp_history_owner_t *history_owner, trp_history
 
 /* Transfers one history in each receive, so that a full link can park the history owner in between. */
 static troupe_err_t handoff_transfer(trp_history_owner_t *history_owner,
-                                     const trp_snapshot_t *owners)
+                                     const handoff_peers_t *peers)
 {
     trp_history_t *history = trp_history_store_any(&history_owner->store);
     trp_candidate_t heir = {0};
     troupe_err_t err =
         history != NULL ? trp_ownership_best(history_owner, history->topic, &heir) : TROUPE_OK;
     if (heir.node == 0) {
-        handoff_begin_round(history_owner, owners, TRP_HISTORY_OWNER_CONFIRMING);
+        handoff_begin_round(history_owner, peers, TRP_HISTORY_OWNER_CONFIRMING);
         return err;
     }
     if (troupe_now(history_owner->self) >= history_owner->awaited_until) {
-        handoff_begin_round(history_owner, owners,
+        handoff_begin_round(history_owner, peers,
                             TRP_HISTORY_OWNER_TRANSFERRING); /* Renews the pause. */
     }
     trp_history_owner_report(history_owner, "transfer",
@@ -100,11 +120,12 @@ static troupe_err_t handoff_transfer(trp_history_owner_t *history_owner,
                        NULL, 0);
 }
 
-static void handoff_resume(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
+static void handoff_resume(trp_history_owner_t *history_owner, const handoff_peers_t *peers)
 {
     const trp_history_note_t resume = {.kind = TRP_NOTE_RESUME};
-    for (uint32_t i = 0; i < owners->reachable_len; i++) {
-        troupe_err_t err = trp_ownership_send(history_owner, owners->nodes[i], &resume, NULL);
+    for (uint32_t i = 0; i < handoff_reachable_len(peers); i++) {
+        troupe_err_t err =
+            trp_ownership_send(history_owner, handoff_reachable_at(peers, i), &resume, NULL);
         trp_history_owner_report(history_owner, "resume", err);
     }
 }
@@ -130,26 +151,29 @@ static bool handoff_is_leaving(trp_history_owner_t *history_owner)
            atomic_load_explicit(&history_owner->must_leave, memory_order_relaxed);
 }
 
-static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
+static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const handoff_peers_t *peers)
 {
     troupe_err_t err = TROUPE_OK;
     if (!atomic_load_explicit(&history_owner->is_used, memory_order_relaxed)) {
         return handoff_withdraw(history_owner);
     }
+    if (history_owner->is_guest) {
+        return history_owner->stash_size == 0 ? handoff_withdraw(history_owner) : TROUPE_OK;
+    }
     if (history_owner->phase < TRP_HISTORY_OWNER_PAUSING) {
-        handoff_begin_round(history_owner, owners, TRP_HISTORY_OWNER_PAUSING);
+        handoff_begin_round(history_owner, peers, TRP_HISTORY_OWNER_PAUSING);
     }
     if (history_owner->phase == TRP_HISTORY_OWNER_PAUSING &&
-        handoff_is_round_over(history_owner, owners)) {
+        handoff_is_round_over(history_owner, peers)) {
         history_owner->phase = TRP_HISTORY_OWNER_TRANSFERRING;
     }
     if (history_owner->phase == TRP_HISTORY_OWNER_TRANSFERRING) {
-        err = handoff_transfer(history_owner, owners);
+        err = handoff_transfer(history_owner, peers);
     }
     if (history_owner->phase == TRP_HISTORY_OWNER_CONFIRMING &&
-        handoff_is_round_over(history_owner, owners)) {
+        handoff_is_round_over(history_owner, peers)) {
         /* It stays in the registry until its node goes, and passes on what still comes. */
-        handoff_resume(history_owner, owners);
+        handoff_resume(history_owner, peers);
         handoff_retire(history_owner);
     }
     return err;
@@ -180,9 +204,9 @@ static troupe_err_t handoff_pause(trp_history_owner_t *history_owner, troupe_ref
     return err == TROUPE_OK ? trp_history_tell(history_owner->self, leaver, &paused, NULL) : err;
 }
 
-static void handoff_expire(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
+static void handoff_expire(trp_history_owner_t *history_owner, const handoff_peers_t *peers)
 {
-    handoff_forget_gone(&history_owner->leavers, owners, owners->node_len);
+    handoff_forget_gone(&history_owner->leavers, peers, peers->owners->node_len);
     TRP_MAP_FOREACH(leaver, &history_owner->leavers)
     {
         if (leaver->value <= troupe_now(history_owner->self)) {
@@ -215,13 +239,16 @@ troupe_err_t trp_handoff_receive(trp_history_owner_t *history_owner, troupe_ref_
 
 troupe_err_t trp_handoff_advance(trp_history_owner_t *history_owner)
 {
-    const trp_snapshot_t *owners = NULL;
-    troupe_err_t err = trp_ownership_owners(history_owner, &owners);
+    handoff_peers_t peers = {0};
+    troupe_err_t err = trp_ownership_owners(history_owner, &peers.owners);
+    if (err == TROUPE_OK) {
+        err = trp_ownership_guests(history_owner, &peers.guests);
+    }
     if (err != TROUPE_OK) {
         return err;
     }
-    handoff_expire(history_owner, owners);
-    return handoff_is_leaving(history_owner) ? handoff_leave(history_owner, owners) : TROUPE_OK;
+    handoff_expire(history_owner, &peers);
+    return handoff_is_leaving(history_owner) ? handoff_leave(history_owner, &peers) : TROUPE_OK;
 }
 
 bool trp_handoff_is_under_way(trp_history_owner_t *history_owner)

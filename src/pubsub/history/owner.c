@@ -188,7 +188,7 @@ static troupe_err_t history_owner_register(trp_history_owner_t *history_owner)
 }
 
 troupe_err_t trp_history_owner_create(trp_pubsub_t *pubsub, uint64_t size_max,
-                                      uint32_t histories_max,
+                                      uint32_t histories_max, bool is_guest,
                                       trp_history_owner_t **ret_history_owner)
 {
     trp_history_owner_t *history_owner = trp_calloc(1, sizeof(*history_owner));
@@ -198,6 +198,7 @@ troupe_err_t trp_history_owner_create(trp_pubsub_t *pubsub, uint64_t size_max,
     trp_history_store_options_t store = {0, size_max, histories_max, history_owner_on_removed,
                                          history_owner};
     history_owner->pubsub = pubsub;
+    history_owner->is_guest = is_guest;
     troupe_err_t err = trp_random_system(&store.seed, sizeof(store.seed));
     if (err == TROUPE_OK) {
         err = history_owner_register(history_owner);
@@ -238,7 +239,7 @@ troupe_err_t trp_history_owner_start(trp_history_owner_t *history_owner)
         return TROUPE_OK;
     }
     trp_runtime_t *runtime = history_owner->pubsub->runtime;
-    options.name = TRP_HISTORY_OWNER_NAME;
+    options.name = history_owner->is_guest ? TRP_HISTORY_GUEST_NAME : TRP_HISTORY_OWNER_NAME;
     options.args = &history_owner;
     options.args_size = sizeof(trp_history_owner_t *);
     options.place = TROUPE_PLACE(0);
@@ -437,6 +438,10 @@ static troupe_err_t history_owner_serve_note(trp_history_owner_t *history_owner,
     troupe_err_t err = trp_ownership_best(history_owner, request->topic, &other);
     if (err != TROUPE_OK) {
         return err;
+    }
+    if (history_owner->is_guest) {
+        return other.node != 0 ? serve_forward(history_owner, other.node, request)
+                               : TROUPE_EUNREACHABLE;
     }
     if (request->hops < SERVE_HOPS_MAX &&
         !serve_is_own(history_owner, request->topic, history != NULL, &other)) {

@@ -14,6 +14,7 @@
 #include "pubsub/shard.h"
 
 #define TRP_HISTORY_OWNER_NAME "history"
+#define TRP_HISTORY_GUEST_NAME "history-guest"
 
 /* Only goes forward. See handoff.h for the last four. */
 typedef enum trp_history_owner_phase {
@@ -36,6 +37,7 @@ struct trp_history_owner {
     trp_pubsub_t *pubsub;
     troupe_type_t type; /* The type of notes. */
     troupe_ref_t ref;
+    bool is_guest; /* It keeps no history, and only passes its node's requests on. */
     /* Any thread. The node signals by flags, because a full mailbox would drop a message. The node sets must_leave
      * and then reads is_used, and a paused history owner does the reverse. Both use sequential consistency, so at
      * least one sees the other's write. */

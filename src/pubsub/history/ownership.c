@@ -26,6 +26,14 @@ static troupe_err_t ownership_resolve_owners(trp_history_owner_t *history_owner,
                                    trp_view_from_string(OWNERSHIP_OWNERS), ret_path);
 }
 
+static troupe_err_t ownership_resolve_guests(trp_history_owner_t *history_owner,
+                                             trp_route_cache_topic_t **ret_path)
+{
+    return trp_route_cache_resolve(&history_owner->shard->cache, TRP_SPACE_PATH,
+                                   trp_view_from_string("/system/" TRP_HISTORY_GUEST_NAME),
+                                   ret_path);
+}
+
 static troupe_err_t ownership_resolve(trp_history_owner_t *history_owner, trp_view_t topic,
                                       trp_route_cache_topic_t **ret_claim)
 {
@@ -73,6 +81,17 @@ troupe_err_t trp_ownership_owners(trp_history_owner_t *history_owner,
     troupe_err_t err = ownership_resolve_owners(history_owner, &path);
     if (err == TROUPE_OK) {
         *ret_owners = path->targets;
+    }
+    return err;
+}
+
+troupe_err_t trp_ownership_guests(trp_history_owner_t *history_owner,
+                                  const trp_snapshot_t **ret_guests)
+{
+    trp_route_cache_topic_t *path = NULL;
+    troupe_err_t err = ownership_resolve_guests(history_owner, &path);
+    if (err == TROUPE_OK) {
+        *ret_guests = path->targets;
     }
     return err;
 }
@@ -141,6 +160,10 @@ troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t nod
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
     trp_route_cache_topic_t *path = NULL;
     troupe_err_t err = ownership_resolve_owners(history_owner, &path);
+    if (err == TROUPE_OK && note->topic.size == 0 &&
+        !trp_array_has(path->targets->nodes, path->targets->node_len, node)) {
+        err = ownership_resolve_guests(history_owner, &path); /* Guests take part in a hand-over. */
+    }
     if (err == TROUPE_OK) {
         err = trp_history_pack(history_owner->self, note, excerpt, &body);
     }

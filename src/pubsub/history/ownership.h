@@ -1,9 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Which node keeps a history, and the way there. Both are paths in the registry:
+/* Which node keeps a history, and the way there. These are paths in the registry:
  *
  *     /system/history            the history owners
+ *     /system/history-guest      their counterparts on guests, which are no candidates
  *     /system/history/<topic>    a *claim*: this node keeps that history
  *
  * A history stays with the node that has claimed it, so a join moves nothing. If a history has no claim, or several,
@@ -23,6 +24,10 @@ troupe_err_t trp_ownership_set(trp_history_owner_t *history_owner, trp_view_t to
 /* The other nodes that have a history owner. Valid until the callback returns. */
 troupe_err_t trp_ownership_owners(trp_history_owner_t *history_owner,
                                   const trp_snapshot_t **ret_owners);
+
+/* The same for guests. */
+troupe_err_t trp_ownership_guests(trp_history_owner_t *history_owner,
+                                  const trp_snapshot_t **ret_guests);
 
 typedef struct trp_candidate {
     uint64_t node; /* 0: nobody. */

@@ -108,8 +108,11 @@ void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reas
 void trp_dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text)
 {
     if (dial->last_failure != text) {
+        const bool is_closed = reason == TROUPE_EUNREACHABLE && dial->conn != NULL &&
+                               dial->conn->step == TRP_OUTBOUND_CONNECT;
         dial->last_failure = text;
-        trp_events_failed(link, dial->address, reason, trp_view_from_string(text));
+        trp_events_dial_failed(link, dial->address, is_closed ? dial->expect : 0, reason,
+                               trp_view_from_string(text));
     }
     trp_dial_note_failure(link, dial, reason, trp_view_from_string(text));
 }

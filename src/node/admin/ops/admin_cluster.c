@@ -54,7 +54,7 @@ static void cluster_member(trp_json_t *json, const trp_node_t *node, const troup
     trp_json_text(json, "name", member->name);
     trp_json_text(json, "version", trp_node_release(node, member->uid, release));
     trp_json_text(json, "program", trp_node_program(node, member->uid, program));
-    trp_json_text(json, "state", troupe_member_state_name((troupe_member_state_t)member->state));
+    trp_json_text(json, "state", trp_node_member_state(member));
     trp_json_text(json, "reachable", member->is_unreachable ? "no" : reachable);
     trp_json_u64(json, "up_number", member->up_number);
     trp_json_array_begin(json, "roles");
@@ -177,6 +177,9 @@ troupe_err_t trp_admin_found(trp_admin_session_t *session, const trp_admin_reque
     troupe_err_t err = troupe_cluster_found(&session->node->base);
     if (err == TROUPE_EEXIST) {
         return trp_admin_refuse(session, err, "the node is a member of a cluster already");
+    }
+    if (err == TROUPE_EPERM) {
+        return trp_admin_refuse(session, err, "a guest founds no cluster; run this on a server");
     }
     return cluster_finish(session, err);
 }

@@ -511,8 +511,8 @@ static bool entity_check_files(const trp_settings_t *settings, const trp_problem
 
 static troupe_err_t entity_create(trp_node_t *node)
 {
-    return trp_entities_create(node->base.runtime, node->link,
-                               node->settings.values.node.split_policy, &node->modules.entities);
+    return trp_entities_create(node->base.runtime, node->link, &node->settings.values.node,
+                               &node->modules.entities);
 }
 
 static troupe_err_t entity_open_store(trp_node_t *node)

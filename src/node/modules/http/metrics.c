@@ -20,18 +20,20 @@ static troupe_err_t metrics_members(trp_prometheus_t *writer, trp_node_t *node)
 {
     troupe_member_t *members = NULL;
     size_t len = 0;
+    enum { GUEST = 0 }; /* No state has this number. */
     uint64_t states[TROUPE_MEMBER_REMOVED + 1] = {0};
     uint64_t unreachable = 0;
     uint64_t unlinked = 0;
     troupe_err_t err = trp_node_cluster_members(node->cluster, &members, &len);
     for (size_t i = 0; i < len; i++) {
-        states[members[i].state]++;
+        states[trp_node_is_working_guest(&members[i]) ? GUEST : members[i].state]++;
         unreachable += members[i].is_unreachable && members[i].state < TROUPE_MEMBER_DOWN ? 1 : 0;
         unlinked += members[i].is_unlinked && !members[i].is_unreachable ? 1 : 0;
     }
-    for (troupe_member_state_t i = TROUPE_MEMBER_JOINING; i <= TROUPE_MEMBER_DOWN; i++) {
-        TRP_METRIC(SUM, "members", "state", troupe_member_state_name(i), states[i],
-                   "Members, as this node sees them.");
+    for (uint32_t i = GUEST; i <= TROUPE_MEMBER_DOWN; i++) {
+        TRP_METRIC(SUM, "members", "state",
+                   i == GUEST ? "guest" : troupe_member_state_name((troupe_member_state_t)i),
+                   states[i], "Members, as this node sees them.");
     }
     TRP_METRIC(SUM, "members_unreachable", "", "", unreachable, "Members that do not answer.");
     TRP_METRIC(SUM, "members_unlinked", "", "", unlinked,

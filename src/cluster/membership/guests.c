@@ -1,0 +1,126 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "cluster/membership/guests.h"
+
+#include "cluster/core/send.h"
+#include "cluster/core/view.h"
+#include "cluster/gossip/suspicion.h"
+
+/* After so many checks without a message from a guest, a server pings it, asks other servers to, and suspects it. */
+#define GUESTS_PING_CHECKS 2u
+#define GUESTS_INDIRECT_CHECKS 3u
+#define GUESTS_SUSPECT_CHECKS 4u
+
+/* Gossip would be slower, and would skip the states before a removal. */
+static void guests_tell_all(trp_cluster_core_t *core, const trp_member_t *guest)
+{
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_gossip_send_record(core, core->members.items[i], guest);
+    }
+}
+
+/* ---- on a guest ------------------------------------------------------------------------------- */
+
+/* A guest waits for a server that is up, so that the servers' cluster.members_min holds for it too. It does not linger
+ * when it leaves, because its BYE follows its last state on the same connections. */
+static void guests_advance_self(trp_cluster_core_t *core)
+{
+    if (core->self->state >= TROUPE_MEMBER_LEAVING) {
+        trp_view_set_state(core, core->self, TROUPE_MEMBER_EXITING);
+        guests_tell_all(core, core->self);
+        trp_gossip_send_stop(core, TRP_STOP_LEFT);
+    } else if (core->self->state == TROUPE_MEMBER_JOINING && core->guests.is_ready &&
+               core->holders.oldest != NULL) {
+        trp_view_set_state(core, core->self, TROUPE_MEMBER_WEAKLY_UP);
+        guests_tell_all(core, core->self);
+    }
+}
+
+/* ---- on a server ------------------------------------------------------------------------------ */
+
+static void guests_probe(trp_cluster_core_t *core, trp_member_t *guest)
+{
+    const bool is_doubted = guest->reach != TRP_REACHABLE;
+    trp_wire_t wire = {.type = TRP_WIRE_PING,
+                       .seq = guest->uid, /* A relayed answer names nothing else. */
+                       .uid = guest->uid,
+                       .incarnation = is_doubted ? guest->incarnation : 0};
+    guest->silent_checks++;
+    if (guest->silent_checks >= GUESTS_PING_CHECKS || is_doubted) {
+        (void)trp_gossip_send_rumors(core, guest->uid, &wire, 0);
+    }
+    if (guest->silent_checks >= GUESTS_INDIRECT_CHECKS) {
+        uint64_t helpers[TRP_INDIRECT_LEN];
+        const size_t len = trp_gossip_choose(core, 0, helpers, TRP_INDIRECT_LEN);
+        wire.type = TRP_WIRE_PING_REQ;
+        for (size_t i = 0; i < len; i++) {
+            (void)trp_gossip_send(core, helpers[i], &wire, NULL);
+        }
+    }
+    if (guest->silent_checks >= GUESTS_SUSPECT_CHECKS + core->detector.health) {
+        trp_suspicion_confirm(core, guest, guest->incarnation, core->self->uid, true);
+    }
+}
+
+/* One server decides, and only while it reaches all others. Otherwise it might be the one that is cut off. When a split
+ * or a blackout has ended, the guests get time to reconnect. */
+static bool guests_may_judge(const trp_cluster_core_t *core)
+{
+    const trp_member_t *decider =
+        core->strategy == TRP_QUORUM_KEEP_ALL ? core->holders.leader : core->holders.proposer;
+    return decider == core->self && core->totals.unreachable_hash == 0 &&
+           core->totals.reachable_len == core->totals.live_len &&
+           core->time.now >= core->guests.spared_until;
+}
+
+static bool guests_is_lost(const trp_cluster_core_t *core, const trp_member_t *guest)
+{
+    const bool may_return = core->strategy == TRP_QUORUM_KEEP_ALL && !guest->was_closed;
+    const uint64_t patience = may_return ? core->timings.blackout : core->timings.stable_after;
+    return guest->reach == TRP_UNREACHABLE && core->time.now >= guest->suspect_until + patience;
+}
+
+static void guests_check(trp_cluster_core_t *core)
+{
+    const bool may_judge = guests_may_judge(core);
+    core->guests.check_at = core->time.now + core->timings.probe_interval;
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_member_t *member = core->members.items[i];
+        if (!trp_member_is_guest(member) || !trp_member_is_live(member)) {
+            continue;
+        }
+        if (may_judge && guests_is_lost(core, member)) {
+            trp_gossip_send_verdict(core, member);
+            guests_tell_all(core, member);
+        } else {
+            guests_probe(core, member);
+        }
+    }
+}
+
+void trp_guests_on_relayed(trp_cluster_core_t *core, const trp_wire_t *wire)
+{
+    trp_member_t *member = trp_members_find(&core->members, wire->seq);
+    if (member != NULL && member != core->self && trp_member_is_guest(member)) {
+        member->silent_checks = 0;
+        trp_view_set_incarnation(core, member, wire->incarnation);
+    }
+}
+
+/* ---- both ------------------------------------------------------------------------------------- */
+
+void trp_guests_tick(trp_cluster_core_t *core)
+{
+    if (trp_member_is_guest(core->self)) {
+        guests_advance_self(core);
+    } else if (core->time.now >= trp_guests_wakeup(core)) {
+        guests_check(core);
+    }
+}
+
+uint64_t trp_guests_wakeup(const trp_cluster_core_t *core)
+{
+    const bool has_guests = core->totals.servers_len < core->members.len;
+    return has_guests && !trp_member_is_guest(core->self) ? core->guests.check_at : TRP_CLOCK_NEVER;
+}

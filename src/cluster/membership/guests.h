@@ -1,0 +1,23 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Guests are members without a vote. Every other member is a *server*.
+ *
+ * Servers probe and judge each other as if there were no guests. They watch the guests apart from that, all at once,
+ * and down one without a poll. A guest follows the servers' decisions, and makes none about other members.
+ *
+ * Thread rule: the core's thread. */
+
+#ifndef TROUPE_CLUSTER_MEMBERSHIP_GUESTS_H
+#define TROUPE_CLUSTER_MEMBERSHIP_GUESTS_H
+
+#include "cluster/core/state.h"
+
+/* On a server, checks the guests. On a guest, advances its own state. */
+void trp_guests_tick(trp_cluster_core_t *core);
+uint64_t trp_guests_wakeup(const trp_cluster_core_t *core);
+
+/* Another server has had an answer to an indirect probe, which may be that of a guest. */
+void trp_guests_on_relayed(trp_cluster_core_t *core, const trp_wire_t *wire);
+
+#endif
