@@ -61,8 +61,56 @@ static void a_dial_takes_a_free_slot_at_once(void)
     troupe_sim_destroy(&world.sim);
 }
 
+/* The last node publishes for the first time, while all but a few peers are paused or distant. */
+static void publish_beside_slow_peers(bool are_paused)
+{
+    enum { HEALTHY_EVERY = 7 };
+    troupe_probe_t *probes[PEERS];
+    troupe_port_t *port = NULL;
+    start_peers();
+    REQUIRE_OK(troupe_sim_start_all(world.sim));
+    for (uint32_t i = 0; i < PEERS; i++) {
+        REQUIRE_OK(troupe_sim_probe(world.sim, i, &probes[i]));
+        REQUIRE_OK(troupe_probe_subscribe(probes[i], "all"));
+    }
+    for (uint32_t i = 0; i < PEERS; i++) {
+        if (i % HEALTHY_EVERY != 0) {
+            REQUIRE_OK(are_paused ? troupe_sim_pause(world.sim, i, true)
+                                  : troupe_sim_delay(world.sim, PEERS, i, 200));
+        }
+    }
+    world.sessions = 0;
+    REQUIRE_OK(troupe_port_open(troupe_sim_node(world.sim, PEERS), &port));
+    REQUIRE_OK(troupe_port_publish(port, "all", TROUPE_TYPE_TEXT, "", 0, 1000));
+    troupe_sim_sleep(world.sim, 120);
+    for (uint32_t i = 0; i < PEERS; i += HEALTHY_EVERY) {
+        CHECK_OK(troupe_probe_expect(probes[i], 1, NULL));
+    }
+    for (uint32_t i = 0; i < PEERS; i++) {
+        if (i % HEALTHY_EVERY != 0) {
+            REQUIRE_OK(troupe_sim_pause(world.sim, i, false));
+            CHECK_OK(troupe_probe_expect(probes[i], 2000, NULL));
+        }
+    }
+    CHECK_EQ_U64(world.sessions, 0);
+    troupe_port_close(&port);
+    troupe_sim_destroy(&world.sim);
+}
+
+static void paused_peers_do_not_hold_up_the_lanes_of_others(void)
+{
+    publish_beside_slow_peers(true);
+}
+
+static void distant_peers_do_not_hold_up_the_lanes_of_others(void)
+{
+    publish_beside_slow_peers(false);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_dial_takes_a_free_slot_at_once),
+    CHECK_CASE(paused_peers_do_not_hold_up_the_lanes_of_others),
+    CHECK_CASE(distant_peers_do_not_hold_up_the_lanes_of_others),
 };
 
 CHECK_MAIN("simulator.link_pace", cases)

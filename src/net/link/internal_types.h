@@ -47,7 +47,9 @@ typedef struct trp_watch {
 struct trp_socket {
     void *dealer; /* NULL: not open. */
     void *monitor;
-    trp_outbound_t *conn; /* The owner. */
+    trp_outbound_t *conn;   /* The owner. */
+    trp_node_link_t queued; /* Data lanes: in the dialler's `lanes`, until the handshake is done. */
+    uint64_t begun_ns;      /* When that handshake began. */
     trp_watch_t monitor_watch;
     trp_watch_t reply_watch;
     int fd;            /* The TCP socket, which ZeroMQ may have closed since; -1: none yet. */

@@ -23,6 +23,7 @@
 #include "base/wheel.h"
 #include "net/link/deadline_hook.h"
 #include "net/link/dial/dial_queue.h"
+#include "net/link/dial/lane_queue.h"
 #include "net/link/internal_types.h"
 #include "net/link/peer/peer_table.h"
 #include "net/link/send/frame.h"
@@ -94,6 +95,7 @@ typedef struct trp_dialler {
     uint64_t busy_until_ns;                          /* Until then the host counts as overloaded. */
     trp_dial_queue_t queue;                          /* Dials that wait for a slot in `attempts`. */
     trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* NULL: a free slot. */
+    trp_lane_queue_t lanes;
     trp_timer_t pace_timer;
 } trp_dialler_t;
 

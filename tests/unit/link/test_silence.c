@@ -126,11 +126,36 @@ static void a_lane_on_which_tcp_moves_a_backlog_is_only_slow(void)
     (void)close(listener);
 }
 
+static void a_lane_whose_handshake_advances_is_only_slow(void)
+{
+    if (proxy_lacks_tcp_info()) {
+        return;
+    }
+    int listener = -1;
+    const int from = trp_tcp_connect("127.0.0.1:1", proxy_listen(&listener));
+    REQUIRE(from >= 0);
+    const int to = accept(listener, NULL, NULL);
+    begin();
+    samples[TRP_LANE_ORDINARY] = (trp_lane_sample_t){.is_awaited = true, .fd = from};
+    for (uint32_t second = 0; second < 8; second++) {
+        const uint64_t before = trp_system_tcp_counts(from).received;
+        CHECK_EQ_I64(send(to, "x", 1, 0), 1);
+        CHECK_EVENTUALLY(trp_system_tcp_counts(from).received > before, 10000);
+        samples[TRP_LANE_CONTROL].progress++;
+        CHECK_EQ_I64(tick(1), TRP_SILENCE_NONE);
+    }
+    CHECK_GT_U64(seconds_until(TRP_SILENCE_END), 0);
+    (void)close(from);
+    (void)close(to);
+    (void)close(listener);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_silent_control_lane_is_noticed_while_data_flows),
     CHECK_CASE(a_pause_of_this_process_is_not_the_silence_of_a_peer),
     CHECK_CASE(a_lane_that_stays_blocked_is_reported_once_and_tried_rarely),
     CHECK_CASE(a_lane_on_which_tcp_moves_a_backlog_is_only_slow),
+    CHECK_CASE(a_lane_whose_handshake_advances_is_only_slow),
 };
 
 CHECK_MAIN("link.silence", cases)

@@ -174,21 +174,37 @@ static void dial_on_pace(trp_link_t *link, void *owner)
 {
     trp_dialler_t *dialler = &link->dialler;
     (void)owner;
-    if (link->has_curve &&
-        link->now > dialler->pace_timer.timer.deadline_ns + trp_clock_from_ms(DIAL_LATE_MS)) {
+    const bool is_late =
+        link->now > dialler->pace_timer.timer.deadline_ns + trp_clock_from_ms(DIAL_LATE_MS);
+    trp_lane_queue_tick(&dialler->lanes, is_late);
+    if (link->has_curve && is_late) {
         dialler->busy_until_ns = link->now + trp_clock_from_ms(DIAL_BUSY_MS);
     }
-    if (trp_dial_queue_has_any(&dialler->queue)) {
+    if (trp_dial_queue_has_any(&dialler->queue) || !trp_list_is_empty(&dialler->lanes.waiting)) {
         trp_timer_set_aligned(link, &dialler->pace_timer, trp_clock_from_ms(DIAL_PACE_POLL_MS));
     }
 }
 
-static void dial_wait(trp_link_t *link, trp_dial_t *dial)
+static void dial_watch_slots(trp_link_t *link)
 {
-    trp_dial_queue_add(&link->dialler.queue, dial);
     if (!trp_timer_is_set(&link->dialler.pace_timer)) {
         trp_timer_set(link, &link->dialler.pace_timer, trp_clock_from_ms(DIAL_PACE_POLL_MS));
     }
+}
+
+trp_socket_t *trp_dialler_next_lane(trp_link_t *link)
+{
+    uint32_t conns_len = 0;
+    TRP_LIST_FOREACH (at, &link->conns) {
+        conns_len++;
+    }
+    /* A small cluster has too few lanes to overload a host. */
+    trp_socket_t *socket = trp_lane_queue_next(&link->dialler.lanes, &link->random, link->now,
+                                               conns_len > TRP_LINK_ATTEMPTS_MAX);
+    if (socket == NULL) {
+        dial_watch_slots(link);
+    }
+    return socket;
 }
 
 void trp_dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
@@ -203,7 +219,8 @@ void trp_dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
     trp_timer_cancel(link, &dial->retry);
     trp_outbound_t **place = dial->expect != 0 ? dial_find_slot(&link->dialler, link->now) : NULL;
     if (dial->expect != 0 && key == NULL && (place == NULL || trp_list_is_linked(&dial->link))) {
-        dial_wait(link, dial);
+        trp_dial_queue_add(&link->dialler.queue, dial);
+        dial_watch_slots(link);
         return;
     }
     trp_outbound_plan_t plan = {
@@ -310,6 +327,7 @@ void trp_dialler_init(trp_link_t *link, uint64_t seed)
     trp_timer_init(&dialler->pace_timer, dial_on_pace, NULL);
     trp_list_init(&dialler->dials);
     trp_dial_queue_init(&dialler->queue);
+    trp_lane_queue_init(&dialler->lanes);
 }
 
 /* ---- commands -------------------------------------------------------------------------------- */

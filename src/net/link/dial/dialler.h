@@ -22,6 +22,8 @@ void trp_dialler_free_slot(trp_dialler_t *dialler, const trp_outbound_t *conn);
 bool trp_dialler_is_due(trp_link_t *link);
 /* Gives the free slots to waiting dials. Call it in each round. Returns whether it did anything. */
 bool trp_dialler_run(trp_link_t *link);
+/* Call it while data lanes wait (lane_queue.h). Returns one that the caller must open now, or NULL. */
+trp_socket_t *trp_dialler_next_lane(trp_link_t *link);
 
 void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint64_t expect);
 

@@ -42,6 +42,12 @@ static void direct_set_used(trp_direct_lane_t *lane, bool is_used)
                           memory_order_relaxed);
 }
 
+static void direct_resume_sending(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_list_unlink(&peer->transmit);
+    trp_list_push_back(&link->transmit, &peer->transmit);
+}
+
 static void direct_close_lane(trp_link_t *link, trp_direct_lane_t *lane)
 {
     if (lane == NULL) {
@@ -86,8 +92,7 @@ static void direct_fail(trp_link_t *link, trp_direct_lane_t *lane, const char *p
             *credit_ns = link->now - trp_min(link->now - *credit_ns, link->stall_ns / 2);
         }
         trp_counter_add(&peer->stats.direct_fallbacks, 1);
-        trp_list_unlink(&peer->transmit);
-        trp_list_push_back(&link->transmit, &peer->transmit);
+        direct_resume_sending(link, peer);
     }
     if (lane->is_outbound) {
         direct_retry_later(link, peer, lane->stream, problem);
@@ -369,7 +374,8 @@ static bool direct_on_open(trp_link_t *link, trp_direct_lane_t *lane, const trp_
     return true;
 }
 
-static bool direct_on_accept(trp_direct_lane_t *lane, const trp_direct_note_t *note)
+static bool direct_on_accept(trp_link_t *link, trp_direct_lane_t *lane,
+                             const trp_direct_note_t *note)
 {
     trp_peer_t *peer = lane->peer;
     if (note->step != TRP_DIRECT_ACCEPT || note->number != peer->uid) {
@@ -380,6 +386,8 @@ static bool direct_on_accept(trp_direct_lane_t *lane, const trp_direct_note_t *n
     own->awaited = 0; /* The lane's silence begins anew. */
     if (lane->stream == TRP_LANE_ORDINARY) {
         peer->session.conn->lanes[TRP_LANE_ORDINARY].steps++;
+        trp_list_unlink(&peer->session.conn->lanes[TRP_LANE_ORDINARY].queued);
+        direct_resume_sending(link, peer);
     }
     direct_set_used(lane, true);
     return true;
@@ -398,9 +406,9 @@ static void direct_read_opening(trp_link_t *link, trp_direct_lane_t *lane)
     while (is_valid && lane->has_greeted && trp_lane_read(lane, &message)) {
         trp_direct_note_t note;
         const trp_view_t frame = trp_view_make(zmq_msg_data(&message), zmq_msg_size(&message));
-        is_valid =
-            !lane->is_open && trp_wire_get_direct(frame, &note) == TROUPE_OK &&
-            (lane->is_outbound ? direct_on_accept(lane, &note) : direct_on_open(link, lane, &note));
+        is_valid = !lane->is_open && trp_wire_get_direct(frame, &note) == TROUPE_OK &&
+                   (lane->is_outbound ? direct_on_accept(link, lane, &note)
+                                      : direct_on_open(link, lane, &note));
         if (is_valid) {
             lane->is_open = true;
             lane->opened_ns = link->now;

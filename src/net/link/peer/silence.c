@@ -11,12 +11,13 @@
 #define SILENCE_STRIKES_MAX 3u /* Each doubles the time until the session is ended. */
 #define SILENCE_CALM_MS 30000u /* This long without silence resets the strikes. */
 
-/* A proxy that swallows data also acknowledges it, so only a backlog from before the last check counts. */
+/* A data lane receives bytes while its handshake advances. A proxy that swallows data also acknowledges it, so of the
+ * sent bytes only a backlog from before the last check counts. */
 static bool silence_is_slow(uint8_t lane, const trp_tcp_counts_t *before,
                             const trp_tcp_counts_t *now)
 {
-    return lane == TRP_LANE_CONTROL ? now->received > before->received
-                                    : now->acked > before->acked && now->acked < before->written;
+    return now->received > before->received ||
+           (lane != TRP_LANE_CONTROL && now->acked > before->acked && now->acked < before->written);
 }
 
 static void silence_measure(trp_lane_silence_t *own, uint8_t lane, const trp_lane_sample_t *sample,

@@ -9,7 +9,7 @@
  *
  * The control lane is silent if no frame arrives on it. A data lane is silent if the peer acknowledges nothing of
  * what was sent. A peer's link thread acknowledges frames however slow its actors are. A lane on which TCP is still
- * moving a large frame is slow, and not silent.
+ * moving a large frame or a handshake is slow, and not silent.
  *
  * Thread rule: the link thread. */
 

@@ -55,6 +55,10 @@ static bool bulk_lane_takes_large_chunks(const trp_link_t *link, trp_peer_t *pee
 static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
+    trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);
+    if (socket == NULL) {
+        return;
+    }
     const bool is_large = bulk_lane_takes_large_chunks(link, peer);
     const uint32_t large = trp_peer_can(peer, TRP_LINK_CAP_RUNS) ? TRP_LINK_LARGE_CHUNK_SIZE
                                                                  : TRP_LINK_OLD_LARGE_CHUNK_SIZE;
@@ -73,10 +77,6 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
         trp_chunk_t chunk;
         uint32_t size = 0;
         if (!trp_bulk_queue_next(&peer->bulk_out, size_max, &out, &chunk, &size)) {
-            return;
-        }
-        trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);
-        if (socket == NULL) {
             return;
         }
         if (trp_credit_bulk_in_flight(peer) == 0) {
@@ -100,7 +100,9 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 
 void trp_bulk_lane_transmit(trp_link_t *link, trp_peer_t *peer)
 {
-    bulk_lane_send(link, peer);
+    if (peer->bulk_out.first != NULL) {
+        bulk_lane_send(link, peer);
+    }
     if (peer->session.is_up && trp_credit_bulk_in_flight(peer) > 0) {
         trp_credit_wait(link, peer);
     }

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "net/link/dial/dialler.h"
 #include "net/link/direct/direct.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
@@ -34,20 +35,34 @@ void trp_transmit_remove(trp_peer_t *peer)
 
 trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane)
 {
-    trp_outbound_t *conn = peer->session.conn;
-    trp_socket_t *socket = &conn->lanes[lane];
+    trp_socket_t *socket = &peer->session.conn->lanes[lane];
     if (TRP_LIKELY(socket->dealer != NULL)) {
         return socket;
     }
-    troupe_err_t err = trp_socket_open(link, socket);
-    if (err == TROUPE_OK) {
-        err = trp_handshake_welcome(link, conn, socket, peer->session.peer_nonce);
+    trp_lane_queue_add(&link->dialler.lanes, socket);
+    return NULL;
+}
+
+/* Opens the waiting lanes whose turn has come. Returns whether there was one. */
+static bool transmit_open_lanes(trp_link_t *link)
+{
+    bool has_done = false;
+    trp_socket_t *socket = NULL;
+    while (!trp_list_is_empty(&link->dialler.lanes.waiting) &&
+           (socket = trp_dialler_next_lane(link)) != NULL) {
+        trp_peer_t *peer = socket->conn->peer;
+        troupe_err_t err = trp_socket_open(link, socket);
+        if (err == TROUPE_OK) {
+            err = trp_handshake_welcome(link, socket->conn, socket, peer->session.peer_nonce);
+        }
+        if (err == TROUPE_OK) {
+            trp_transmit_add(link, peer);
+        } else {
+            trp_session_end(link, peer, err, trp_socket_problem(err));
+        }
+        has_done = true;
     }
-    if (err != TROUPE_OK) {
-        trp_session_end(link, peer, err, trp_socket_problem(err));
-        return NULL;
-    }
-    return socket;
+    return has_done;
 }
 
 static void transmit_count(trp_peer_t *peer, const trp_frame_t *frame)
@@ -57,14 +72,10 @@ static void transmit_count(trp_peer_t *peer, const trp_frame_t *frame)
     trp_counter_add(&peer->messages_out, trp_frame_len(frame));
 }
 
-/* Sends one frame of a stream. False: the session has ended. */
+/* Sends one frame on an open lane. False: the session has ended. */
 static bool transmit_send(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, trp_frame_t *frame)
 {
-    trp_socket_t *socket = trp_transmit_lane(link, peer, lane);
-    if (socket == NULL) {
-        return false;
-    }
-    if (!trp_socket_send_frame(socket, frame)) {
+    if (!trp_socket_send_frame(&peer->session.conn->lanes[lane], frame)) {
         trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the connection was lost");
         return false;
     }
@@ -76,7 +87,8 @@ static bool transmit_repeat(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane)
 {
     const trp_retransmit_t *stream = trp_peer_stream(peer, lane);
     trp_direct_session_t *direct = trp_direct_of(peer, lane);
-    if (!direct->must_repeat) {
+    if (!direct->must_repeat ||
+        (stream->first != stream->unsent && trp_transmit_lane(link, peer, lane) == NULL)) {
         return true;
     }
     direct->must_repeat = false;
@@ -156,7 +168,8 @@ static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
             trp_credit_wait(link, peer);
             return true;
         }
-        if (transmit_gathers(peer)) {
+        if (transmit_gathers(peer) || (!trp_direct_is_used(peer) &&
+                                       trp_transmit_lane(link, peer, TRP_LANE_ORDINARY) == NULL)) {
             return true;
         }
         if (transmit_is_behind(peer)) {
@@ -263,7 +276,7 @@ bool trp_transmit_run(trp_link_t *link)
             trp_bulk_lane_transmit(link, peer);
         }
     }
-    return has_done;
+    return transmit_open_lanes(link) || has_done;
 }
 
 /* Counts a frame that will not be sent. */
@@ -276,12 +289,13 @@ static void transmit_drop(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
     trp_frame_unref(frame);
 }
 
-/* Queues a frame. Small frames are merged while the peer is lost, gives no credit or lags. */
+/* Queues a frame. Small frames are merged while the peer is lost, gives no credit or lags, or its lane waits. */
 static void transmit_queue(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
 {
     trp_retransmit_t *stream = trp_peer_stream(peer, (trp_lane_t)frame->lane);
-    bool must_wait =
-        !peer->session.is_up || !trp_credit_has(&peer->session) || transmit_is_behind(peer);
+    bool must_wait = !peer->session.is_up || !trp_credit_has(&peer->session) ||
+                     transmit_is_behind(peer) ||
+                     trp_lane_queue_is_waiting(&peer->session.conn->lanes[frame->lane]);
     if (must_wait && trp_retransmit_join(stream, frame)) {
         atomic_fetch_sub(&peer->outstanding, TRP_WIRE_FRAME_SIZE); /* One header less. */
     } else if (!must_wait || (peer->session.is_up && frame->lane == TRP_LANE_CONTROL)) {

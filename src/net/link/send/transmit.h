@@ -14,7 +14,7 @@
 void trp_transmit_add(trp_link_t *link, trp_peer_t *peer);
 void trp_transmit_remove(trp_peer_t *peer);
 
-/* Sends for all scheduled peers. Returns false if there were none. */
+/* Sends for all scheduled peers, and opens lanes. Returns false if there was nothing to do. */
 bool trp_transmit_run(trp_link_t *link);
 
 /* Takes ownership of a frame from the work queue. */
@@ -24,7 +24,7 @@ void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame);
  * success. Otherwise the caller must hand the frame over. */
 bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame);
 
-/* Returns a lane's socket, opening it on first use. On failure, ends the session and returns NULL. */
+/* Returns a lane's socket. If the lane is closed, returns NULL: it opens in its turn, and the peer is scheduled then. */
 trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane);
 
 #endif

@@ -80,6 +80,9 @@ void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
         if (event.event == ZMQ_EVENT_CONNECTED) {
             socket->fd = (int)event.value;
         }
+        if (event.event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
+            trp_list_unlink(&socket->queued);
+        }
         if (reason == TROUPE_OK) {
             socket->steps++;
             trp_outbound_advance(link, conn);
