@@ -45,7 +45,7 @@ static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t 
     return err;
 }
 
-/* A short message for a running entity of this dispatcher needs no envelope. False: nothing was sent. */
+/* Inline bytes for a running entity of this dispatcher need no envelope. False: nothing was sent. */
 static bool send_directly(trp_local_t *local, uint64_t sender, const troupe_entity_t *to,
                           uint32_t shard, const trp_typed_body_t *body)
 {
@@ -53,17 +53,23 @@ static bool send_directly(trp_local_t *local, uint64_t sender, const troupe_enti
     const troupe_ref_t ticket = trp_router_ticket(local, to->kind->index, shard);
     if (ticket.node != d->uid || trp_id_dispatcher(ticket.id) != d->index ||
         trp_is_throttled(d->runtime) || body->type.id == local->entities->delete_type.id ||
-        !trp_short_fits(d, body->type, body->data, body->size)) {
+        body->size > TRP_INLINE_SIZE_MAX || !trp_types_fits(d->types, body->type, body->size)) {
         return false;
     }
     troupe_actor_t *cell = trp_shard_find(local, ticket.id, shard, to->key);
-    if (cell != NULL) {
-        trp_balance_enter(d, TRP_USER, TRP_MADE);
-        trp_mailbox_push(d, cell,
-                         trp_short_make(d, cell->id, sender, body->type, body->data, body->size));
-        trp_schedule(d, cell);
+    /* This must refill the pool. An envelope takes a larger block, so the slow path never would. */
+    trp_message_t *message = cell != NULL ? trp_message_take(&d->pool, 0, body->size, false) : NULL;
+    if (message == NULL) {
+        return false;
     }
-    return cell != NULL;
+    message->target = cell->id;
+    message->sender = sender;
+    message->type = body->type.id;
+    trp_copy(message + 1, body->data, body->size);
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    trp_mailbox_push(d, cell, message);
+    trp_schedule(d, cell);
+    return true;
 }
 
 static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_entity_t *to,
