@@ -112,6 +112,10 @@ static TRP_ALWAYS_INLINE void port_append(trp_port_publisher_t *publisher,
     trp_prefetch_write((const void *)((uintptr_t)at + PORT_PREFETCH_SIZE));
     buffer->size += (size_t)(at - begin);
     buffer->weight += (size_t)(at - begin);
+    if (TRP_UNLIKELY(++buffer->len == TRP_PORT_MANY_RECORDS_LEN) ||
+        (extra != NULL && extra->shared != NULL)) {
+        publisher->weight_max = trp_min(publisher->weight_max, TRP_PORT_SMALL_BUFFER_SIZE);
+    }
 }
 
 static uint64_t port_sender(const port_publish_t *publish)
@@ -219,6 +223,7 @@ static void port_begin_buffer(trp_port_publisher_t *publisher)
         atomic_fetch_add(&pubsub->ports_len, 1);
     }
     const uint32_t buffers = 2 * atomic_load_explicit(&pubsub->ports_len, memory_order_relaxed);
+    publisher->filling->len = 0;
     publisher->weight_max =
         trp_max(TRP_PORT_FLOOD_SIZE, trp_budget_share(publisher->runtime, TRP_PORT_BUFFER_SIZE,
                                                       PORT_BUFFERS_SHARE * buffers));

@@ -25,11 +25,16 @@
 #include "actor/api/threads.h"
 #include "pubsub/threads/port_request.h"
 
-#define TRP_PORT_BUFFER_SIZE (64u * 1024u) /* A buffer with so many bytes is full, */
-#define TRP_PORT_SHARED_FACTOR 16u         /* or with so many times that in shared bodies. */
-#define TRP_PORT_INLINE_MAX (8u * 1024u)   /* A larger body, with its headers, is shared. */
-#define TRP_PORT_FLOOD_SIZE 1024u          /* A buffer with this weight is part of a flood. */
-#define TRP_PORT_EXTRA 0x8000u             /* Bit of a record's type. */
+/* With large buffers, a flooding thread and its dispatcher sleep less often. But many records delay the dispatcher's
+ * other work, and shared bodies hold memory. With either, a buffer is full at the smaller weight. */
+#define TRP_PORT_BUFFER_SIZE (256u * 1024u)
+#define TRP_PORT_SMALL_BUFFER_SIZE (64u * 1024u)
+#define TRP_PORT_MANY_RECORDS_LEN 1024u
+
+#define TRP_PORT_SHARED_FACTOR 16u       /* A shared body weighs its size divided by this. */
+#define TRP_PORT_INLINE_MAX (8u * 1024u) /* A larger body, with its headers, is shared. */
+#define TRP_PORT_FLOOD_SIZE 1024u        /* A buffer with this weight is part of a flood. */
+#define TRP_PORT_EXTRA 0x8000u           /* Bit of a record's type. */
 
 _Static_assert(TROUPE_TYPES_MAX <= TRP_PORT_EXTRA, "the bit is free");
 
@@ -51,6 +56,7 @@ typedef struct trp_port_extra {
 typedef struct trp_port_buffer {
     size_t size;
     size_t weight;
+    uint32_t len; /* Records. */
     /* Only the actor uses these three. */
     size_t published_size; /* The offset of the next record. */
     trp_view_t topic;      /* The topic of the record before it. */
