@@ -8,8 +8,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <troupe/object.h>
+
 #include "clock.h"
+#include "load.troupe.h"
 #include "settings.h"
+
+_Static_assert(sizeof(load_reading_t) == sizeof(bench_message_t) &&
+                   offsetof(load_reading_t, sequence) == offsetof(bench_message_t, sequence) &&
+                   offsetof(load_reading_t, stamp_ns) == offsetof(bench_message_t, stamp_ns),
+               "receivers read both messages alike");
 
 typedef struct subscriber {
     bench_subscriber_args_t is;
@@ -83,7 +91,8 @@ static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
         subscriber_answer(self, subscriber, BENCH_OP_DONE);
     }
     if (subscriber->is.answers && body.stamp_ns == 0) {
-        return troupe_reply(self, message->type, message->body, message->size);
+        return troupe_reply(self, message->type, message->body,
+                            message->size != 0 ? message->size : TROUPE_SIZE_OBJECT);
     }
     return TROUPE_OK;
 }
@@ -121,28 +130,38 @@ static troupe_err_t publisher_init(troupe_actor_t *self, void *state, const void
 }
 
 static troupe_err_t publisher_publish_path(troupe_actor_t *self, const publisher_t *publisher,
-                                           const bench_message_t *body)
+                                           const void *body, size_t body_size)
 {
     char path[BENCH_TOPIC_SIZE_MAX * 2];
     const int size = snprintf(path, sizeof(path), "%s/%s", BENCH_TOPIC_PREFIX, publisher->is.name);
     return troupe_publish_name(self, path, (size_t)size, publisher->is.node->message, body,
-                               sizeof(*body));
+                               body_size);
+}
+
+static inline void publisher_send(troupe_actor_t *self, const publisher_t *publisher,
+                                  const void *body, size_t size)
+{
+    troupe_err_t err;
+    if (publisher->is.by == BENCH_BY_HANDLE) {
+        err = troupe_publish(self, publisher->is.topic, publisher->is.node->message, body, size);
+    } else if (publisher->is.by == BENCH_BY_NAME) {
+        err = troupe_publish_name(self, publisher->is.name, publisher->name_size,
+                                  publisher->is.node->message, body, size);
+    } else {
+        err = publisher_publish_path(self, publisher, body, size);
+    }
+    bench_must(err, "publish");
 }
 
 static void publisher_publish(troupe_actor_t *self, publisher_t *publisher, uint64_t stamp_ns)
 {
-    const bench_message_t body = {publisher->sequence++, stamp_ns, 0, 0};
-    troupe_err_t err;
-    if (publisher->is.by == BENCH_BY_HANDLE) {
-        err = troupe_publish(self, publisher->is.topic, publisher->is.node->message, &body,
-                             sizeof(body));
-    } else if (publisher->is.by == BENCH_BY_NAME) {
-        err = troupe_publish_name(self, publisher->is.name, publisher->name_size,
-                                  publisher->is.node->message, &body, sizeof(body));
+    if (publisher->is.has_contract) {
+        const load_reading_t reading = {publisher->sequence++, stamp_ns, 21.5, 100000, -5};
+        publisher_send(self, publisher, &reading, TROUPE_SIZE_OBJECT);
     } else {
-        err = publisher_publish_path(self, publisher, &body);
+        const bench_message_t body = {publisher->sequence++, stamp_ns, 0, 0};
+        publisher_send(self, publisher, &body, sizeof(body));
     }
-    bench_must(err, "publish");
 }
 
 static void publisher_answer(troupe_actor_t *self, const publisher_t *publisher, bench_op_t op)

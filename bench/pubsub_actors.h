@@ -38,6 +38,7 @@ typedef struct bench_publisher_args {
     uint32_t by;    /* One BENCH_BY_*. */
     uint32_t batch; /* One-way: publishes a turn. */
     bool pingpong;
+    bool has_contract;               /* The node's `message` is a load_reading_t. */
     char name[BENCH_TOPIC_SIZE_MAX]; /* By name: the whole name; by path: what the prefix is joined
                                         with. */
 } bench_publisher_args_t;

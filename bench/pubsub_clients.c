@@ -34,6 +34,21 @@ static uint32_t table_nodes(const bench_options_t *options, const table_t *table
     return table->shape == BENCH_SHAPE_NODE ? 1 : (uint32_t)options->nodes;
 }
 
+static bench_place_setup_t table_setup(const bench_options_t *options, const table_t *table,
+                                       uint64_t clients)
+{
+    bench_place_setup_t setup;
+    bench_stage_setup(options, clients, &setup);
+    setup.shape = table->shape;
+    setup.load = table->load;
+    setup.by = table->by;
+    setup.placement = table->placement;
+    setup.nodes = table_nodes(options, table);
+    setup.has_keys = options->keys && setup.nodes > 1;
+    setup.has_contract = options->contract;
+    return setup;
+}
+
 static void table_params(const table_t *table, const bench_place_setup_t *setup, uint64_t messages,
                          bench_params_t *params)
 {
@@ -44,6 +59,8 @@ static void table_params(const table_t *table, const bench_place_setup_t *setup,
     bench_params_count(params, "clients", setup->clients);
     bench_params_count(params, "nodes", setup->nodes);
     bench_params_count(params, "messages_per_client", messages);
+    bench_params_text(params, "keys", setup->has_keys ? "on" : "off");
+    bench_params_text(params, "message", setup->has_contract ? "contract" : "bytes");
 }
 
 /* What each client published in the last run; counted are deliveries, or publishes and answers. */
@@ -69,10 +86,12 @@ static void table_show_head(const bench_context_t *context, const table_t *table
         return;
     }
     bench_progress_clear();
-    (void)printf("\npubsub %s, shape %s (%llu node%s), by %s, placement %s, 32 B a message\n",
+    (void)printf("\npubsub %s, shape %s (%llu node%s), by %s, placement %s, %s%s\n",
                  bench_load_name(table->load), bench_shape_name(table->shape),
                  (unsigned long long)nodes, nodes == 1 ? "" : "s", bench_by_name(table->by),
-                 bench_placement_name(table->placement));
+                 bench_placement_name(table->placement),
+                 context->options->contract ? "a contract's message" : "32 B a message",
+                 context->options->keys && nodes > 1 ? ", with keys" : "");
     (void)printf("%7s %7s %12s %12s %12s %12s %12s %11s %8s %8s %9s %9s %9s %10s %9s %5s\n",
                  "clients", "actors", "msgs/client", "total [msg]", "msgs/s", "min", "max",
                  "total [ms]", "threads", "threads", "p50 [us]", "p99 [us]", "max [us]",
@@ -221,19 +240,13 @@ static bool table_measure_stage(const bench_context_t *context, const table_t *t
 
 static bool table_measure(const bench_context_t *context, const table_t *table, uint64_t clients)
 {
-    bench_place_setup_t setup;
+    const bench_place_setup_t setup = table_setup(context->options, table, clients);
     bench_stage_t stage;
     bench_raw_t raw;
     bool ok = true;
     memset(&raw, 0, sizeof(raw));
-    bench_stage_setup(context->options, clients, &setup);
-    setup.shape = table->shape;
-    setup.load = table->load;
-    setup.by = table->by;
-    setup.placement = table->placement;
-    setup.nodes = table_nodes(context->options, table);
     if (table->shape == BENCH_SHAPE_CLUSTER && table->load == BENCH_LOAD_ONEWAY) {
-        ok = bench_raw_open(false, sizeof(bench_message_t), &raw);
+        ok = bench_raw_open(setup.has_keys, sizeof(bench_message_t), &raw);
     }
     ok = ok && bench_stage_open(&setup, &stage);
     if (ok) {
@@ -266,8 +279,7 @@ static void table_add_scaling(const bench_context_t *context, const table_t *tab
     }
     if (five > 0.0 && thirty > 0.0 && table_has_main_placement(table)) {
         char name[BENCH_NAME_SIZE_MAX];
-        const bench_place_setup_t setup = {.clients = 30,
-                                           .nodes = table_nodes(context->options, table)};
+        const bench_place_setup_t setup = table_setup(context->options, table, 30);
         bench_params_init(&params);
         table_params(table, &setup, 0, &params);
         (void)snprintf(name, sizeof(name), "%s-30-over-5", bench_load_name(table->load));

@@ -11,6 +11,7 @@
 
 #include "clock.h"
 #include "host.h"
+#include "load.troupe.h"
 #include "pubsub_actors.h"
 #include "say.h"
 #include "settings.h"
@@ -106,6 +107,7 @@ static bool place_open(bench_place_t *place, const bench_place_order_t *order,
 {
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     const char *seeds[1] = {order->seed};
+    const char *keys[BENCH_STAGE_NODES_MAX];
     troupe_err_t err;
     place->setup = order->setup;
     options.monitor_address = place->setup.has_monitor ? "127.0.0.1:0" : NULL;
@@ -115,8 +117,19 @@ static bool place_open(bench_place_t *place, const bench_place_order_t *order,
         options.seeds.items = seeds;
         options.seeds.len = order->seed[0] != '\0' ? 1 : 0;
     }
+    if (place->setup.has_keys) {
+        for (uint32_t i = 0; i < place->setup.nodes; i++) {
+            keys[i] = order->public_keys[i];
+        }
+        options.secret_key = order->secret_key;
+        options.allowed_keys = (troupe_string_list_t){keys, place->setup.nodes};
+    }
     if (!bench_node_open(&options, place->setup.dispatchers, &place->node)) {
         return false;
+    }
+    if (place->setup.has_contract) {
+        bench_must(load_reading_type(place->node.node, &place->node.message),
+                   "register the message");
     }
     err = troupe_node_wait_up(place->node.node, PLACE_UP_TIMEOUT_MS);
     if (err != TROUPE_OK) {
@@ -166,6 +179,7 @@ static bool place_publisher_one(bench_place_t *place, uint64_t client)
     memset(&args, 0, sizeof(args));
     args.node = &place->node;
     args.by = place->setup.by;
+    args.has_contract = place->setup.has_contract;
     args.batch = BENCH_BATCH;
     args.pingpong = place->setup.load == BENCH_LOAD_PINGPONG;
     place_topic_name(client, args.name);

@@ -21,6 +21,7 @@
 
 #define BENCH_PUBSUB_KIND "pubsub-node"
 #define BENCH_PUBSUB_CLIENTS_MAX 10000
+#define BENCH_STAGE_NODES_MAX 16
 
 typedef enum bench_place_tag {
     BENCH_PLACE_OPEN = 1,
@@ -41,11 +42,15 @@ typedef struct bench_place_setup {
     uint32_t index;                      /* Which of them this is. */
     uint32_t patience_ms; /* After so long without an answer the rest counts as lost. */
     bool has_monitor;     /* On a free port. */
+    bool has_keys;
+    bool has_contract;
 } bench_place_setup_t;
 
 typedef struct bench_place_order {
     bench_place_setup_t setup; /* OPEN alone. */
     char seed[TROUPE_NODE_ADDRESS_SIZE];
+    char secret_key[TROUPE_KEY_SIZE];
+    char public_keys[BENCH_STAGE_NODES_MAX][TROUPE_KEY_SIZE];
     uint64_t count;
     uint64_t pace_ns; /* PROBE: between two messages of this place. */
 } bench_place_order_t;

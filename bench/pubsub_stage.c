@@ -82,7 +82,12 @@ static bool stage_open_workers(bench_stage_t *stage)
     bench_place_order_t order;
     memset(&order, 0, sizeof(order));
     order.setup = stage->setup;
+    char secret_keys[BENCH_STAGE_NODES_MAX][TROUPE_KEY_SIZE] = {{0}};
+    for (uint32_t i = 0; i < stage->setup.nodes && stage->setup.has_keys; i++) {
+        bench_must(troupe_key_generate(order.public_keys[i], secret_keys[i]), "generate a key");
+    }
     for (uint32_t i = 0; i < stage->setup.nodes; i++) {
+        memcpy(order.secret_key, secret_keys[i], sizeof(order.secret_key));
         order.setup.index = i;
         if (!bench_worker_start(BENCH_PUBSUB_KIND, &stage->workers[i])) {
             return false;

@@ -14,8 +14,6 @@
 #include "settings.h"
 #include "worker.h"
 
-#define BENCH_STAGE_NODES_MAX 16
-
 typedef struct bench_stage {
     bench_place_setup_t setup;
     bench_place_t *local; /* The shape `node`. */

@@ -37,6 +37,8 @@ typedef struct bench_options {
     const char *plot;  /* File of the chart; NULL: none. */
     bool json;
     bool published; /* Counts and lengths as they were published. */
+    bool keys;
+    bool contract;
     bool help;
     uint64_t runs;
     uint64_t messages; /* A client or a run; 0: as many as `seconds` take. */

@@ -21,6 +21,7 @@
 #define PATHS_SLOW_MEMORY ((size_t)32 * 1024 * 1024)
 #define PATHS_RECEIVERS_MAX 16u
 #define PATHS_ENTITIES 1000u
+#define PATHS_CODEC_ENTRIES 16u
 #define PATHS_PATIENCE_MS 10000u
 #define MUST(call) paths_must((call), #call)
 
@@ -32,6 +33,10 @@ typedef enum path_way {
     WAY_ENTITY,
     WAY_CALL,
     WAY_ONEWAY,
+    WAY_GENERATED_TELL,
+    WAY_SPAWN, /* A child starts, gets one message, and stops. */
+    WAY_PACK,  /* These two count a batch of entries as one message. */
+    WAY_UNPACK,
     WAY_PORT, /* By name, to an inbox. From here on, the main thread sends. */
     WAY_PORT_NAMES,
     WAY_PORT_HANDLES,
@@ -50,10 +55,16 @@ typedef struct path {
     uint32_t burst;
     uint32_t size;
     uint32_t node_dispatchers;
+    uint32_t turn;           /* Messages of a burst that the sender sends in one callback. */
+    const void *object;      /* `reading` or `series`, in place of bytes. */
     bool has_slow_neighbour; /* An unrelated subscriber of many topics limits its publisher. */
     bool
         is_traced; /* One trace in 100 is sampled. The simulator has no collector to take the spans. */
 } path_t;
+
+static const uint32_t samples[] = {0, 1000, 2000, 3000, 4000, 5000, 6000, 7000};
+static const load_reading_t reading = {100000, 1700000000000, 21.5, 7, -5};
+static const load_series_t series = {100000, TROUPE_TEXT("a text of twenty-four b."), samples, 8};
 
 static const path_t paths[] = {
     {"tell", WAY_TELL, 0, 0, 1, 1, .bursts = PATHS_BURSTS},
@@ -78,6 +89,24 @@ static const path_t paths[] = {
     {"call", WAY_CALL, 0, 0, 0, 1, .bursts = 5},
     {"call-traced", WAY_CALL, 0, 0, 0, 1, .bursts = 5, .is_traced = true},
     {"one-way-call", WAY_ONEWAY, 0, 0, 0, 1, .bursts = 5},
+    {"entity-same-dispatcher", WAY_ENTITY, 0, 0, 0, 1, .bursts = 5, .node_dispatchers = 1,
+     .turn = 64},
+    {"spawn-and-stop", WAY_SPAWN, 0, 0, 0, 1, .bursts = 5},
+    {"pack-16-entries", WAY_PACK, 0, 0, 0, 1, .bursts = 1},
+    {"unpack-16-entries", WAY_UNPACK, 0, 0, 0, 1, .bursts = 1},
+    {"typed-tell", WAY_TELL, 0, 0, 1, 1, .bursts = 5, .object = &reading},
+    {"typed-generated-tell", WAY_GENERATED_TELL, 0, 0, 1, 1, .bursts = 5, .object = &reading},
+    {"typed-publish", WAY_PUBLISH, 0, 0, 1, 1, .bursts = 5, .object = &reading},
+    {"typed-publish-list", WAY_PUBLISH, 0, 0, 1, 1, .bursts = 5, .object = &series},
+    {"typed-entity", WAY_ENTITY, 0, 0, 0, 1, .bursts = 5, .object = &reading},
+    {"typed-remote-tell", WAY_GENERATED_TELL, 1, 0, 1, 1, .bursts = PATHS_BURSTS,
+     .object = &reading},
+    {"typed-remote-publish", WAY_PUBLISH, 1, 0, 1, 1, .bursts = PATHS_BURSTS, .object = &reading},
+    {"typed-remote-publish-list", WAY_PUBLISH, 1, 0, 1, 1, .bursts = PATHS_BURSTS,
+     .object = &series},
+    {"typed-port-tell", WAY_PORT_TELL, 0, 0, 1, 1, .bursts = 5, .object = &reading},
+    {"typed-port-remote-publish", WAY_PORT_NAMES, 1, 0, 1, 1, .bursts = PATHS_BURSTS,
+     .object = &reading},
     {"single-among-2", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1},
     {"single-among-64", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1, .node_dispatchers = 64},
 };
@@ -85,7 +114,10 @@ static const path_t paths[] = {
 static struct {
     const path_t *path;
     uint32_t burst;
-    uint32_t size;
+    uint32_t sent;      /* In this burst. */
+    troupe_type_t type; /* The same on all nodes. */
+    const void *body;
+    size_t size;
     troupe_sim_t *sim;
     troupe_ref_t sender;
     troupe_ref_t receivers[PATHS_RECEIVERS_MAX];
@@ -138,11 +170,17 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
 {
     (void)state;
     if (run.path->way == WAY_ASK) {
-        return troupe_reply(self, TROUPE_TYPE_BYTES, body, run.size);
+        return troupe_reply(self, run.type, run.body, run.size);
     }
-    run.received += message->type.id == TROUPE_TYPE_BYTES.id;
+    run.received += message->type.id == run.type.id;
+    if (run.path->way == WAY_SPAWN) {
+        troupe_stop(self);
+    }
     return TROUPE_OK;
 }
+
+static const troupe_behavior_t receiver_behavior = {
+    .size = sizeof(troupe_behavior_t), .init = receiver_init, .receive = receiver_receive};
 
 static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                     void *context)
@@ -152,8 +190,8 @@ static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const tro
     MUST(reply->error);
     return ++run.received % run.burst == 0
                ? TROUPE_OK
-               : troupe_ask(self, run.receivers[0], TROUPE_TYPE_BYTES, body, run.size,
-                            PATHS_PATIENCE_MS, sender_on_reply, NULL);
+               : troupe_ask(self, run.receivers[0], run.type, run.body, run.size, PATHS_PATIENCE_MS,
+                            sender_on_reply, NULL);
 }
 
 static troupe_err_t servant_take(troupe_actor_t *self, void *state, troupe_call_t *call,
@@ -180,43 +218,74 @@ static troupe_err_t sender_on_result(troupe_actor_t *self, void *state,
     return troupe_proxy_ask(self, &request, sender_on_result, NULL);
 }
 
-/* Each message makes it send a burst. Asks and calls follow one another. */
+static void sender_run_codec(void)
+{
+    load_entry_t entries[PATHS_CODEC_ENTRIES];
+    load_batch_t many = {entries, PATHS_CODEC_ENTRIES};
+    char packed[2048];
+    char room[2048];
+    size_t size = 0;
+    for (uint32_t i = 0; i < PATHS_CODEC_ENTRIES; i++) {
+        entries[i] = (load_entry_t){100000 + i, 1700000000000, -2500, true, series.name};
+    }
+    for (uint32_t i = 0; i < run.burst; i++) {
+        troupe_memory_t memory = TROUPE_MEMORY_INIT(room, sizeof(room), 0);
+        MUST(i == 0 || run.path->way == WAY_PACK
+                 ? load_batch_pack(&many, packed, sizeof(packed), &size, NULL)
+                 : load_batch_unpack(packed, size, &memory, &many, NULL));
+    }
+    run.received += run.burst;
+}
+
+/* Each message makes it send a burst, or a turn of one. Asks and calls follow one another. */
 static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     static const troupe_publish_options_t job = {sizeof(job), .to = TROUPE_TO_GROUPS};
+    static const troupe_spawn_options_t beside = {sizeof(beside), .place = TROUPE_PLACE(0)};
     const path_t *path = run.path;
     (void)state;
     (void)message;
     if (path->way == WAY_ASK) {
-        return troupe_ask(self, run.receivers[0], TROUPE_TYPE_BYTES, body, run.size,
-                          PATHS_PATIENCE_MS, sender_on_reply, NULL);
+        return troupe_ask(self, run.receivers[0], run.type, run.body, run.size, PATHS_PATIENCE_MS,
+                          sender_on_reply, NULL);
     }
     if (path->way == WAY_CALL) {
         return sender_on_result(self, state, NULL, NULL);
     }
-    for (uint32_t i = 0; i < run.burst; i++) {
-        if (path->way == WAY_ONEWAY) {
+    if (path->way == WAY_PACK || path->way == WAY_UNPACK) {
+        sender_run_codec();
+        return TROUPE_OK;
+    }
+    for (uint32_t i = run.sent; i < run.burst; i++) {
+        if (path->turn != 0 && i == run.sent + path->turn) {
+            run.sent = i;
+            return troupe_tell(self, run.sender, TROUPE_TYPE_TEXT, "", 0);
+        }
+        if (path->way == WAY_SPAWN) {
+            MUST(troupe_spawn(self, &receiver_behavior, &beside, &run.receivers[0]));
+            MUST(troupe_tell(self, run.receivers[0], run.type, run.body, run.size));
+        } else if (path->way == WAY_GENERATED_TELL) {
+            MUST(load_reading_tell(self, run.receivers[0], run.type, &reading));
+        } else if (path->way == WAY_ONEWAY) {
             MUST(troupe_proxy_send(
                 &(troupe_request_t){run.proxy, &load_counter_service.methods[2], &batch, NULL}));
         } else if (path->way == WAY_ENTITY) {
             MUST(troupe_entity_tell(self, troupe_entity(run.kind, run.keys[i % PATHS_ENTITIES]),
-                                    TROUPE_TYPE_BYTES, body, run.size));
+                                    run.type, run.body, run.size));
         } else if (path->way == WAY_TELL) {
-            MUST(troupe_tell(self, run.receivers[i % path->receivers], TROUPE_TYPE_BYTES, body,
+            MUST(troupe_tell(self, run.receivers[i % path->receivers], run.type, run.body,
                              run.size));
         } else if (path->way == WAY_JOB) {
-            MUST(troupe_publish_with(self, run.topics[0], &job, TROUPE_TYPE_BYTES, body, run.size));
+            MUST(troupe_publish_with(self, run.topics[0], &job, run.type, run.body, run.size));
         } else {
-            MUST(troupe_publish(self, run.topics[i % path->receivers], TROUPE_TYPE_BYTES, body,
+            MUST(troupe_publish(self, run.topics[i % path->receivers], run.type, run.body,
                                 run.size));
         }
     }
     return TROUPE_OK;
 }
 
-static const troupe_behavior_t receiver_behavior = {
-    .size = sizeof(troupe_behavior_t), .init = receiver_init, .receive = receiver_receive};
 static const troupe_behavior_t sender_behavior = {.size = sizeof(troupe_behavior_t),
                                                   .receive = sender_receive};
 
@@ -289,6 +358,12 @@ static void paths_set_up(void)
     options.configure = paths_configure;
     MUST(troupe_sim_create(&options, &run.sim));
     MUST(troupe_sim_start_all(run.sim));
+    for (uint32_t i = 0; i < options.nodes && run.path->object != NULL; i++) {
+        MUST((run.path->object == &reading ? load_reading_type : load_series_type)(
+            troupe_sim_node(run.sim, i), &run.type));
+        run.body = run.path->object;
+        run.size = TROUPE_SIZE_OBJECT;
+    }
     troupe_node_t *node = troupe_sim_node(run.sim, 0);
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     spawn.place = TROUPE_PLACE(0);
@@ -330,15 +405,14 @@ static troupe_err_t paths_send_by_port(uint32_t receiver)
 {
     const char name[] = {'t', (char)('a' + receiver), '\0'};
     if (run.path->way == WAY_PORT_TELL) {
-        return troupe_port_tell(run.port, run.receivers[receiver], troupe_ref_none(),
-                                TROUPE_TYPE_BYTES, body, run.size, PATHS_PATIENCE_MS);
+        return troupe_port_tell(run.port, run.receivers[receiver], troupe_ref_none(), run.type,
+                                run.body, run.size, PATHS_PATIENCE_MS);
     }
     if (run.path->way == WAY_PORT_HANDLES) {
-        return troupe_port_publish_with(run.port, run.topics[receiver], NULL, TROUPE_TYPE_BYTES,
-                                        body, run.size, PATHS_PATIENCE_MS);
+        return troupe_port_publish_with(run.port, run.topics[receiver], NULL, run.type, run.body,
+                                        run.size, PATHS_PATIENCE_MS);
     }
-    return troupe_port_publish(run.port, name, TROUPE_TYPE_BYTES, body, run.size,
-                               PATHS_PATIENCE_MS);
+    return troupe_port_publish(run.port, name, run.type, run.body, run.size, PATHS_PATIENCE_MS);
 }
 
 static void paths_send(void)
@@ -351,6 +425,7 @@ static void paths_send(void)
             MUST(paths_send_by_port(i % run.path->receivers));
         }
         if (!is_by_port) {
+            run.sent = 0;
             MUST(troupe_port_tell(run.port, run.sender, troupe_ref_none(), TROUPE_TYPE_TEXT, "", 0,
                                   PATHS_PATIENCE_MS));
         }
@@ -393,6 +468,8 @@ int main(int argc, char **argv)
     }
     run.burst = run.path->burst != 0 ? run.path->burst : PATHS_BURST;
     run.size = run.path->size != 0 ? run.path->size : PATHS_SIZE;
+    run.type = TROUPE_TYPE_BYTES;
+    run.body = body;
     paths_set_up();
     paths_send();
     count_begin();

@@ -43,6 +43,12 @@ done
 has_cases pubsub latency-p99 memory name-minus-handle path-minus-handle fanout
 nothing_lost
 
+# ---- with keys and a contract's message, there and back
+run 0 "$BENCH" pubsub --case clients --shape cluster --load pingpong --keys --contract --nodes 2 --clients 2 \
+    --runs 1 --messages 100 --json
+has OUT '"keys":"on","message":"contract"'
+nothing_lost
+
 # ---- by name and by path, in each placement, with a chart if there is what draws it
 plot=""
 if is_installed gnuplot "the chart of topics"; then
