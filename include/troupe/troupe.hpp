@@ -20,6 +20,7 @@
 /* clang-format off */
 #include <troupe/cpp/error.hpp>
 #include <troupe/cpp/contract.hpp>
+#include <troupe/cpp/borrowed.hpp>
 #include <troupe/cpp/local.hpp>
 #include <troupe/cpp/type.hpp>
 #include <troupe/cpp/message.hpp>

@@ -101,6 +101,11 @@ actors_run_in_the_test_kit() {
     compile "$here/simulated.cpp" "$@" "$build/libtroupe-sim.a" "${dependencies[@]}" && run 0 ./simulated
 }
 
+handlers_borrow_and_nothing_allocates() {
+    compile "$here/borrowing.cpp" "$@" -Wl,--wrap=malloc "$build/libtroupe-sim.a" "${dependencies[@]}" &&
+        run 0 ./borrowing
+}
+
 # start_worker NAME OPTION...: sets `worker` and `address`.
 start_worker() {
     ./worker --node.bind=127.0.0.1:0 "--admin.socket=$WORK/$1.sock" --log.level=error "${@:2}" &
@@ -144,6 +149,7 @@ elif [ -z "$full" ]; then
     cases_pass c++ "${sanitize[@]}"
     programs_do_what_the_documents_say c++
     actors_run_in_the_test_kit c++
+    handlers_borrow_and_nothing_allocates c++
     mistakes_get_short_errors c++
 else
     for compiler in g++ clang++; do
@@ -153,6 +159,7 @@ else
         programs_do_what_the_documents_say "$compiler" "${sanitize[@]}"
         actors_run_in_the_test_kit "$compiler" "${sanitize[@]}"
         actors_run_in_the_test_kit "$compiler" -O2
+        handlers_borrow_and_nothing_allocates "$compiler" -O2
         mistakes_get_short_errors "$compiler"
     done
 fi

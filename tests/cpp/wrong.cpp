@@ -5,6 +5,8 @@
 
 #include <troupe/troupe.hpp>
 
+#include "kinds.troupe.hpp"
+
 struct Ping {
     static constexpr auto name = "ping";
 };
@@ -25,6 +27,10 @@ struct Deaf {
 struct Mute {
     using protocol = troupe::takes<Quiz>;
     void on(troupe::context &, Quiz);
+};
+struct Late {
+    using protocol = troupe::takes<kinds::tree>;
+    troupe::task<> on(troupe::context &, troupe::borrowed<kinds::tree>);
 };
 
 void mistake(troupe::node &node, troupe::context &self, troupe::ref<Deaf::protocol> to)
@@ -49,5 +55,9 @@ void mistake(troupe::node &node, troupe::context &self, troupe::ref<Deaf::protoc
     auto work = self.offload([&] { return to; });
 #elif MISTAKE == 10 /* a struct or a text */
     node.publish("topic", 1);
+#elif MISTAKE == 11 /* outlives a borrowed message */
+    node.spawn<Late>();
+#elif MISTAKE == 12 /* lists the owning struct */
+    node.register_types<troupe::borrowed<kinds::tree>>();
 #endif
 }

@@ -220,7 +220,13 @@ static void cpp_message_traits(trc_generator_t *generator, const trc_declaration
         }
         trc_out_put(out, ");\n");
     }
-    trc_out_put(out, "    }\n};\n");
+    trc_out_put(out, "    }\n    template <template <class, class> class As_> struct members_ {\n");
+    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+        trc_out_format(out, "        As_<%s, decltype(::%s_t::%s)> %s;\n",
+                       cpp_type(generator, field->type), c_name, field->name.text,
+                       field->name.text);
+    }
+    trc_out_put(out, "    };\n};\n");
 }
 
 static void cpp_method_traits(trc_generator_t *generator, const trc_declaration_t *service,

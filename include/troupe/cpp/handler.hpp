@@ -209,6 +209,8 @@ protected:
             } else if (reply == message_of<M>::layout) {
                 err = answers().reply(call, to_c().view(message));
             }
+        } else if constexpr (std::is_same_v<M, borrowed_<stored<M>>>) {
+            return answer_call(asker, stored<M>(message), is_error);
         }
         if (err != TROUPE_OK) {
             const char *text = "the servant's answer does not fit its method";

@@ -78,15 +78,31 @@ template <class A> struct instance {
             actor.on(self, std::forward<Given>(message));
         } else if constexpr (answers<A, M, R>) {
             R reply = actor.on(self, std::forward<Given>(message));
-            answer<M>(raw.sender, is_predefined(raw.type), reply);
+            answer<stored<M>>(raw.sender, is_predefined(raw.type), reply);
         }
+    }
+
+    template <class M, class R> void lend(const troupe_message_t &raw)
+    {
+        unpacker<M> holder;
+        const void *view = nullptr;
+        if (const auto thrown =
+                attempt([&] { view = detail::struct_of(raw, self.raw_node(), holder); })) {
+            const failure failed(thrown);
+            return core().reject(raw, failed.code, failed.text);
+        }
+        invoke<borrowed_<M>, R>(
+            raw,
+            borrow_from<borrowed_<M>>(*static_cast<const typename message_of<M>::c_type *>(view)));
     }
 
     template <class E> bool handle(const troupe_message_t &raw)
     {
         using M = typename entry<E>::message;
         using R = typename entry<E>::reply;
-        if constexpr (generated<M> || local<M>) {
+        if constexpr (borrows<A, M>) {
+            lend<M, R>(raw);
+        } else if constexpr (generated<M> || local<M>) {
             if (local<M> && !holds<M>(raw, raw.type)) {
                 return false;
             }

@@ -21,6 +21,10 @@ concept handles = requires
 };
 template <class A, class M, class R>
 concept answers = std::is_same_v<handler_result<A, M>, R>;
+/* A handler that can take the owning struct gets that. */
+template <class A, class M>
+concept borrows = generated<M> && !handles<A, M> && handles<A, borrowed_<M>>;
+template <class A, class M> using taken_as = std::conditional_t<borrows<A, M>, borrowed_<M>, M>;
 template <class A>
 concept has_snapshot = requires
 {
@@ -95,6 +99,10 @@ template <class P> struct type_numbers;
 template <class... Es> struct type_numbers<takes<Es...>> {
     static_assert(have_own_names<typename entry<Es>::message...>,
                   "troupe: two messages of this protocol have the same name");
+    static_assert(!(std::is_same_v<typename entry<Es>::message,
+                                   borrowed_<stored<typename entry<Es>::message>>> ||
+                    ...),
+                  "troupe: a protocol lists the owning struct, also if its handler borrows");
     troupe_type_t of[sizeof...(Es) + 1];
     explicit type_numbers([[maybe_unused]] type_cache &types)
         : of{types.get<typename entry<Es>::message>()...}

@@ -17,11 +17,14 @@ template <class A, class M, class R> void expect_handler()
     static_assert(exists, "troupe: the actor lacks on(troupe::context &, M)");
     constexpr bool fits = answers<A, M, R> || answers<A, M, task<R>> || answers<A, M, later>;
     static_assert(!exists || fits, "troupe: the handler must return the reply R, or a task of it");
+    constexpr bool dangles = generated<stored<M>> && !generated<M> && answers<A, M, task<R>>;
+    static_assert(!dangles,
+                  "troupe: a task outlives a borrowed message, so take the owning struct");
 }
 
 template <class A, class... Es> void expect_handlers(takes<Es...>)
 {
-    (expect_handler<A, typename entry<Es>::message, typename entry<Es>::reply>(), ...);
+    (expect_handler<A, taken_as<A, typename entry<Es>::message>, typename entry<Es>::reply>(), ...);
 }
 
 template <class A, class... Args> auto make_factory(Args... args)

@@ -8,6 +8,7 @@
 
 #include <bit>
 
+#include <troupe/cpp/borrowed.hpp>
 #include <troupe/cpp/local.hpp>
 
 namespace troupe::detail::inline v0_4
@@ -19,6 +20,8 @@ struct stored_as
     : std::conditional<std::is_convertible_v<const M &, std::string_view>, std::string, M> {
 };
 template <class M> struct stored_as<moved<M>> : stored_as<M> {
+};
+template <class M> struct stored_as<borrowed_<M>> : stored_as<M> {
 };
 template <class M> using stored = typename stored_as<M>::type;
 

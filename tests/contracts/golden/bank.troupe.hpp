@@ -92,6 +92,11 @@ template <> struct message_of<::bank::entry> {
         convert(m.amount, c.amount);
         convert(m.text, c.text);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<uint64_t, decltype(::bank_entry_t::at_ms)> at_ms;
+        As_<int64_t, decltype(::bank_entry_t::amount)> amount;
+        As_<::std::string, decltype(::bank_entry_t::text)> text;
+    };
 };
 
 template <> struct message_of<::bank::account> {
@@ -110,6 +115,17 @@ template <> struct message_of<::bank::account> {
         convert(m.last, c.last);
         convert(m.shares, c.shares, c.shares_len);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<uint64_t, decltype(::bank_account_t::id)> id;
+        As_<::std::string, decltype(::bank_account_t::owner)> owner;
+        As_<::bank::currency, decltype(::bank_account_t::currency)> currency;
+        As_<::std::optional<::std::string>, decltype(::bank_account_t::note)> note;
+        As_<::std::vector<::bank::entry>, decltype(::bank_account_t::history)> history;
+        As_<::std::map<::std::string, int64_t>, decltype(::bank_account_t::limits)> limits;
+        As_<::troupe::box<::bank::account>, decltype(::bank_account_t::parent)> parent;
+        As_<::bank::entry, decltype(::bank_account_t::last)> last;
+        As_<::std::vector<::market::quote>, decltype(::bank_account_t::shares)> shares;
+    };
 };
 
 template <> struct message_of<::bank::no_funds> {
@@ -120,6 +136,9 @@ template <> struct message_of<::bank::no_funds> {
     {
         convert(m.missing, c.missing);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<int64_t, decltype(::bank_no_funds_t::missing)> missing;
+    };
 };
 
 template <> struct message_of<::bank::not_allowed> {
@@ -129,6 +148,8 @@ template <> struct message_of<::bank::not_allowed> {
     static void fields(auto &...)
     {
     }
+    template <template <class, class> class As_> struct members_ {
+    };
 };
 
 template <> struct message_of<::bank::query> {
@@ -139,6 +160,9 @@ template <> struct message_of<::bank::query> {
     {
         convert(m.id, c.id);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<uint64_t, decltype(::bank_query_t::id)> id;
+    };
 };
 
 template <> struct service_of<::bank::teller> {

@@ -118,6 +118,10 @@ template <> struct message_of<::kinds::point> {
         convert(m.x, c.x);
         convert(m.y, c.y);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<int32_t, decltype(::kinds_point_t::x)> x;
+        As_<int32_t, decltype(::kinds_point_t::y)> y;
+    };
 };
 
 template <> struct message_of<::kinds::scalars> {
@@ -143,6 +147,24 @@ template <> struct message_of<::kinds::scalars> {
         convert(m.color, c.color);
         convert(m.point, c.point);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<bool, decltype(::kinds_scalars_t::truth)> truth;
+        As_<uint8_t, decltype(::kinds_scalars_t::u8)> u8;
+        As_<uint16_t, decltype(::kinds_scalars_t::u16)> u16;
+        As_<uint32_t, decltype(::kinds_scalars_t::u32)> u32;
+        As_<uint64_t, decltype(::kinds_scalars_t::u64)> u64;
+        As_<int8_t, decltype(::kinds_scalars_t::i8)> i8;
+        As_<int16_t, decltype(::kinds_scalars_t::i16)> i16;
+        As_<int32_t, decltype(::kinds_scalars_t::i32)> i32;
+        As_<int64_t, decltype(::kinds_scalars_t::i64)> i64;
+        As_<float, decltype(::kinds_scalars_t::f32)> f32;
+        As_<double, decltype(::kinds_scalars_t::f64)> f64;
+        As_<::std::string, decltype(::kinds_scalars_t::text)> text;
+        As_<::troupe::bytes, decltype(::kinds_scalars_t::bytes)> bytes;
+        As_<troupe_ref_t, decltype(::kinds_scalars_t::ref)> ref;
+        As_<::kinds::color, decltype(::kinds_scalars_t::color)> color;
+        As_<::kinds::point, decltype(::kinds_scalars_t::point)> point;
+    };
 };
 
 template <> struct message_of<::kinds::defaults> {
@@ -161,6 +183,17 @@ template <> struct message_of<::kinds::defaults> {
         convert(m.text, c.text);
         convert(m.color, c.color);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<bool, decltype(::kinds_defaults_t::truth)> truth;
+        As_<uint8_t, decltype(::kinds_defaults_t::u8)> u8;
+        As_<uint64_t, decltype(::kinds_defaults_t::u64)> u64;
+        As_<int8_t, decltype(::kinds_defaults_t::i8)> i8;
+        As_<int64_t, decltype(::kinds_defaults_t::i64)> i64;
+        As_<float, decltype(::kinds_defaults_t::f32)> f32;
+        As_<double, decltype(::kinds_defaults_t::f64)> f64;
+        As_<::std::string, decltype(::kinds_defaults_t::text)> text;
+        As_<::kinds::color, decltype(::kinds_defaults_t::color)> color;
+    };
 };
 
 template <> struct message_of<::kinds::optionals> {
@@ -178,6 +211,16 @@ template <> struct message_of<::kinds::optionals> {
         convert(m.color, c.color, c.has_color);
         convert(m.point, c.point);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<::std::optional<bool>, decltype(::kinds_optionals_t::truth)> truth;
+        As_<::std::optional<int64_t>, decltype(::kinds_optionals_t::i64)> i64;
+        As_<::std::optional<double>, decltype(::kinds_optionals_t::f64)> f64;
+        As_<::std::optional<::std::string>, decltype(::kinds_optionals_t::text)> text;
+        As_<::std::optional<::troupe::bytes>, decltype(::kinds_optionals_t::bytes)> bytes;
+        As_<::std::optional<troupe_ref_t>, decltype(::kinds_optionals_t::ref)> ref;
+        As_<::std::optional<::kinds::color>, decltype(::kinds_optionals_t::color)> color;
+        As_<::troupe::box<::kinds::point>, decltype(::kinds_optionals_t::point)> point;
+    };
 };
 
 template <> struct message_of<::kinds::lists> {
@@ -195,6 +238,16 @@ template <> struct message_of<::kinds::lists> {
         convert(m.colors, c.colors, c.colors_len);
         convert(m.points, c.points, c.points_len);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<::std::vector<bool>, decltype(::kinds_lists_t::truths)> truths;
+        As_<::std::vector<uint16_t>, decltype(::kinds_lists_t::numbers)> numbers;
+        As_<::std::vector<float>, decltype(::kinds_lists_t::floats)> floats;
+        As_<::std::vector<::std::string>, decltype(::kinds_lists_t::texts)> texts;
+        As_<::std::vector<::troupe::bytes>, decltype(::kinds_lists_t::blobs)> blobs;
+        As_<::std::vector<troupe_ref_t>, decltype(::kinds_lists_t::refs)> refs;
+        As_<::std::vector<::kinds::color>, decltype(::kinds_lists_t::colors)> colors;
+        As_<::std::vector<::kinds::point>, decltype(::kinds_lists_t::points)> points;
+    };
 };
 
 template <> struct message_of<::kinds::maps> {
@@ -208,6 +261,12 @@ template <> struct message_of<::kinds::maps> {
         convert(m.by_color, c.by_color, c.by_color_len);
         convert(m.by_sign, c.by_sign, c.by_sign_len);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<::std::map<uint64_t, ::std::string>, decltype(::kinds_maps_t::by_number)> by_number;
+        As_<::std::map<::std::string, ::kinds::point>, decltype(::kinds_maps_t::by_text)> by_text;
+        As_<::std::map<::kinds::color, ::kinds::color>, decltype(::kinds_maps_t::by_color)> by_color;
+        As_<::std::map<int8_t, double>, decltype(::kinds_maps_t::by_sign)> by_sign;
+    };
 };
 
 template <> struct message_of<::kinds::tree> {
@@ -221,6 +280,12 @@ template <> struct message_of<::kinds::tree> {
         convert(m.children, c.children, c.children_len);
         convert(m.named, c.named, c.named_len);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<::std::string, decltype(::kinds_tree_t::name)> name;
+        As_<::troupe::box<::kinds::tree>, decltype(::kinds_tree_t::left)> left;
+        As_<::std::vector<::kinds::tree>, decltype(::kinds_tree_t::children)> children;
+        As_<::std::map<::std::string, ::kinds::tree>, decltype(::kinds_tree_t::named)> named;
+    };
 };
 
 template <> struct message_of<::kinds::nothing> {
@@ -230,6 +295,8 @@ template <> struct message_of<::kinds::nothing> {
     static void fields(auto &...)
     {
     }
+    template <template <class, class> class As_> struct members_ {
+    };
 };
 
 }

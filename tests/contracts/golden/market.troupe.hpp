@@ -51,6 +51,12 @@ template <> struct message_of<::market::quote> {
         convert(m.at_ms, c.at_ms);
         convert(m.place, c.place);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<::std::string, decltype(::market_quote_t::symbol)> symbol;
+        As_<double, decltype(::market_quote_t::price)> price;
+        As_<uint64_t, decltype(::market_quote_t::at_ms)> at_ms;
+        As_<::market::place, decltype(::market_quote_t::place)> place;
+    };
 };
 
 template <> struct message_of<::market::closed> {
@@ -61,6 +67,9 @@ template <> struct message_of<::market::closed> {
     {
         convert(m.opens_at_ms, c.opens_at_ms);
     }
+    template <template <class, class> class As_> struct members_ {
+        As_<uint64_t, decltype(::market_closed_t::opens_at_ms)> opens_at_ms;
+    };
 };
 
 }
