@@ -7,12 +7,13 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/membership/voter_set.h"
 
-#define PROPOSE_CHECK_DELAY_MS                                                                     \
-    20 /* The least time between checks, which batches changes of the view. */
+/* Changes of the view are batched. This is the least time between proposals, and between other members' checks. */
+#define PROPOSE_CHECK_DELAY_MS 20
 #define PROPOSE_NOTE_INTERVAL_MS 10000
 
 /* ---- removing ----- ---------------------------------------------------------------------------- */
@@ -445,8 +446,9 @@ uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
     }
     uint64_t next = propose_exit_wakeup(core);
     next = settle->unknown_ask_at < next ? settle->unknown_ask_at : next;
-    if (core->changed_at >= settle->checked_at && settle->checked_at + delay < next) {
-        next = settle->checked_at + delay;
+    if (core->changed_at >= settle->checked_at) {
+        const bool proposes = trp_voters_leader(core) == core->self;
+        next = trp_min(next, (proposes ? settle->proposed_at : settle->checked_at) + delay);
     }
     if (propose_is_mine(core)) {
         uint64_t step = settle->accept_came ? core->time.now : settle->resend_at;
