@@ -29,7 +29,8 @@ Figures = dict[str, int]
 ANY = sys.maxsize
 PROMISES = {"lost": 0, "refused": 0, "duration": RUN_MS_MAX - 1, "wait": 1000, "gap": 13000, "cut_short": 0}
 EXCEPTIONS = [
-    ("^(asked|checked)-publisher/", {"backlog": 30000}),
+    ("^((asked|checked)-publisher|rate-limiter)/", {"backlog": 30000}),
+    ("^blocked-.*/(none|slow-stage)", {"gap": 1000}),
     ("^oversized-burst/.*/64M/", {"refused": ANY}),
     ("^hung-subscriber/actors/1/large/64M/", {"refused": ANY}),  # Mail for the hung dispatcher fills the memory.
     ("/slow-link", {"gap": ANY}),

@@ -65,7 +65,11 @@ troupe_ref_t cell_spawn(uint32_t node, uint32_t dispatcher, const troupe_behavio
                         void *context)
 {
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
-    options.place = TROUPE_PLACE(dispatcher);
+    if (dispatcher == OWN_GROUP) {
+        options.group = "blocking";
+    } else {
+        options.place = TROUPE_PLACE(dispatcher);
+    }
     options.args = &context;
     options.args_size = sizeof(context);
     troupe_ref_t ref;
@@ -248,6 +252,12 @@ static void cell_configure(uint32_t index, troupe_node_options_t *options, void 
 {
     (void)user;
     options->dispatchers = STAGE_DISPATCHERS + 1;
+    for (size_t i = 0; i < STAGES_MAX; i++) {
+        static const char *const group = "blocking=1";
+        if (trial.cell.program->stages[i].has_own_group) {
+            options->groups = (troupe_string_list_t){&group, 1};
+        }
+    }
     options->memory_size_max =
         (uint64_t)(trial.cell.has_small_memory ? SMALL_MEMORY_MIB : DEFAULT_MEMORY_MIB) << 20;
     if (trial.cell.program->never_drops) {

@@ -13,7 +13,8 @@
 #include <troupe/testkit.h>
 
 enum {
-    STAGE_DISPATCHERS = 2, /* Bystanders have one more. */
+    STAGE_DISPATCHERS = 2,             /* Bystanders have one more. */
+    OWN_GROUP = STAGE_DISPATCHERS + 1, /* The dispatcher of stages with `has_own_group`. */
     TROUBLE_AT_MS = 200,
     SMALL_MEMORY_MIB = 64,
     DEFAULT_MEMORY_MIB = 1024,

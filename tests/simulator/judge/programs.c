@@ -12,6 +12,12 @@
 #define TOLD .route = ROUTE_TELL
 #define SLOW(each_ms, for_ms) .slow_ms = (each_ms), .slow_for_ms = (for_ms)
 #define AWAY(ms) SLOW(ms, ms)
+#define BLOCKS(ms) .node = 1, ACTOR, .has_own_group = true, AWAY(ms)
+#define ORDERS                                                                                     \
+    {.to = "orders", .len = 260, .size = 100, .work_ms = 26000},                                   \
+    {                                                                                              \
+        .from = "orders", .node = 1, .is_watched = true                                            \
+    }
 #define LOSSY .policy = TROUPE_SLOW_DROP_OLDEST
 
 /* clang-format off */
@@ -76,6 +82,11 @@ const program_t programs[] = {
         {THREAD, .to = "orders", .size = 16},
         {.from = "orders", ACTOR, TOLD, .to = "events", .is_checked = true},
         {.from = "events", .node = 1, ACTOR, .work_ms = 8000}}},
+    {"ticker", {2000, 0}, .stages = {
+        {THREAD, .to = "rows"},
+        {.from = "rows", .node = 1, ACTOR, .work_ms = 2000},
+        {.node = 1, ACTOR, .to = "polls", .habit = HABIT_ASKS_AT_TICKS, .may_lose = true},
+        {.from = "polls", .node = 2, THREAD, TOLD, .habit = HABIT_NEVER_READS, .may_lose = true}}},
 
     /* ---- receivers that begin late ---- */
     {"stash-until-ready", {10000, 24}, .timeout_ms = 8000, .stages = {
@@ -84,6 +95,9 @@ const program_t programs[] = {
     {"stash-while-writing", {12000, 0}, .stages = {
         {THREAD, .to = "records", .size = 8, .work_ms = 300},
         {.from = "records", .node = 1, ACTOR, TOLD, .habit = HABIT_STASHES_WHILE_WRITING}}},
+    {"rate-limiter", {40000, 0}, .stages = {
+        {THREAD, .to = "mails", .size = 8},
+        {.from = "mails", .node = 1, ACTOR, TOLD, .habit = HABIT_STASHES_UNTIL_TICK}}},
     {"one-way-calls", {20000, 0}, .stages = {
         {THREAD, .to = "journal"},
         {.from = "journal", .node = 1, ACTOR, .route = ROUTE_ONE_WAY_CALL, .after_ms = 5000}}},
@@ -133,6 +147,20 @@ const program_t programs[] = {
     {"wait-or-fail", {40000, 320}, .never_drops = true, .timeout_ms = 8000, .stages = {
         {.to = "rows"},
         {.from = "rows", .node = 1, AWAY(25000)}}},
+
+    /* ---- an actor blocks in a group of its own, beside a healthy subscriber, while its feed goes on ---- */
+    {"blocked-subscriber", {2000, 0}, .stages = {
+        {.to = "archive", .size = 30000, .work_ms = 15000},
+        {.from = "archive", BLOCKS(25000), .may_lose = true},
+        ORDERS}},
+    {"blocked-receiver", {2000, 0}, .stages = {
+        {ACTOR, .to = "archive", .size = 30000, .work_ms = 15000},
+        {.from = "archive", TOLD, BLOCKS(25000), .may_lose = true},
+        ORDERS}},
+    {"blocked-worker", {1000, 120}, .stages = {
+        {.to = "archive", .work_ms = 6000},
+        {.from = "archive", POOL(1), BLOCKS(8000)},
+        ORDERS}},
 };
 /* clang-format on */
 

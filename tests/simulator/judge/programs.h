@@ -37,6 +37,8 @@ typedef enum habit {
     /* For actors: */
     HABIT_STASHES_UNTIL_READY,   /* The source's last message means "ready". */
     HABIT_STASHES_WHILE_WRITING, /* After every 50 messages, for 5 ms. */
+    HABIT_STASHES_UNTIL_TICK,    /* A rate limiter: 4,000 messages for each tick of a second. */
+    HABIT_ASKS_AT_TICKS,         /* A source without an end, which asks every 20 ms. */
 } habit_t;
 
 /* For each message, a stage can put a question to the stage that sent it, and wait for the answer. */
@@ -58,14 +60,15 @@ typedef struct stage {
     uint32_t work_ms; /* Its time for the program's whole `len`. A source's default is a second. */
     uint32_t slow_ms; /* Its time for each message during the first `slow_for_ms`. */
     uint32_t slow_for_ms;
-    uint32_t after_ms; /* A source or a service begins so late. */
-    uint32_t len;      /* Messages of a source, in place of the program's. */
-    uint32_t divisor;  /* A source sends only this fraction of the program's messages. */
-    bool is_burst;     /* A source sends everything at once. */
-    bool asks;         /* A source asks, and waits for each answer. */
-    bool is_checked;   /* A health check asks it ten times a second. */
-    bool is_watched;   /* The longest gap is measured here, and not in the whole program. */
-    bool may_lose;     /* It stalls, or overruns its policy. Its losses do not count. */
+    uint32_t after_ms;  /* A source or a service begins so late. */
+    uint32_t len;       /* Messages of a source, in place of the program's. */
+    uint32_t divisor;   /* A source sends only this fraction of the program's messages. */
+    bool is_burst;      /* A source sends everything at once. */
+    bool asks;          /* A source asks, and waits for each answer. */
+    bool is_checked;    /* A health check asks it ten times a second. */
+    bool has_own_group; /* An actor runs in a dispatcher group of its own. */
+    bool is_watched;    /* The longest gap is measured here, and not in the whole program. */
+    bool may_lose;      /* It stalls, or overruns its policy. Its losses do not count. */
 } stage_t;
 
 typedef struct program {

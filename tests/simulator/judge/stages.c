@@ -19,6 +19,9 @@ enum {
     FETCH_TIMEOUT_MS = 8000,
     SLEEP_MIN_US = 4000, /* Shorter work is added up, because each sleep costs real time. */
     TOPIC_SIZE = 32,
+    TICK_LEN = 4000,
+    POLL_MS = 20,
+    POLL_TIMEOUT_MS = 50, /* So some poll is always open. */
 };
 
 /* Every body begins with this. Questions and timers have no body. */
@@ -329,6 +332,12 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     options.no_ack = true;
     worker->actor = self;
     worker->is_stashing = stage->habit == HABIT_STASHES_UNTIL_READY;
+    if (stage->habit == HABIT_ASKS_AT_TICKS) {
+        return troupe_timer_every(self, 1, POLL_MS, TROUPE_TYPE_BYTES, "", 0);
+    }
+    if (stage->habit == HABIT_STASHES_UNTIL_TICK) {
+        MUST(troupe_timer_every(self, 1, 1000, TROUPE_TYPE_BYTES, "", 0));
+    }
     if (stage->from == NULL) {
         return troupe_timer_once(self, 1, stage->after_ms + 1, TROUPE_TYPE_BYTES, "", 0);
     }
@@ -373,6 +382,9 @@ static troupe_err_t actor_on_item(worker_t *worker, item_t item)
         return troupe_stash(worker->actor);
     }
     worker_handle(worker, item);
+    if (stage->habit == HABIT_STASHES_UNTIL_TICK) {
+        worker->is_stashing = crew_of(stage)->handled % TICK_LEN == 0;
+    }
     if (stage->habit == HABIT_STASHES_WHILE_WRITING && crew_of(stage)->handled % 50 == 0) {
         worker->is_stashing = true;
         return troupe_timer_once(worker->actor, 1, 5, TROUPE_TYPE_BYTES, "", 0);
@@ -380,9 +392,25 @@ static troupe_err_t actor_on_item(worker_t *worker, item_t item)
     return stage->fetch != FETCH_NOTHING ? actor_fetch(worker) : TROUPE_OK;
 }
 
+static troupe_err_t actor_on_polled(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                    void *context)
+{
+    (void)self;
+    (void)state;
+    (void)reply;
+    (void)context;
+    return TROUPE_OK;
+}
+
 static troupe_err_t actor_on_timer(worker_t *worker)
 {
-    if (worker->is_stashing) {
+    if (worker->stage->habit == HABIT_ASKS_AT_TICKS) {
+        const troupe_ref_t polled = crew_of(crew_of(worker->stage)->next)->workers[0].ref;
+        (void)!troupe_ask(worker->actor, polled, TROUPE_TYPE_BYTES, "", 0, POLL_TIMEOUT_MS,
+                          actor_on_polled, NULL);
+        return TROUPE_OK;
+    }
+    if (worker->stage->from != NULL) {
         worker->is_stashing = false;
         troupe_unstash_all(worker->actor);
         return TROUPE_OK;
@@ -528,8 +556,10 @@ static void start_actor(worker_t *worker)
                                            .state_size = sizeof(worker_t *),
                                            .init = actor_init,
                                            .receive = actor_receive};
-    worker->ref = cell_spawn(stage_node(stage), (index + worker->copy) % STAGE_DISPATCHERS,
-                             &behaviors[index], worker);
+    worker->ref =
+        cell_spawn(stage_node(stage),
+                   stage->has_own_group ? OWN_GROUP : (index + worker->copy) % STAGE_DISPATCHERS,
+                   &behaviors[index], worker);
 }
 
 static void start_service(worker_t *worker)
