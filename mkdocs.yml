@@ -137,6 +137,7 @@ nav:
       - Glossary: internals/glossary.md
       - Modules:
           - Actors: internals/actor.md
+          - Blocked dispatchers: internals/blocking.md
           - Links: internals/link.md
           - Cluster: internals/cluster.md
           - Topics: internals/pubsub.md

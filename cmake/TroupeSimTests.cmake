@@ -31,6 +31,7 @@ foreach(source IN LISTS sources)
 endforeach()
 
 troupe_contract(test_simulator_backlogs "${folder}/archive.troupe")
+troupe_contract(test_simulator_blocking "${folder}/archive.troupe")
 troupe_contract(test_simulator_cycles "${folder}/load.troupe")
 troupe_contract(test_simulator_handlers "${folder}/load.troupe")
 troupe_contract(test_simulator_interference "${folder}/archive.troupe")

@@ -29,7 +29,7 @@ Figures = dict[str, int]
 ANY = sys.maxsize
 PROMISES = {"lost": 0, "refused": 0, "duration": RUN_MS_MAX - 1, "wait": 1000, "gap": 13000, "cut_short": 0}
 EXCEPTIONS = [
-    ("^((asked|checked)-publisher|rate-limiter)/", {"backlog": 30000}),
+    ("^((asked|checked)-publisher/|rate-limiter/.*/none)", {"backlog": 30000}),
     ("^blocked-.*/(none|slow-stage)", {"gap": 1000}),
     ("^oversized-burst/.*/64M/", {"refused": ANY}),
     ("^hung-subscriber/actors/1/large/64M/", {"refused": ANY}),  # Mail for the hung dispatcher fills the memory.
@@ -37,11 +37,11 @@ EXCEPTIONS = [
     ("(fetch|fill-then-read).*/slow-link", {"refused": 1}),  # Their timeouts are shorter than the trouble.
     ("-pool/threads/3/large/64M/stop", {"lost": 10}),  # Another node's port has two buffers of five such bodies.
     ("^stash-until-ready/.*/stop", {"cut_short": 1}),  # The source ends before it has said "ready".
-    ("^(kept-letters|keep-fill|(hung-subscriber|wait-or-fail)/actors/3).*/stop", {"cut_short": 1}),
-    ("^(hung-subscriber/actors/3|worker-pool/actors/3/small/64M)/", {"wait": 13000}),
+    ("^(kept-letters|keep-fill|(hung-subscriber|wait-or-fail)/actors/3|blocked-[sr].*/3).*/stop", {"cut_short": 1}),
+    ("^worker-pool/actors/3/small/64M/", {"wait": 13000}),
     ("^absent-pool/.*/64M/", {"refused": ANY, "wait": 13000, "gap": 25000}),
     ("^wait-or-fail/threads/", {"refused": ANY, "gap": ANY}),
-    ("^wait-or-fail/actors/", {"wait": ANY, "gap": ANY}),
+    ("^wait-or-fail/actors/", {"gap": ANY}),
 ]
 
 

@@ -3,6 +3,7 @@
 
 /* Asking all dispatchers: each runs a visit as a task, and the caller waits for them. */
 
+#include "actor/api/flow.h"
 #include "actor/api/stats.h"
 #include "base/cond.h"
 #include "base/memory.h"
@@ -85,6 +86,9 @@ troupe_err_t trp_scatter_gather_take(trp_scatter_gather_t *gather, trp_runtime_t
     bool is_asked[TRP_DISPATCHERS_MAX] = {false};
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; i < runtime->len && err == TROUPE_OK; i++) {
+        if (gather->skips_named_groups && trp_is_in_named_group(runtime, i)) {
+            continue;
+        }
         is_asked[i] = !atomic_exchange(&gather->is_pending[i], true);
         err = is_asked[i] ? gather_post(gather, runtime, i) : TROUPE_OK;
     }

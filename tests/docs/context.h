@@ -52,6 +52,7 @@ typedef struct my_claims {
 } my_claims_t;
 
 troupe_err_t charge(const void *body, size_t body_size);
+bool database_insert(const void *row, size_t row_size);
 void finish_order(uint64_t id, troupe_err_t error, const troupe_message_t *answer);
 void handle(const char *name, const troupe_message_t *received);
 bool is_good(troupe_text_t ticket);

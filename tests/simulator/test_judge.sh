@@ -18,4 +18,6 @@ judge '^wait-or-fail/.*/3/large/64M/cut'
 judge '^absent-pool/threads/1/large/64M/none'
 # The link thread's cached blocks must not look like progress, which would put off the verdict on stalled memory.
 judge '^forgotten-subscriber/actors/3/small/64M/cut' '^worker-pool/actors/3/small/64M/none'
+# Each of these fails with release 0.5.0.
+judge '^(blocked-(subscriber|receiver)/actors|rate-limiter/threads)/3/small/1G/none' '^ticker/threads/1/small/1G/stop'
 judge --every 59

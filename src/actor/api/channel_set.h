@@ -16,7 +16,7 @@ typedef struct trp_channel trp_channel_t;
 typedef struct trp_channel_set {
     trp_runtime_t *runtime;
     uint32_t index;
-    uint32_t dirty_len;
+    uint32_t dirty_len; /* Stored atomically, for trp_blocked_has_sent_all. */
     uint32_t unfenced_len;
     trp_pool_t *pool;
     trp_waker_t waker;
@@ -35,6 +35,10 @@ trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task);
 /* Puts a message into the channel to its target's dispatcher. True: past the high mark. */
 bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
                          trp_message_t *message);
+/* The position of the last message for that dispatcher, and whether the dispatcher has taken the one at a position. */
+uint32_t trp_channel_set_last(const trp_channel_set_t *channel_set, uint32_t target_index);
+bool trp_channel_set_has_passed(const trp_channel_set_t *channel_set, uint32_t target_index,
+                                uint32_t position);
 /* Hands a message to its dispatcher, ahead of those that wait in channels. Any thread. */
 void trp_runtime_inject(trp_runtime_t *runtime, trp_message_t *message);
 /* Publishes pending messages and wakes the receivers. Returns true if a message or sender still waits for space. */

@@ -76,6 +76,7 @@ struct trp_dispatcher {
     const trp_handler_t *handler; /* See actor.h. */
     bool must_stop;               /* It has called troupe_stop. */
     bool has_stateful;            /* Set by the entity module, to turn on the hook `must_defer`. */
+    _Atomic bool has_open_frames; /* Set by the link. See trp_blocked_has_sent_all. */
 
     /* Private: only for the core and the inline functions of this folder. */
     bool attention; /* Something must be checked before the next message. */

@@ -76,6 +76,7 @@ typedef struct trp_runtime {
     /* TRP_THROTTLED_MEMORY and _SENDERS. The low half is the throttles' epoch: even, and 0 without throttles. */
     _Atomic uint64_t throttled;
     _Atomic bool is_running;
+    _Atomic bool has_blocked;             /* See blocked.h. */
     _Atomic uint8_t closed;               /* TRP_CLOSED_*. */
     _Atomic uint32_t fork_depth;          /* trp_fork_depth at the start; UINT32_MAX before. */
     sigset_t program_signals;             /* These stay blocked in offloaded jobs. */

@@ -59,7 +59,8 @@ typedef void (*trp_visit_fn)(trp_scatter_gather_t *gather, trp_dispatcher_t *d);
 /* The first member of a struct that the visits write into. It is reference-counted, because a visit
  * may run after the caller has given up. One thread asks at a time, and never a dispatcher. */
 struct trp_scatter_gather {
-    bool is_parallel; /* Set by the caller. Otherwise one visit runs at a time. */
+    bool is_parallel;        /* Set by the caller. Otherwise one visit runs at a time. */
+    bool skips_named_groups; /* Set by the caller, if `dispatchers.groups` have no part in it. */
     bool is_abandoned;
     _Atomic bool is_pending[TRP_DISPATCHERS_MAX]; /* The dispatcher's visit has not finished. */
     _Atomic uint32_t refs;

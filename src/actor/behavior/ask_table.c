@@ -57,7 +57,7 @@ trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks)
         ask = ask_table_take_fresh(asks);
     }
     if (ask != NULL) {
-        asks->len++;
+        __atomic_store_n(&asks->len, asks->len + 1, __ATOMIC_RELAXED);
         ask->is_answered = false;
         ask->kind = TRP_ASK_PLAIN;
         ask->on_abandon = NULL;
@@ -73,7 +73,7 @@ void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask)
     TRP_ASSERT_DEBUG(!trp_wheel_is_armed(&ask->alarm.timer));
     TRP_ASSERT_DEBUG(!trp_list_is_linked(&ask->owner_link));
     ask->owner = NULL;
-    asks->len--;
+    __atomic_store_n(&asks->len, asks->len - 1, __ATOMIC_RELAXED);
     if (TRP_UNLIKELY(trp_id_generation(ask->id) == UINT32_MAX)) {
         return; /* Retired. */
     }

@@ -85,7 +85,7 @@ typedef struct trp_ask_table {
     uint32_t fresh; /* Lowest index never used. */
     trp_ask_t *free_first;
     trp_ask_t *free_last; /* Valid only if free_first is not NULL. */
-    size_t len;           /* In use. */
+    size_t len;           /* In use. Stored atomically, for trp_blocked_has_asks. */
     size_t recent_len;
     trp_ask_t *recent[TRP_ASK_LATER]; /* A ring of the newest asks. */
     trp_ask_t *earlier;               /* The ask whose `later` is the newest one, or NULL. */

@@ -21,8 +21,10 @@ static void channel_set_mark_dirty(trp_channel_set_t *channel_set, uint32_t targ
 {
     trp_channel_t *channel = channel_set->out[target_index];
     if (!channel->is_dirty) {
+        const uint32_t len = channel_set->dirty_len;
         channel->is_dirty = true;
-        channel_set->dirty[channel_set->dirty_len++] = target_index;
+        channel_set->dirty[len] = target_index;
+        __atomic_store_n(&channel_set->dirty_len, len + 1, __ATOMIC_RELAXED);
     }
 }
 
@@ -103,8 +105,19 @@ bool trp_channel_set_publish(trp_channel_set_t *channel_set)
             is_waiting = true;
         }
     }
-    channel_set->dirty_len = kept;
+    __atomic_store_n(&channel_set->dirty_len, kept, __ATOMIC_RELEASE);
     return is_waiting;
+}
+
+uint32_t trp_channel_set_last(const trp_channel_set_t *channel_set, uint32_t target_index)
+{
+    return trp_channel_next(channel_set->out[target_index]) - 1;
+}
+
+bool trp_channel_set_has_passed(const trp_channel_set_t *channel_set, uint32_t target_index,
+                                uint32_t position)
+{
+    return trp_channel_has_passed(channel_set->out[target_index], position);
 }
 
 bool trp_channel_set_flush(trp_channel_set_t *channel_set)

@@ -26,7 +26,8 @@ static void notice_take(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *
         notice->kind == TRP_NOTICE_NAMES) {
         trp_pause_take_notice(d, node, notice, text);
     } else if (notice->kind == TRP_NOTICE_STALLED && text.size > 0) {
-        trp_events_stalled(d, (troupe_ref_t){node, notice->receiver}, text);
+        trp_events_stalled(d, (troupe_ref_t){notice->receiver != 0 ? node : 0, notice->receiver},
+                           text);
     } else if (notice->kind == TRP_NOTICE_PROBE || notice->kind == TRP_NOTICE_BLOCKED) {
         trp_ask_probe_take(d, notice, text);
     } else if ((notice->kind == TRP_NOTICE_REPLIES || notice->kind == TRP_NOTICE_FETCH) &&

@@ -31,6 +31,7 @@ enum {
     TRP_NOTICE_PAGE_END = 1 << 2, /* The last answer to one TRP_NOTICE_FETCH. */
     TRP_NOTICE_ASKED = 1 << 3,    /* The root is awaited for its answer, and not for its credit. */
     TRP_NOTICE_FULL = 1 << 4,     /* The receiver has no memory for an overdraft. */
+    TRP_NOTICE_REFUSE = 1 << 5,   /* It has stalled: threads fail at once, and actors go on. */
 };
 
 /* The actor at the end of a chain of waits, and the number of waits that lead there. */

@@ -6,7 +6,7 @@
 #include "actor/flow/state.h"
 
 #include "actor/api/budget.h"
-#include "actor/api/relay.h"
+#include "actor/api/flow.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/receiver/congestion.h"
 #include "actor/lifecycle/spawn.h"

@@ -251,10 +251,13 @@ static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
     troupe_err_t err = trp_is_throttled(runtime)
                            ? trp_budget_wait(runtime, letter->size, letter->deadline_ns)
                            : TROUPE_OK;
-    if (trp_is_throttled(runtime) && err == TROUPE_OK && !is_reply &&
-        !trp_id_is_ask(letter->from.id)) {
+    if (trp_is_throttled(runtime) && err == TROUPE_OK) {
         const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = letter->to};
-        err = trp_external_pace(runtime, &to, letter->from.id, letter->deadline_ns);
+        if (!is_reply && !trp_id_is_ask(letter->from.id)) {
+            err = trp_external_pace(runtime, &to, letter->from.id, letter->deadline_ns);
+        } else if (trp_throttle_is_refusing(&trp_runtime_core(runtime)->throttles, &to)) {
+            err = TROUPE_EFULL;
+        }
     }
     if (err == TROUPE_OK) {
         err = trp_external_wait(runtime, index, letter->to, letter->deadline_ns);

@@ -14,6 +14,7 @@
 
 #include <zmq.h>
 
+#include "base/map.h"
 #include "net/link/peer/peer.h"
 #include "net/link/receive/frame_index.h"
 #include "net/link/receive/frame_scan.h"
@@ -149,7 +150,22 @@ typedef struct trp_received {
     trp_seen_t seen;
     trp_object_row_t objects; /* Decoded objects, by publish number. */
     trp_frame_index_t index;  /* Only if the frame is for several dispatchers. */
+    /* The rest is for receive/blocked.c. */
+    trp_node_link_t unpaid_link;
+    uint64_t mask[TRP_LINK_MASK_WORDS];    /* Its dispatchers, */
+    uint64_t counted[TRP_LINK_MASK_WORDS]; /* and the blocked ones in whose backlog it counts. */
+    size_t
+        charged; /* Not 0: its credit was returned in advance, and it counts as message memory. */
 } trp_received_t;
+
+/* See receive/blocked.h. */
+typedef struct trp_blocked_frames {
+    trp_list_t
+        unpaid; /* The frames that dispatchers hold, unless their credit was returned. Oldest first. */
+    trp_list_t backlogs;
+    trp_map_t by_key; /* The backlogs, by peer and dispatcher. */
+    trp_timer_t poll;
+} trp_blocked_frames_t;
 
 /* See shared_read.c. */
 #define TRP_SHARED_READ_NOBODY UINT32_MAX

@@ -25,6 +25,7 @@
 #include "net/link/direct/direct.h"
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
+#include "net/link/receive/blocked.h"
 #include "net/link/send/outbox.h"
 #include "net/link/shm/shm.h"
 #include "net/link/socket/curve.h"
@@ -132,6 +133,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_dialler_init(link, seed ^ 3u);
     trp_list_init(&link->acceptor.inbounds_order);
     trp_list_init(&link->transmit);
+    trp_blocked_frames_init(link);
     trp_table_init(&link->acceptor.inbounds, seed ^ 1u, TRP_LINK_INBOUND_MAX);
     trp_buf_init(&link->scratch, TRP_LINK_HELLO_SIZE_MAX);
     trp_work_queue_init(&link->work_queue, &link->own_waker);

@@ -20,6 +20,7 @@
 #include "net/link/link.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/session.h"
+#include "net/link/receive/blocked.h"
 #include "net/link/receive/deliver.h"
 #include "net/link/receive/receive.h"
 #include "net/link/send/bulk_lane.h"
@@ -159,6 +160,7 @@ static void loop_item(trp_link_t *link, trp_work_item_t *item)
         trp_control_send(link, TRP_CONTAINER_OF(item, trp_service_out_t, item));
         break;
     case TRP_WORK_ITEM_RECEIVED:
+        trp_blocked_frames_remove(link, TRP_CONTAINER_OF(item, trp_received_t, item));
         trp_deliver_returned(link, TRP_CONTAINER_OF(item, trp_received_t, item));
         break;
     case TRP_WORK_ITEM_COMMAND:
@@ -330,6 +332,7 @@ static bool loop_round(trp_link_t *link)
     has_done = trp_dialler_run(link) || has_done;
     has_done = trp_outbound_read_sent(link) || has_done;
     if (link->has_channel_set) {
+        trp_blocked_frames_watch(link);
         (void)trp_task_retry_run(&link->task_retry);
         (void)trp_channel_set_flush(&link->channel_set);
     }
@@ -443,6 +446,7 @@ static void loop_finish(trp_link_t *link)
         }
     }
     loop_send_bye(link);
+    trp_blocked_frames_fini(link);
     loop_remove_peers(link);
     trp_outbound_close_peer(link, NULL);
     trp_outbound_free_closed(link);

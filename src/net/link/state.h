@@ -196,6 +196,7 @@ struct trp_link {
     uint64_t frames_size;  /* The sum of the peers' `queued_size`, */
     uint64_t charged_size; /* and the part of it that is charged to the ceiling. */
     trp_list_t transmit;   /* Peers with something to send. */
+    trp_blocked_frames_t blocked;
     trp_received_t *received_free;
     uint32_t received_out; /* Frames that dispatchers hold. */
     uint64_t

@@ -6,7 +6,7 @@
 #include "pubsub/publish/fanout.h"
 
 #include "actor/api/budget.h"
-#include "actor/api/relay.h"
+#include "actor/api/flow.h"
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
 #include "pubsub/publish/slow_subscriber.h"

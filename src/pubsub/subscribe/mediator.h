@@ -35,4 +35,7 @@ bool trp_mediator_withdraw(trp_mediator_t *mediator);
 typedef bool (*trp_poll_flush_fn)(trp_pubsub_shard_t *shard, uint64_t node, uint64_t *token);
 bool trp_mediator_flush_members(trp_mediator_t *mediator, trp_poll_flush_fn poll_flush);
 
+/* No acknowledgement waits for a blocked dispatcher, and its members of groups are busy. */
+void trp_mediator_check_blocked(trp_dispatcher_t *d);
+
 #endif

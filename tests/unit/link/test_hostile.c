@@ -4,6 +4,8 @@
 /* What a peer with a fault or ill will may send on a session that stands: it ends the session, or is
  * counted, and the node goes on. */
 
+#include "actor/api/budget.h"
+#include "net/link/state.h"
 #include "puppeteer.h"
 #include "scene.h"
 
@@ -432,6 +434,9 @@ static void who_sends_beyond_his_credit_loses_the_session(void)
     while (words.size + 32 <= sizeof(words.bytes)) {
         words_add_mail(&words, 1);
     }
+    /* Below this mark, the frames of a blocked dispatcher would return their credit. */
+    const size_t used = trp_budget_mark(node.end.link->runtime, TRP_MARK_LOSSY);
+    CHECK(trp_depot_charge(node.end.link->runtime->depot, used, false));
     atomic_store(&is_blocked, true);
     stage_post(&node.stage, actor, act_block, NULL);
     CHECK_EVENTUALLY(atomic_load(&hangs), PAIR_WAIT_MS);
@@ -444,6 +449,7 @@ static void who_sends_beyond_his_credit_loses_the_session(void)
     CHECK_LE_U64(info_of_peer().bytes_in, TRP_LINK_WINDOW + TRP_LINK_MESSAGE_SIZE_MAX +
                                               sizeof(words.bytes) + BEATS_SIZE_MAX);
     atomic_store(&is_blocked, false);
+    trp_depot_discharge(node.end.link->runtime->depot, used);
     finish();
 }
 

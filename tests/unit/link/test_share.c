@@ -4,6 +4,7 @@
 /* No peer uses up a node's memory: what waits for dispatchers that hang is bounded, and of what peers share
  * each gets a part. */
 
+#include "actor/api/budget.h"
 #include "base/fair_share.h"
 #include "net/link/receive/reorder.h"
 #include "net/link/state.h"
@@ -102,10 +103,14 @@ static void who_sends_urgent_mail_to_a_dispatcher_that_hangs_loses_the_session(v
     (void)trp_wire_put_envelope(mail, &envelope);
     const trp_frame_header_t header = {
         .kind = TRP_FRAME_DATA, .lane = TRP_LANE_CONTROL, .count = 1};
+    /* Below this mark, the frames of a blocked dispatcher would count as message memory instead. */
+    const size_t used = trp_budget_mark(node.end.link->runtime, TRP_MARK_LOSSY);
+    CHECK(trp_depot_charge(node.end.link->runtime->depot, used, false));
     block(1);
     CHECK_TRUE(flood_ends_session(header, trp_view_make(mail, sizeof(mail))));
     uint64_t taken = info_of_peer().messages_in;
     CHECK_LE_U64(taken * sizeof(trp_received_t), TRP_LINK_CONTROL_HELD_MAX);
+    trp_depot_discharge(node.end.link->runtime->depot, used);
     atomic_store(&is_blocked, false);
     CHECK_EVENTUALLY(probe_count(&probe, PROBE_MESSAGE) == taken, PAIR_WAIT_MS);
     finish();

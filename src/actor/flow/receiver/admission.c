@@ -5,7 +5,7 @@
 
 #include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/receiver/internal.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/flow/sender/pause.h"
 #include "actor/threads/letter_queue.h"
 #include "base/hash.h"

@@ -8,7 +8,6 @@
 #include "actor/api/send.h"
 #include "actor/behavior/stash.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/receiver/internal.h"
 #include "actor/threads/letter_queue.h"
 #include "base/assert.h"
 #include "base/memory.h"

@@ -5,7 +5,7 @@
 
 #include "actor/behavior/stash.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/flow/receiver/internal.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/threads/letter_queue.h"
 #include "base/assert.h"
 

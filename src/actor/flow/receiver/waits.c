@@ -4,7 +4,7 @@
 /* A receiver that waits in turn, for credit or for an answer. Its notices name that wait, so that senders find cycles. */
 
 #include "actor/behavior/ask_probe.h"
-#include "actor/flow/receiver/internal.h"
+#include "actor/flow/receiver/congestion.h"
 #include "actor/flow/sender/throttle.h"
 
 #define WAITS_ROOT_NS (300 * TRP_NS_PER_MS) /* How long a reader's wait stays valid. */

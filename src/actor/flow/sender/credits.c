@@ -130,9 +130,11 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
     uint32_t members = 1;
     credits->allowed = CREDITS_UNLIMITED;
     credits->delay_ms = 0;
+    credits->is_refusing = false;
     TRP_TABLE_FOREACH (entry, &credits->receivers) {
         credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
         const trp_notice_t *notice = &credit->notice;
+        credits->is_refusing = (notice->flags & TRP_NOTICE_REFUSE) != 0;
         if (credit_is_pooled(credit)) {
             credit_add_grant(credit, true);
             int64_t paid = credit->left < owed ? credit->left : owed;

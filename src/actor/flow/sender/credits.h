@@ -25,6 +25,7 @@ typedef struct trp_credits {
     uint64_t open_at;  /* When there was last credit left. */
     uint32_t delay_ms; /* The maximum over the receivers. */
     bool is_inbox;     /* Whether the receiver that was settled last is an inbox. */
+    bool is_refusing;  /* Whether that receiver has set TRP_NOTICE_REFUSE. */
 } trp_credits_t;
 
 /* The sender that is charged. */

@@ -357,6 +357,9 @@ static void throttle_spend(throttle_t *throttle, bool is_reply, trp_spending_t *
 {
     const uint32_t index = trp_id_dispatcher(spending->payer.ref.id);
     trp_credits_t *credits = &throttle->credits;
+    if (credits->is_refusing) {
+        return;
+    }
     credits->spent += spending->owed;
     if (trp_credits_left(credits) > 0) {
         credits->spent++;
@@ -438,7 +441,8 @@ int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dis
     int64_t left = INT64_MAX;
     pthread_mutex_lock(&throttles->mutex);
     throttle_t *throttle = throttle_find(throttles, key);
-    if (throttle != NULL && trp_table_len(&throttle->credits.receivers) > 0) {
+    if (throttle != NULL && trp_table_len(&throttle->credits.receivers) > 0 &&
+        !throttle->credits.is_refusing) {
         left = trp_credits_left(&throttle->credits);
     } else if (throttle != NULL) {
         throttle->waiters.dispatchers[dispatcher / 64] &= ~(UINT64_C(1) << dispatcher % 64);
@@ -451,7 +455,9 @@ int64_t trp_throttle_peek(trp_throttles_t *throttles, uint64_t key)
 {
     pthread_mutex_lock(&throttles->mutex);
     const throttle_t *throttle = throttle_find(throttles, key);
-    const int64_t left = throttle != NULL ? trp_credits_left(&throttle->credits) : INT64_MAX;
+    const int64_t left = throttle != NULL && !throttle->credits.is_refusing
+                             ? trp_credits_left(&throttle->credits)
+                             : INT64_MAX;
     pthread_mutex_unlock(&throttles->mutex);
     return left <= UINT32_MAX ? left : INT64_MAX;
 }
@@ -486,6 +492,9 @@ static throttle_t *throttle_find_closed(const throttle_matches_t *matches, uint6
 {
     trp_wait_root_t root;
     for (throttle_t *throttle = matches->first; throttle != NULL; throttle = throttle->next_match) {
+        if (throttle->credits.is_refusing) {
+            return throttle;
+        }
         if (throttle_turn_left(throttle) > 0 || trp_credits_left(&throttle->credits) > 0) {
             continue;
         }
@@ -539,7 +548,8 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
                 *ret_is_new || trp_map_find(&throttles->readers, trp_inbox_reader.inbox.id) == NULL;
             (void)!trp_map_put(&throttles->readers, trp_inbox_reader.inbox.id, short_key);
         }
-        if (closed == NULL || throttles->is_closed || trp_clock_now() >= deadline_ns) {
+        if (closed == NULL || closed->credits.is_refusing || throttles->is_closed ||
+            trp_clock_now() >= deadline_ns) {
             break;
         }
     }
@@ -565,6 +575,18 @@ bool trp_throttle_charge_reply(trp_throttles_t *throttles, const trp_destination
     }
     pthread_mutex_unlock(&throttles->mutex);
     return must_tell;
+}
+
+bool trp_throttle_is_refusing(trp_throttles_t *throttles, const trp_destination_t *to)
+{
+    if (!throttle_may_limit(throttles->runtime, to)) {
+        return false;
+    }
+    pthread_mutex_lock(&throttles->mutex);
+    const throttle_t *throttle = throttle_find(throttles, trp_destination_key(to));
+    const bool is_refusing = throttle != NULL && throttle->credits.is_refusing;
+    pthread_mutex_unlock(&throttles->mutex);
+    return is_refusing;
 }
 
 bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender)

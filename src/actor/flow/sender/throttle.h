@@ -98,6 +98,8 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
                                uint64_t sender, uint64_t deadline_ns, bool *ret_is_new);
 /* Charges a thread's reply. True: the receiver is an inbox, and must learn that replies fill it. */
 bool trp_throttle_charge_reply(trp_throttles_t *throttles, const trp_destination_t *to);
+/* Whether even those sends of a thread must fail that need no credit. See TRP_NOTICE_REFUSE. */
+bool trp_throttle_is_refusing(trp_throttles_t *throttles, const trp_destination_t *to);
 /* As trp_external_has_credit. */
 bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender);
 /* The key of a throttle that has lacked credit for a reader of the inbox since the last call, or 0. */

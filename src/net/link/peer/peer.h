@@ -242,7 +242,8 @@ struct trp_peer {
     trp_bulk_queue_t bulk_out;
     trp_bulk_set_t bulk_in;
     trp_bulk_waiting_t waiting;
-    trp_node_link_t transmit; /* In the link's list of peers with something to send. */
+    uint64_t blocked_bodies_size; /* Its large bodies for blocked dispatchers. */
+    trp_node_link_t transmit;     /* In the link's list of peers with something to send. */
     trp_timer_t gather_timer, memory_timer;
 };
 

@@ -189,22 +189,54 @@ static void received_put(trp_link_t *link, trp_received_t *received)
     link->received_free = received;
 }
 
-void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
+static void received_free(trp_received_t *received)
+{
+    trp_frame_index_fini(&received->index);
+    trp_free(received);
+}
+
+static void received_return_credit(trp_link_t *link, trp_received_t *received)
 {
     trp_peer_t *peer = received->peer;
-    atomic_fetch_sub_explicit(&peer->due, received->credit, memory_order_relaxed);
+    trp_list_remove(&received->unpaid_link);
     if (received->credit > 0) {
         trp_credit_released(link, peer, received->session_id, received->credit);
     } else {
         peer->session.control_ns = link->now;
         trp_credit_release_held(&peer->usage, received_cost(received));
     }
+}
+
+void trp_deliver_advance_credit(trp_link_t *link, trp_received_t *received)
+{
+    const size_t size =
+        received_cost(received) + received->index.capacity * sizeof(*received->index.nexts);
+    if (trp_credit_may_advance(link) && trp_depot_charge(link->budget.depot, size, true)) {
+        received->charged = size;
+        received_return_credit(link, received);
+    }
+}
+
+void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
+{
+    trp_peer_t *peer = received->peer;
+    atomic_fetch_sub_explicit(&peer->due, received->credit, memory_order_relaxed);
+    if (TRP_LIKELY(received->charged == 0)) {
+        received_return_credit(link, received);
+    } else {
+        trp_depot_discharge(link->budget.depot, received->charged);
+        trp_credit_owe(link, peer); /* While it was `due`, it hid other frames from the last ack. */
+    }
     trp_ids_in_frame_returned(&peer->numbers, received->turn);
     (void)zmq_msg_close(&received->message);
     trp_peer_unref(&received->peer);
     TRP_ASSERT(link->received_out > 0);
     link->received_out--;
-    received_put(link, received);
+    if (TRP_LIKELY(received->charged == 0)) {
+        received_put(link, received);
+    } else {
+        received_free(received); /* No window has bounded their number. */
+    }
 }
 
 void trp_deliver_fini(trp_link_t *link)
@@ -213,8 +245,7 @@ void trp_deliver_fini(trp_link_t *link)
     while (link->received_free != NULL) {
         trp_received_t *received = link->received_free;
         link->received_free = received->next_free;
-        trp_frame_index_fini(&received->index);
-        trp_free(received);
+        received_free(received);
     }
 }
 
@@ -285,19 +316,24 @@ static void dispatch_abandon_frame(trp_dispatcher_t *d, void *payload, size_t si
     }
 }
 
-/* Takes ownership of a control-lane frame and charges its memory. A small frame is copied, because it would pin
- * ZeroMQ's whole read buffer. */
+void trp_deliver_unpin(zmq_msg_t *message)
+{
+    const size_t size = zmq_msg_size(message);
+    zmq_msg_t copy;
+    if (size <= DISPATCH_COPY_MAX && zmq_msg_init_size(&copy, size) == 0) {
+        memcpy(zmq_msg_data(&copy), zmq_msg_data(message), size);
+        (void)zmq_msg_move(message, &copy);
+    }
+}
+
+/* Takes ownership of a control-lane frame and charges its memory. */
 static void received_hold(trp_received_t *received, zmq_msg_t *message)
 {
-    size_t size = zmq_msg_size(message);
-    if (size <= DISPATCH_COPY_MAX && zmq_msg_init_size(&received->message, size) == 0) {
-        memcpy(zmq_msg_data(&received->message), zmq_msg_data(message), size);
-    } else {
-        (void)zmq_msg_init(&received->message);
-        (void)zmq_msg_move(&received->message, message);
-    }
+    trp_deliver_unpin(message);
+    (void)zmq_msg_init(&received->message);
+    (void)zmq_msg_move(&received->message, message);
     received->credit = 0;
-    received->size = (uint32_t)size;
+    received->size = (uint32_t)zmq_msg_size(&received->message);
     trp_credit_hold(&received->peer->usage, received_cost(received));
 }
 
@@ -349,6 +385,9 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
                               link->runtime->len);
     }
     link->received_out++;
+    memcpy(received->mask, mask, sizeof(received->mask));
+    memset(received->counted, 0, sizeof(received->counted));
+    trp_list_push_back(&link->blocked.unpaid, &received->unpaid_link);
     if (lane == TRP_LANE_ORDINARY || is_priority) {
         trp_shared_read_t *read = &link->shared_read;
         read->streak = received->first == read->candidate ? read->streak + 1 : 0;

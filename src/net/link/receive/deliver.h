@@ -22,6 +22,11 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
                            const uint64_t mask[TRP_LINK_MASK_WORDS]);
 
+/* Replaces a small frame by a copy, because it would pin ZeroMQ's whole read buffer while it waits. */
+void trp_deliver_unpin(zmq_msg_t *message);
+/* Returns a posted frame's credit now, and charges the frame to the node's memory instead, if that fits. */
+void trp_deliver_advance_credit(trp_link_t *link, trp_received_t *received);
+
 /* Takes back a frame that all dispatchers have released. */
 void trp_deliver_returned(trp_link_t *link, trp_received_t *received);
 /* Frees the cached trp_received_t objects. */

@@ -97,6 +97,9 @@ static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_
  * EPROTOCOL: the whole frame is unusable. ENOMEM: a definition could not be stored. */
 troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t size);
 
+/* Turns a scanned envelope or run into one that the frame's first dispatcher drops. */
+void trp_frame_scan_void(uint8_t *at, troupe_drop_t reason);
+
 /* Finds the dispatchers that wait for a stand-in's body. For a tell, that is the target's. For a publish, it is all
  * that see the frame, because each holds back the sender's later messages. */
 void trp_frame_scan_mask(const trp_frame_scan_t *scan, const trp_envelope_t *envelope,

@@ -1,0 +1,415 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/link/receive/blocked.h"
+
+#include "actor/api/budget.h"
+#include "base/assert.h"
+#include "base/memory.h"
+#include "net/link/peer/credit.h"
+#include "net/link/receive/deliver.h"
+#include "net/link/receive/envelope_in.h"
+#include "net/link/wire/run.h"
+
+/* Mail that nothing limits or drops may take this part of the ceiling, for each backlog. */
+#define BLOCKED_CAP_SHARE 8u
+
+typedef struct blocked_backlog {
+    trp_node_link_t link;
+    trp_peer_t *peer;    /* Reference. */
+    uint64_t session_id; /* The session that has got the notices. */
+    uint64_t len;        /* Frames. */
+    uint64_t size;
+    uint64_t bodies_size; /* The large bodies that they announce. */
+    uint32_t last;        /* The last frame's position in the channel. */
+    bool has_control;     /* Some came on the control lane. */
+    trp_blocked_limits_t limits;
+} blocked_backlog_t;
+
+static bool blocked_mask_has(const uint64_t mask[TRP_LINK_MASK_WORDS], uint32_t index)
+{
+    return (mask[index / 64] >> index % 64 & 1) != 0;
+}
+
+/* ---- backlogs -------------------------------------------------------------------------------- */
+
+static uint64_t blocked_key(const trp_peer_t *peer, uint32_t index)
+{
+    _Static_assert(sizeof(*peer) > TRP_DISPATCHERS_MAX, "the keys of two peers differ");
+    return (uintptr_t)peer + index;
+}
+
+static blocked_backlog_t *blocked_find(const trp_link_t *link, const trp_peer_t *peer,
+                                       uint32_t index)
+{
+    const uint64_t *value = trp_map_find(&link->blocked.by_key, blocked_key(peer, index));
+    return value != NULL ? (blocked_backlog_t *)(uintptr_t)*value : NULL;
+}
+
+/* NULL without memory: the frames then hold the window. */
+static blocked_backlog_t *blocked_get(trp_link_t *link, trp_peer_t *peer, uint32_t index)
+{
+    blocked_backlog_t *backlog = blocked_find(link, peer, index);
+    if (backlog != NULL) {
+        return backlog;
+    }
+    backlog = trp_calloc(1, sizeof(*backlog));
+    if (backlog == NULL || trp_map_put(&link->blocked.by_key, blocked_key(peer, index),
+                                       (uintptr_t)backlog) != TROUPE_OK) {
+        trp_free(backlog);
+        return NULL;
+    }
+    backlog->peer = trp_peer_ref(peer);
+    backlog->limits = (trp_blocked_limits_t){
+        link->runtime, index,
+        .stall_ns = trp_max(trp_clock_from_ms(link->runtime->options.stall_ms),
+                            atomic_load(&link->hold_ns))};
+    trp_list_push_back(&link->blocked.backlogs, &backlog->link);
+    trp_timer_set(link, &link->blocked.poll, 0);
+    return backlog;
+}
+
+static void blocked_free(trp_link_t *link, blocked_backlog_t *backlog)
+{
+    TRP_ASSERT(backlog->peer->blocked_bodies_size >= backlog->bodies_size);
+    backlog->peer->blocked_bodies_size -= backlog->bodies_size;
+    trp_blocked_limits_lift(&backlog->limits);
+    (void)trp_map_remove(&link->blocked.by_key, blocked_key(backlog->peer, backlog->limits.index),
+                         NULL);
+    trp_list_remove(&backlog->link);
+    trp_peer_unref(&backlog->peer);
+    trp_free(backlog);
+}
+
+/* The marks are those of a link without credit. Its senders wait at the parking mark, and may fill the queue once the credit
+ * is overdue. So an actor whose callbacks are merely slow gets no longer backlog than any other. */
+static bool blocked_is_overdue(const trp_link_t *link, const blocked_backlog_t *backlog)
+{
+    return trp_watchdog_held_ns(link->runtime, backlog->limits.index, NULL) >=
+           trp_clock_from_ms(TRP_LINK_STALL_MS);
+}
+
+static bool blocked_is_high(const trp_link_t *link, const blocked_backlog_t *backlog)
+{
+    const uint64_t mark = trp_credit_park_mark(link, backlog->peer);
+    if (trp_budget_used(link->runtime) > trp_budget_mark(link->runtime, TRP_MARK_RELAY)) {
+        return backlog->size + backlog->bodies_size + backlog->len * sizeof(trp_received_t) >=
+               link->window / 2;
+    }
+    return backlog->size >= (blocked_is_overdue(link, backlog) ? link->queue_max : mark) ||
+           backlog->bodies_size >= TRP_LINK_BULK_WAIT_MAX(link->budget.size_max);
+}
+
+/* The bytes that both nodes together would keep if the frames held up the link. */
+static uint64_t blocked_kept_size(const trp_link_t *link, const blocked_backlog_t *backlog)
+{
+    return link->window + link->queue_max + (backlog->has_control ? TRP_LINK_CONTROL_HELD_MAX : 0);
+}
+
+static uint64_t blocked_cap(const trp_link_t *link, const blocked_backlog_t *backlog)
+{
+    const uint64_t kept = blocked_kept_size(link, backlog);
+    return blocked_is_overdue(link, backlog)
+               ? trp_max(2 * kept, link->runtime->options.ceiling / BLOCKED_CAP_SHARE)
+               : kept + link->window;
+}
+
+static void blocked_update(trp_link_t *link, blocked_backlog_t *backlog)
+{
+    if (backlog->session_id != backlog->peer->session.id) {
+        backlog->session_id = backlog->peer->session.id;
+        backlog->limits.renewed_ns = 0;
+    }
+    trp_blocked_limits_update(&backlog->limits, blocked_is_high(link, backlog), link->now);
+}
+
+/* ---- envelopes ------------------------------------------------------------------------------- */
+
+/* A walk over a scanned frame. */
+typedef struct blocked_walk {
+    trp_view_t rest;
+    trp_envelope_t envelope; /* Its kind lacks TRP_ENVELOPE_RUN. */
+    trp_view_t body;
+    uint32_t len; /* Its messages. */
+} blocked_walk_t;
+
+static blocked_walk_t blocked_walk(const uint8_t *frame, size_t size)
+{
+    return (blocked_walk_t){
+        .rest = trp_view_make(frame + TRP_WIRE_FRAME_SIZE, size - TRP_WIRE_FRAME_SIZE)};
+}
+
+static bool blocked_next(blocked_walk_t *walk)
+{
+    const uint8_t *at = walk->rest.data;
+    if (trp_wire_take_envelope(&walk->rest, &walk->envelope, &walk->body) != TROUPE_OK) {
+        return false;
+    }
+    walk->len = (walk->envelope.kind & TRP_ENVELOPE_RUN) != 0 ? trp_wire_run_len(at) : 1;
+    walk->envelope.kind &= (uint8_t)~TRP_ENVELOPE_RUN;
+    return true;
+}
+
+static trp_link_part_t blocked_part(const trp_link_t *link, const trp_envelope_t *envelope,
+                                    uint32_t index)
+{
+    const uint8_t kind = envelope->kind;
+    if (kind == TRP_ENVELOPE_TOPIC) {
+        const trp_link_topic_in_t in =
+            trp_envelope_in_topic(&(trp_envelope_in_t){.envelope = envelope});
+        return link->topics.part != NULL ? link->topics.part(link->topics.context, &in, index)
+                                         : TRP_LINK_PART_OTHER;
+    }
+    if (kind == TRP_ENVELOPE_SYSTEM) {
+        return trp_frame_scan_index(envelope->target, link->runtime->len) == index
+                   ? TRP_LINK_PART_OTHER
+                   : TRP_LINK_PART_NONE;
+    }
+    if ((kind != TRP_ENVELOPE_USER && kind != TRP_ENVELOPE_PLACED) ||
+        trp_id_dispatcher(envelope->target) != index) {
+        return TRP_LINK_PART_NONE;
+    }
+    const bool is_for_no_actor =
+        kind == TRP_ENVELOPE_USER &&
+        (trp_id_is_ask(envelope->target) || trp_id_slot(envelope->target) == TRP_SLOT_ENTITIES);
+    return is_for_no_actor ? TRP_LINK_PART_OTHER : TRP_LINK_PART_PLAIN;
+}
+
+static trp_blocked_source_t blocked_tells(const trp_peer_t *peer, uint64_t actor)
+{
+    return (trp_blocked_source_t){.node = peer->uid,
+                                  .by = {TRP_FLOW_ACTOR, .ref.id = actor},
+                                  .can_refuse = trp_peer_can(peer, TRP_LINK_CAP_REFUSE_THREADS)};
+}
+
+/* A dispatcher gets the large body of each publish in its frames (trp_frame_scan_mask). */
+static uint64_t blocked_bodies_size(const trp_link_t *link, const trp_received_t *received,
+                                    uint32_t index)
+{
+    uint64_t size = 0;
+    for (blocked_walk_t walk = blocked_walk(received->data, received->size); blocked_next(&walk);) {
+        if ((walk.envelope.flags & TRP_ENVELOPE_STANDIN) != 0 &&
+            (walk.envelope.kind == TRP_ENVELOPE_TOPIC ||
+             trp_id_dispatcher(walk.envelope.target) == index)) {
+            size += trp_min(trp_wire_get_standin(walk.body.data).size, link->budget.size_max);
+        }
+    }
+    return size;
+}
+
+static void blocked_limit_sources(trp_link_t *link, blocked_backlog_t *backlog,
+                                  const trp_received_t *received)
+{
+    uint64_t last = 0;
+    for (blocked_walk_t walk = blocked_walk(received->data, received->size); blocked_next(&walk);) {
+        if (walk.envelope.target == last ||
+            blocked_part(link, &walk.envelope, backlog->limits.index) != TRP_LINK_PART_PLAIN) {
+            continue;
+        }
+        last = walk.envelope.target;
+        if (walk.envelope.kind == TRP_ENVELOPE_USER) {
+            const trp_blocked_source_t source = blocked_tells(backlog->peer, last);
+            trp_blocked_limits_add(&backlog->limits, &source, link->now);
+        } else if (link->topics.limit != NULL) {
+            link->topics.limit(link->topics.context, backlog->peer->uid, (uint32_t)last,
+                               &backlog->limits);
+        }
+    }
+}
+
+/* ---- dropping -------------------------------------------------------------------------------- */
+
+/* A stalled link would refuse a thread's tell, and keep more large bodies at their sender than fit here. */
+static bool blocked_may_drop(const blocked_backlog_t *backlog, const trp_envelope_t *envelope,
+                             trp_link_part_t part)
+{
+    if (part == TRP_LINK_PART_OTHER || (envelope->flags & TRP_ENVELOPE_STANDIN) != 0) {
+        return false;
+    }
+    if (envelope->kind == TRP_ENVELOPE_USER && !trp_id_is_ask(envelope->sender)) {
+        const trp_blocked_source_t source = blocked_tells(backlog->peer, envelope->target);
+        return trp_blocked_limits_refuse(&backlog->limits, &source);
+    }
+    return part == TRP_LINK_PART_LOSSY || backlog->limits.is_stalled;
+}
+
+/* One message that must stay keeps the whole frame in memory, so the others stay too. */
+static bool blocked_must_drop(const trp_link_t *link, const blocked_backlog_t *backlog,
+                              blocked_walk_t walk)
+{
+    bool must_drop = backlog->size >= blocked_kept_size(link, backlog) &&
+                     backlog->session_id == backlog->peer->session.id;
+    while (must_drop && blocked_next(&walk)) {
+        const trp_link_part_t part = blocked_part(link, &walk.envelope, backlog->limits.index);
+        must_drop = part == TRP_LINK_PART_NONE || blocked_may_drop(backlog, &walk.envelope, part);
+    }
+    return must_drop;
+}
+
+static bool blocked_is_for_others(const trp_link_t *link, const trp_frame_scan_t *scan,
+                                  const trp_envelope_t *envelope)
+{
+    for (uint32_t i = 0; envelope->kind == TRP_ENVELOPE_TOPIC && i < link->runtime->len; i++) {
+        if (blocked_mask_has(scan->mask, i) &&
+            blocked_part(link, envelope, i) != TRP_LINK_PART_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Takes a dispatcher out of the frame's mask. Another one reports its messages as dead letters, and fails their asks. */
+static void blocked_drop(trp_link_t *link, trp_frame_scan_t *scan, zmq_msg_t *message,
+                         uint32_t index)
+{
+    uint8_t *frame = zmq_msg_data(message);
+    blocked_walk_t walk = blocked_walk(frame, zmq_msg_size(message));
+    scan->mask[index / 64] &= ~(UINT64_C(1) << index % 64);
+    for (const uint8_t *at = walk.rest.data; blocked_next(&walk); at = walk.rest.data) {
+        const trp_link_part_t part = blocked_part(link, &walk.envelope, index);
+        const troupe_drop_t reason =
+            part == TRP_LINK_PART_LOSSY ? TROUPE_DROP_SLOW_SUBSCRIBER : TROUPE_DROP_MAILBOX_FULL;
+        if (part == TRP_LINK_PART_NONE) {
+            continue;
+        }
+        if (blocked_is_for_others(link, scan, &walk.envelope)) {
+            trp_balance_add_shared(&link->balance, TRP_USER, TRP_SHARED_RECEIVED, walk.len);
+            trp_link_count_drop(link, false, reason, walk.len);
+        } else {
+            trp_frame_scan_void(frame + (at - frame), reason);
+        }
+    }
+    if (blocked_mask_has(scan->mask, trp_frame_scan_first(scan->mask))) {
+        return;
+    }
+    /* Nobody is left, and all messages are void. */
+    const uint32_t other = index == 0 || trp_is_blocked(link->runtime, 0)
+                               ? trp_runtime_system_index(link->runtime)
+                               : 0;
+    scan->mask[other / 64] |= UINT64_C(1) << other % 64;
+}
+
+/* ---- frames ---------------------------------------------------------------------------------- */
+
+bool trp_blocked_frames_screen(trp_link_t *link, trp_peer_t *peer, trp_frame_scan_t *scan,
+                               zmq_msg_t *message)
+{
+    const blocked_walk_t walk = blocked_walk(zmq_msg_data(message), zmq_msg_size(message));
+    bool is_for_blocked = false;
+    for (uint32_t i = 0; i < link->runtime->len; i++) {
+        if (!blocked_mask_has(scan->mask, i) || !trp_is_blocked(link->runtime, i)) {
+            continue;
+        }
+        const blocked_backlog_t *backlog = blocked_find(link, peer, i);
+        if (backlog != NULL && blocked_must_drop(link, backlog, walk)) {
+            blocked_drop(link, scan, message, i);
+        } else {
+            is_for_blocked = true;
+        }
+    }
+    if (is_for_blocked) {
+        trp_deliver_unpin(message);
+    }
+    return is_for_blocked;
+}
+
+static void blocked_count(trp_link_t *link, blocked_backlog_t *backlog, trp_received_t *received)
+{
+    const uint32_t index = backlog->limits.index;
+    const uint64_t bodies_size = blocked_bodies_size(link, received, index);
+    received->counted[index / 64] |= UINT64_C(1) << index % 64;
+    backlog->len++;
+    backlog->size += received->size;
+    backlog->bodies_size += bodies_size;
+    backlog->peer->blocked_bodies_size += bodies_size;
+    backlog->last = trp_channel_set_last(&link->channel_set, index);
+    backlog->has_control = backlog->has_control || received->credit == 0;
+    if (backlog->limits.since_ns == 0) {
+        blocked_update(link, backlog);
+    }
+    if (backlog->limits.since_ns != 0 && trp_peer_can(backlog->peer, TRP_LINK_CAP_CREDITS)) {
+        blocked_limit_sources(link, backlog, received);
+    }
+}
+
+static void blocked_add(trp_link_t *link, trp_received_t *received)
+{
+    bool may_advance = false;
+    for (uint32_t i = 0; i < link->runtime->len; i++) {
+        if (!blocked_mask_has(received->mask, i) || !trp_is_blocked(link->runtime, i)) {
+            continue;
+        }
+        blocked_backlog_t *backlog = blocked_get(link, received->peer, i);
+        if (backlog != NULL && !blocked_mask_has(received->counted, i)) {
+            blocked_count(link, backlog, received);
+        }
+        may_advance = backlog != NULL && backlog->size <= blocked_cap(link, backlog);
+        if (!may_advance) {
+            return;
+        }
+    }
+    if (may_advance) {
+        trp_deliver_advance_credit(link, received);
+    }
+}
+
+void trp_blocked_frames_add_last(trp_link_t *link)
+{
+    blocked_add(link,
+                TRP_CONTAINER_OF(link->blocked.unpaid.head.prev, trp_received_t, unpaid_link));
+}
+
+/* If another dispatcher has kept the frame for long, it may have counted in an earlier backlog. */
+void trp_blocked_frames_remove(trp_link_t *link, const trp_received_t *received)
+{
+    for (uint32_t i = 0; link->blocked.by_key.len > 0 && i < link->runtime->len; i++) {
+        blocked_backlog_t *backlog =
+            blocked_mask_has(received->counted, i) ? blocked_find(link, received->peer, i) : NULL;
+        if (backlog != NULL) {
+            const uint64_t bodies_size =
+                trp_min(backlog->bodies_size, blocked_bodies_size(link, received, i));
+            backlog->len -= trp_min(backlog->len, 1);
+            backlog->size -= trp_min(backlog->size, received->size);
+            backlog->bodies_size -= bodies_size;
+            backlog->peer->blocked_bodies_size -= bodies_size;
+        }
+    }
+}
+
+static void blocked_on_poll(trp_link_t *link, void *owner TRP_UNUSED)
+{
+    TRP_LIST_FOREACH_SAFE (at, &link->blocked.unpaid) {
+        blocked_add(link, TRP_CONTAINER_OF(at, trp_received_t, unpaid_link));
+    }
+    TRP_LIST_FOREACH_SAFE (at, &link->blocked.backlogs) {
+        blocked_backlog_t *backlog = TRP_CONTAINER_OF(at, blocked_backlog_t, link);
+        const uint32_t index = backlog->limits.index;
+        if (!trp_is_blocked(link->runtime, index) &&
+            (backlog->len == 0 ||
+             trp_channel_set_has_passed(&link->channel_set, index, backlog->last))) {
+            blocked_free(link, backlog);
+        } else {
+            blocked_update(link, backlog);
+            trp_credit_check_space(link, backlog->peer);
+        }
+    }
+    if (link->blocked.by_key.len > 0 || trp_is_any_blocked(link->runtime)) {
+        trp_timer_set(link, &link->blocked.poll, TRP_BLOCKED_POLL_NS);
+    }
+}
+
+void trp_blocked_frames_init(trp_link_t *link)
+{
+    trp_list_init(&link->blocked.unpaid);
+    trp_list_init(&link->blocked.backlogs);
+    trp_timer_init(&link->blocked.poll, blocked_on_poll, NULL);
+}
+
+void trp_blocked_frames_fini(trp_link_t *link)
+{
+    trp_timer_cancel(link, &link->blocked.poll);
+    TRP_LIST_FOREACH_SAFE (at, &link->blocked.backlogs) {
+        blocked_free(link, TRP_CONTAINER_OF(at, blocked_backlog_t, link));
+    }
+    trp_map_fini(&link->blocked.by_key);
+}

@@ -1,0 +1,108 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "pubsub/blocked_jobs.h"
+
+#include "actor/api/flow.h"
+#include "base/memory.h"
+
+/* Publishers wait once their jobs take this part of the ceiling, as for any slow receiver. */
+#define JOBS_CEILING_SHARE 16u
+/* The part when memory gets short, as it does if a whole pool is blocked. */
+#define JOBS_SHORT_SHARE 256u
+
+typedef struct jobs_backlog {
+    trp_node_link_t link;
+    trp_alarm_t poll;
+    size_t size; /* Routed during this callback. */
+    trp_blocked_limits_t limits;
+} jobs_backlog_t;
+
+static bool jobs_are_many(const jobs_backlog_t *backlog)
+{
+    const trp_runtime_t *runtime = backlog->limits.runtime;
+    const bool is_short = trp_budget_is_above(runtime, TRP_MARK_RELAY);
+    return backlog->size >=
+           runtime->options.ceiling / (is_short ? JOBS_SHORT_SHARE : JOBS_CEILING_SHARE);
+}
+
+static void jobs_free(trp_dispatcher_t *d, jobs_backlog_t *backlog)
+{
+    trp_alarm_cancel(d, &backlog->poll);
+    trp_blocked_limits_lift(&backlog->limits);
+    trp_list_remove(&backlog->link);
+    trp_free(backlog);
+}
+
+static void jobs_on_poll(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    jobs_backlog_t *backlog = TRP_CONTAINER_OF(alarm, jobs_backlog_t, poll);
+    if (!trp_is_blocked(d->runtime, backlog->limits.index)) {
+        jobs_free(d, backlog);
+        return;
+    }
+    trp_blocked_limits_update(&backlog->limits, jobs_are_many(backlog), d->now);
+    trp_alarm_set(d, alarm, d->now + TRP_BLOCKED_POLL_NS);
+}
+
+/* NULL without memory: the publishers then go on. */
+static jobs_backlog_t *jobs_get(trp_pubsub_shard_t *shard, uint32_t index)
+{
+    trp_dispatcher_t *d = shard->d;
+    TRP_LIST_FOREACH (at, &shard->blocked_jobs) {
+        jobs_backlog_t *known = TRP_CONTAINER_OF(at, jobs_backlog_t, link);
+        if (known->limits.index == index) {
+            return known;
+        }
+    }
+    jobs_backlog_t *backlog = trp_calloc(1, sizeof(*backlog));
+    if (backlog != NULL) {
+        backlog->limits = (trp_blocked_limits_t){
+            d->runtime, index, .stall_ns = trp_clock_from_ms(d->runtime->options.stall_ms)};
+        backlog->poll.fn = jobs_on_poll;
+        trp_alarm_set(d, &backlog->poll, d->now);
+        trp_list_push_back(&shard->blocked_jobs, &backlog->link);
+    }
+    return backlog;
+}
+
+void trp_blocked_jobs_add(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                          const trp_target_member_t *member, const trp_routing_words_t *words,
+                          size_t size)
+{
+    jobs_backlog_t *backlog = jobs_get(shard, member->cache);
+    if (backlog == NULL || words->never_wait) {
+        return;
+    }
+    backlog->size += sizeof(trp_message_t) + sizeof(*words) + size;
+    if (!jobs_are_many(backlog) || !trp_link_takes_credit(shard->d, words->origin)) {
+        return;
+    }
+    const trp_target_group_t *group = trp_snapshot_group(topic->targets, words->group);
+    const bool is_first = member == &topic->targets->members[group->member_first];
+    const uint32_t len = member->through - (is_first ? 0 : member[-1].through);
+    trp_blocked_source_t source = {
+        .node = words->origin,
+        .by = trp_topic_destination(topic, TROUPE_TO_GROUPS),
+        .group = group->is_queue ? group->key | TRP_FLOW_QUEUE_GROUP : group->key,
+        .members = (words->route & TRP_ROUTE_HASHED) != 0 ? 0 : group->weight,
+    };
+    /* Publishers wait only when each member has sent a notice. */
+    for (; source.by.ref.id < len; source.by.ref.id++) {
+        trp_blocked_limits_add(&backlog->limits, &source, shard->d->now);
+    }
+}
+
+void trp_blocked_jobs_lift(trp_pubsub_shard_t *shard)
+{
+    TRP_LIST_FOREACH (at, &shard->blocked_jobs) {
+        trp_blocked_limits_lift(&TRP_CONTAINER_OF(at, jobs_backlog_t, link)->limits);
+    }
+}
+
+void trp_blocked_jobs_fini(trp_pubsub_shard_t *shard)
+{
+    TRP_LIST_FOREACH_SAFE (at, &shard->blocked_jobs) {
+        jobs_free(shard->d, TRP_CONTAINER_OF(at, jobs_backlog_t, link));
+    }
+}
