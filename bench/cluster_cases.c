@@ -16,7 +16,7 @@ const bench_case_t bench_cluster_cases[] = {
     {"mesh", "node processes that all publish to each other", bench_cluster_mesh,
      "mesh-delivered,mesh-unreachable,mesh-log-lines"},
     {"keys", "node processes with a key each start at once, and then rest", bench_cluster_keys,
-     "keys-start,keys-connections,keys-descriptors,keys-packets"},
+     "keys-start,keys-start-cpu,keys-connections,keys-descriptors,keys-packets"},
     {"busy", "node processes with a key each start beside two busy loops", bench_cluster_busy,
      "busy-start,busy-downed"},
     {"idle", "context switches of each of three idle nodes", bench_cluster_idle,

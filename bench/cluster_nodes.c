@@ -187,6 +187,24 @@ static bool fleet_read_usage(const fleet_t *fleet, uint64_t after_ns, fleet_usag
     return true;
 }
 
+/* Reports the mean processor time that a process has used so far. */
+static bool fleet_report_processor_time(bench_context_t *context, const fleet_t *fleet)
+{
+    double seconds = 0;
+    for (size_t i = 0; i < fleet->len; i++) {
+        clockid_t clock;
+        struct timespec used;
+        if (clock_getcpuclockid(fleet->workers[i].pid, &clock) != 0 ||
+            clock_gettime(clock, &used) != 0) {
+            bench_complain("a node's processor time can't be read");
+            return false;
+        }
+        seconds += (double)used.tv_sec + (double)used.tv_nsec / (double)BENCH_NS_PER_S;
+    }
+    return fleet_report_one(context, "keys-start-cpu", "s", fleet->len,
+                            seconds / (double)fleet->len);
+}
+
 bool bench_cluster_keys(bench_context_t *context)
 {
     const size_t len = fleet_len(context, FLEET_KEYS_LEN);
@@ -199,6 +217,7 @@ bool bench_cluster_keys(bench_context_t *context)
     const uint64_t begin = bench_clock_now();
     ok = ok && fleet_join(&fleet) &&
          fleet_report_one(context, "keys-start", "s", len, fleet_seconds_since(begin)) &&
+         fleet_report_processor_time(context, &fleet) &&
          fleet_read_usage(&fleet, FLEET_IDLE_NS, &calm);
     const uint64_t calm_ns = bench_clock_now();
     ok = ok && fleet_read_usage(&fleet, FLEET_IDLE_NS, &later);

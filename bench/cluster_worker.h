@@ -16,9 +16,9 @@
 
 #define BENCH_CLUSTER_KIND "cluster"
 #define BENCH_CLUSTER_NODES_MAX 128
-#define BENCH_CLUSTER_PATIENCE_MS 80000 /* Of a node that waits for something. */
-#define BENCH_CLUSTER_MESSAGES 20       /* That each node publishes, */
-#define BENCH_CLUSTER_PERIOD_MS 500     /* one in each period. */
+#define BENCH_CLUSTER_PATIENCE_MS 160000 /* Of a node that waits for something. */
+#define BENCH_CLUSTER_MESSAGES 20        /* That each node publishes, */
+#define BENCH_CLUSTER_PERIOD_MS 500      /* one in each period. */
 
 /* The tags of orders. Each is answered with the same tag and a bench_cluster_status_t. */
 enum {

@@ -28,7 +28,11 @@ Results = dict[str, list[dict[str, Any]]]  # The rows of each command.
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/reference/benchmarks.md"
-# The README's rows: the work, the peer, and the figures for actors and for threads.
+# The README's first table: the peers, the options with their names in the figures, and the work.
+KEYS_PEERS = {"Zenoh": "Zenoh with TLS", "ZeroMQ": "ZeroMQ with CURVE", "NATS": "NATS with TLS"}
+KEYS_OPTIONS = {"defaults": "defaults", "`link.direct`": "direct"}
+KEYS_WORK = ["the mix between actors", "the mix between threads", "1 KiB between actors", "1 MiB between actors"]
+# The README's rows without keys: the work, the peer, and the figures for actors and for threads.
 HEADLINES = [
     ("throughput of a realistic mix", "Zenoh",
      "the mix between actors, over Zenoh", "the mix between threads, over Zenoh"),
@@ -74,6 +78,23 @@ def details(figure: Figure, row: dict[str, Any]) -> str:
     return f" {spread}| {number(row['median'])} and {number(row['baseline'])}{unit} |"
 
 
+def result(figure: Figure, results: Results) -> str:
+    holds, _, worst = figures.judge(figure, results[figure["command"]])
+    return number(worst[figure["field"]]) + ("" if holds or not figure["is_judged"] else ", missed")
+
+
+def grid(group: list[Figure], results: Results) -> str:
+    """For figures that are named "ROW, COLUMN", and have one lower bound."""
+    rows: dict[str, dict[str, str]] = {}
+    for figure in group:
+        row, column = figure["name"].rsplit(", ", 1)
+        rows.setdefault(row, {"Figure": row, "Target": f"≥ {number(figure['bound'])}"})
+        rows[row][column] = result(figure, results)
+    columns = list(rows[row])
+    return "\n".join([f"| {' | '.join(columns)} |", "|---" * len(columns) + "|",
+                      *(f"| {' | '.join(cells[column] for column in columns)} |" for cells in rows.values())])
+
+
 def table(group: list[Figure], results: Results) -> str:
     """Counts of losses and of malloc calls get a row only if they miss their target of zero."""
     verdicts = [(figure, *figures.judge(figure, results[figure["command"]])) for figure in group]
@@ -85,8 +106,7 @@ def table(group: list[Figure], results: Results) -> str:
             continue
         sign = figure["comparison"].replace(">=", "≥").replace("<=", "≤")
         target = f"{sign} {number(bound if figure['bound'] else 0)} " if figure["is_judged"] else ""
-        value = number(worst[figure["field"]])
-        lines.append(f"| {figure['name']} | {target}| {value if holds else f'**{value}**'} |"
+        lines.append(f"| {figure['name']} | {target}| {result(figure, results)} |"
                      + (details(figure, worst) if has_details else ""))
     return "\n".join(lines)
 
@@ -106,7 +126,8 @@ def draw(results: Results) -> None:
             for size, label in SIZES.items()]
     script = ["$rates << END", " ".join(["size", *SYSTEMS.values()]), *data, "END",
               "set terminal svg size 720,340 font 'sans,13' background 'white'",
-              "set title 'One topic between two processes'; set ylabel 'MB/s'; set xlabel 'message size'",
+              "set title 'One topic between two processes, not encrypted'",
+              "set ylabel 'MB/s'; set xlabel 'message size'",
               "set style data histograms; set style fill solid; set key top left; set grid ytics; set yrange [0:]",
               "set border 3; set tics nomirror; set xrange [-0.5:3.6]",
               f"plot for [i=2:{len(SYSTEMS) + 1}] $rates using i:xtic(1) title columnheader"]
@@ -118,6 +139,16 @@ def winner(peer: str, name: str, ratio: float) -> str:
     speed = 1 / ratio if "p50" in name else ratio
     factor = f"{max(speed, 1 / speed):.1f}"
     return "about equal" if factor == "1.0" else f"{'Troupe' if speed > 1 else peer} is {factor} times as fast"
+
+
+def keys_headlines(ratios: dict[str, float]) -> str:
+    lines = [f"| Throughput | Options | {' | '.join(f'Beside {label}' for label in KEYS_PEERS.values())} |",
+             "|---|---|---|---|---|"]
+    for options, name in KEYS_OPTIONS.items():
+        for work in KEYS_WORK:
+            cells = (winner(peer, work, ratios[f"{name}, {work}, over {label}"]) for peer, label in KEYS_PEERS.items())
+            lines.append(f"| {work} | {options} | {' | '.join(cells)} |")
+    return "\n".join(lines)
 
 
 def headlines(ratios: dict[str, float]) -> str:
@@ -139,8 +170,11 @@ def write(listed: list[Figure], machine: str, results: Results, is_partial: bool
     groups = {figure["group"] for figure in listed}
     origin = f"\n\n{machine.replace('The tables are', 'This table is')}" if is_partial else ""
     for group in groups:
-        replace(PAGE, group, table([figure for figure in listed if figure["group"] == group], results) + origin)
+        layout = grid if group == "edges" else table
+        replace(PAGE, group, layout([figure for figure in listed if figure["group"] == group], results) + origin)
     ratios = {figure["name"]: figures.judge(figure, results[figure["command"]])[2].get("ratio") for figure in listed}
+    if "keys" in groups:
+        replace(ROOT / "README.md", "keys", keys_headlines(ratios))
     if FANOUT_GROUPS <= groups:
         replace(ROOT / "README.md", "fanout", fanout_headlines(ratios))
     if not is_partial:

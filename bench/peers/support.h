@@ -13,6 +13,10 @@
 
 #include "clock.h"
 
+/* A pair from ZeroMQ's manual. */
+#define PEER_PUBLIC_KEY "rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7"
+#define PEER_SECRET_KEY "JTKVSB%%)wK0E.X)V>+}o?pNmC{O&4W4b!Ni{Lh6"
+
 /* Ends the process with a message unless `is_ok`. */
 static inline void peer_require(bool is_ok, const char *what)
 {

@@ -95,6 +95,7 @@ def a_slow_machine_lowers_no_target():
 def a_headline_names_the_faster_side():
     assert report.winner("NATS", "rate", 2) == "Troupe is 2.0 times as fast"
     assert report.winner("NATS", "p50", 2) == "NATS is 2.0 times as fast"
+    assert "about equal" in report.keys_headlines({figure["name"]: 1.01 for figure in TABLE})
     assert "about equal" in report.headlines({figure["name"]: 1.01 for figure in TABLE})
 
 
@@ -152,17 +153,16 @@ def a_figure_whose_peer_is_missing_is_skipped_with_a_note():
     assert lines[1].endswith("skipped: Zenoh is not installed"), lines
 
 
-def no_rate_is_judged_that_has_a_ratio_beside_it():
-    def rows_of(figure):
-        return figure["command"], set(figure["select"].split())
-
-    ratios = [rows_of(figure) for figure in TABLE if figure["field"] == "ratio"]
+def no_absolute_rate_is_judged():
     for figure in TABLE:
-        command, select = rows_of(figure)
-        has_ratio = any(command == other and select <= narrower for other, narrower in ratios)
         is_rate = figure["field"] == "median" and figure["comparison"] == ">=" and figure["bound"] >= 1e5
-        if is_rate or not figure["is_judged"]:
-            assert figure["is_judged"] != has_ratio, figure["name"]
+        assert not is_rate, figure["name"]
+
+
+def the_edges_have_a_column_each():
+    group = [{**table_with("median", ">= 2"), "name": f"slow, {edge}", "command": edge} for edge in ("hub", "NATS")]
+    lines = report.grid(group, {"hub": [row(3, 3, 3)], "NATS": [row(1, 1, 1)]}).splitlines()
+    assert lines[::2] == ["| Figure | Target | hub | NATS |", "| slow | ≥ 2 | 3 | 1, missed |"], lines
 
 
 def no_figure_holds_of_a_benchmark_that_failed_midway():
@@ -215,7 +215,8 @@ CASES = [
     the_exit_status_tells_whether_all_figures_hold,
     a_figure_without_a_bound_is_reported_and_not_judged,
     a_figure_whose_peer_is_missing_is_skipped_with_a_note,
-    no_rate_is_judged_that_has_a_ratio_beside_it,
+    no_absolute_rate_is_judged,
+    the_edges_have_a_column_each,
     no_figure_holds_of_a_benchmark_that_failed_midway,
     what_never_arrives_is_lost,
     a_slow_machine_lowers_no_target,

@@ -85,7 +85,7 @@ def rounds_alternate_and_the_manual_shows_their_spread():
     listed = report.figures.read_figures(os.path.join(SOURCE, "bench", "figures.tsv"))
     figure = next(figure for figure in listed if figure["select"].startswith("case=asks "))
     table = report.table([figure], {figure["command"]: rows})
-    assert table.endswith("| ≥ 0.9 | **0.8** | 0.7 to 1.2 | 14 and 20 |"), table
+    assert table.endswith("| ≥ 0.9 | 0.8, missed | 0.7 to 1.2 | 14 and 20 |"), table
     assert "about equal" in report.fanout_headlines({figure["name"]: 1.01 for figure in listed})
 
 

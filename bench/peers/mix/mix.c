@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Runs the load of mix.h once, and prints the deliveries a second and the lost ones as JSON. With `rate`, it also
- * prints the latency, and the processor time of all processes for one delivery.
+/* Runs the load of mix.h once, and prints as JSON the deliveries a second, the lost ones, and the processor time of
+ * its processes for one delivery. With `rate`, it also prints the latency.
  *
  *     PROGRAM port0=PORT port1=PORT... [NAME=NUMBER...]
  *
@@ -244,7 +244,9 @@ static void *mix_source_run(void *first)
             due_ns += BENCH_NS_PER_S / mix_options.rate;
             bench_clock_sleep_until(due_ns);
         }
-        while (mix_options.backlog != 0 && message->sequence % MIX_BACKLOG_CHECK_EVERY == 0 &&
+        while (mix_options.backlog != 0 &&
+               (mix_options.backlog < MIX_BACKLOG_CHECK_EVERY ||
+                message->sequence % MIX_BACKLOG_CHECK_EVERY == 0) &&
                mix_outstanding() > mix_options.backlog) {
             peer_sleep(1);
         }
@@ -318,6 +320,7 @@ static void mix_option_parse(const char *word)
         {"rate=", &o->rate, 0, BENCH_NS_PER_S},
         {"read_all=", &o->read_all, 0, 1},
         {"shared=", &o->shared, 0, 1},
+        {"keys=", &o->keys, 0, 1},
         {"direct=", &o->direct, 0, 1},
         {"subscribers=", &o->subscribers, 1, MIX_CLIENTS_MAX},
         {"actors=", &o->actors, 0, 1},
@@ -432,16 +435,15 @@ static uint64_t mix_processor_ns(const pid_t *pids, uint32_t len)
     return total_ns;
 }
 
-static void mix_print_times(double processor_ns)
+static void mix_print_latencies(void)
 {
     static bench_histogram_t all;
     for (uint32_t i = 0; i < mix_sinks_len; i++) {
         bench_histogram_merge(&all, &mix_shared->sinks[i].latencies);
     }
-    (void)printf(",\"p50-us\":%.1f,\"p99-us\":%.1f,\"cpu-us\":%.1f",
+    (void)printf(",\"p50-us\":%.1f,\"p99-us\":%.1f",
                  (double)bench_histogram_quantile(&all, 0.5) / BENCH_NS_PER_US,
-                 (double)bench_histogram_quantile(&all, 0.99) / BENCH_NS_PER_US,
-                 processor_ns / BENCH_NS_PER_US);
+                 (double)bench_histogram_quantile(&all, 0.99) / BENCH_NS_PER_US);
 }
 
 int main(int argc, char **argv)
@@ -474,8 +476,8 @@ int main(int argc, char **argv)
     mix_transport_clean_up();
     (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRId64, rate, lost);
     if (mix_options.rate != 0) {
-        mix_print_times(used_ns / fmax(len, 1));
+        mix_print_latencies();
     }
-    (void)puts("}");
+    (void)printf(",\"cpu-us\":%.3f}\n", used_ns / fmax(len, 1) / BENCH_NS_PER_US);
     return 0;
 }

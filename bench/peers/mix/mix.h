@@ -48,6 +48,7 @@ typedef struct mix_options {
     uint32_t rate;      /* If not 0, a thread publishes so many a second, and they are timed. */
     uint32_t read_all;  /* 1: a sink compares every byte of a body, and not only the head. */
     uint32_t shared;    /* 1: Troupe and Zenoh pass bodies in shared memory. */
+    uint32_t keys; /* 1: CURVE, or TLS with the working directory's ca.pem, cert.pem and key.pem. */
     /* Only Troupe knows the rest. */
     uint32_t direct;      /* 1: `link.direct`. */
     uint32_t subscribers; /* In each process. */

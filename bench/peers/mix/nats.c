@@ -26,6 +26,11 @@ void mix_transport_connect(void)
     transport_check(natsOptions_Create(&options));
     transport_check(natsOptions_SetURL(options, url));
     transport_check(natsOptions_UseGlobalMessageDelivery(options, true));
+    if (mix_options.keys != 0) {
+        transport_check(natsOptions_SetSecure(options, true));
+        transport_check(natsOptions_LoadCATrustedCertificates(options, "ca.pem"));
+        transport_check(natsOptions_SetExpectedHostname(options, "localhost"));
+    }
     transport_check(natsConnection_Connect(&transport_connection, options));
     natsOptions_Destroy(options);
     for (uint32_t i = 0; i < mix_options.topics; i++) {

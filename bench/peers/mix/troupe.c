@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Troupe as a transport of the mix, with default options but for `direct` and `shared`. A publishing thread has a
- * port, and a subscribing thread has an inbox. A sink looks up one header of each message. */
+/* Troupe as a transport of the mix, with default options but for `keys`, `direct` and `shared`. A publishing thread
+ * has a port, and a subscribing thread has an inbox. A sink looks up one header of each message. */
 
 #include <sched.h>
 #include <string.h>
@@ -49,6 +49,11 @@ static void transport_start_node(bool is_first)
     options.dispatchers = mix_options.dispatchers;
     options.link_direct = mix_options.direct != 0;
     options.link_shared_memory = mix_options.shared != 0;
+    if (mix_options.keys != 0) {
+        static const char *const allowed = PEER_PUBLIC_KEY;
+        options.secret_key = PEER_SECRET_KEY;
+        options.allowed_keys = (troupe_string_list_t){&allowed, 1};
+    }
     options.log_level = TROUPE_LOG_ERROR;
     type.name = "mix";
     type.size_max = mix_options.size > TROUPE_BODY_SIZE_MAX ? MIX_BODY_SIZE_MAX : 0;

@@ -100,10 +100,15 @@ static void transport_take(z_loaned_sample_t *sample, void *context)
     mix_sink_count(0, &head, z_bytes_len(payload));
 }
 
+static const char *transport_protocol(void)
+{
+    return mix_options.keys != 0 ? "tls" : "tcp";
+}
+
 void mix_transport_subscribe(uint32_t process)
 {
     char endpoints[MIX_ADDRESS_SIZE];
-    (void)snprintf(endpoints, sizeof(endpoints), "['tcp/127.0.0.1:%u']",
+    (void)snprintf(endpoints, sizeof(endpoints), "['%s/127.0.0.1:%u']", transport_protocol(),
                    mix_options.ports[process]);
     peer_zenoh_open(false, endpoints, mix_options.shared != 0, &transport_session);
     for (uint32_t i = 0; i < mix_options.topics; i++) {
@@ -124,8 +129,9 @@ void mix_transport_connect(void)
     z_publisher_options_t options;
     for (uint32_t i = 0; i < mix_options.processes; i++) {
         const size_t size = strlen(endpoints);
-        (void)snprintf(endpoints + size, sizeof(endpoints) - size, "'tcp/127.0.0.1:%u'%c",
-                       mix_options.ports[i], i + 1 < mix_options.processes ? ',' : ']');
+        (void)snprintf(endpoints + size, sizeof(endpoints) - size, "'%s/127.0.0.1:%u'%c",
+                       transport_protocol(), mix_options.ports[i],
+                       i + 1 < mix_options.processes ? ',' : ']');
     }
     peer_zenoh_open(true, endpoints, mix_options.shared != 0, &transport_session);
     if (mix_options.shared != 0) {

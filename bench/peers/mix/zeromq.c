@@ -26,10 +26,25 @@ static void transport_set(void *socket, int option, int value)
     transport_check(zmq_setsockopt(socket, option, &value, sizeof(value)));
 }
 
+static void transport_set_keys(void *socket, bool is_server)
+{
+    const size_t size = sizeof(PEER_SECRET_KEY);
+    transport_check(zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, PEER_SECRET_KEY, size));
+    if (is_server) {
+        transport_set(socket, ZMQ_CURVE_SERVER, 1);
+    } else {
+        transport_check(zmq_setsockopt(socket, ZMQ_CURVE_PUBLICKEY, PEER_PUBLIC_KEY, size));
+        transport_check(zmq_setsockopt(socket, ZMQ_CURVE_SERVERKEY, PEER_PUBLIC_KEY, size));
+    }
+}
+
 static void transport_attach(int (*attach)(void *, const char *), void *socket, uint32_t process)
 {
     char address[MIX_ADDRESS_SIZE];
     (void)snprintf(address, sizeof(address), "tcp://127.0.0.1:%u", mix_options.ports[process]);
+    if (mix_options.keys != 0) {
+        transport_set_keys(socket, attach == zmq_bind);
+    }
     transport_check(attach(socket, address));
 }
 

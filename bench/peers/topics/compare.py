@@ -163,7 +163,7 @@ def write_certificates(folder: str) -> None:
     new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj"]
     for words in (["/CN=ca", "-keyout", "ca.key", "-out", "ca.pem"],
                   ["/CN=peer", "-keyout", "key.pem", "-out", "cert.pem", "-CA", "ca.pem", "-CAkey", "ca.key",
-                   "-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]):
+                   "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost", "-addext", "basicConstraints=CA:FALSE"]):
         subprocess.run([*new, *words], cwd=folder, check=True, capture_output=True)
 
 
@@ -194,14 +194,17 @@ def iceoryx_daemon(program: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def broker(system: str, port: int) -> Iterator[None]:
-    """Runs the system's server, if it has one."""
+def broker(system: str, port: int, certificates: str | None = None) -> Iterator[None]:
+    """Runs the system's server, if it has one. With a folder of certificates, the server requires TLS."""
     with contextlib.ExitStack() as stack:
         if system == "nats" and NATS_SERVER:
             # With the default of 64 MB, the server disconnects a subscriber that falls behind a flood.
             config = stack.enter_context(tempfile.NamedTemporaryFile("w", suffix=".conf"))
             print(f"listen: 127.0.0.1:{port}\nmax_pending: 1GB", file=config, flush=True)
-            server = subprocess.Popen([NATS_SERVER, "--config", config.name], stderr=subprocess.DEVNULL)
+            if certificates:
+                print('tls {cert_file: "cert.pem", key_file: "key.pem"}', file=config, flush=True)
+            server = subprocess.Popen([NATS_SERVER, "--config", config.name], cwd=certificates,
+                                      stderr=subprocess.DEVNULL)
             stack.callback(stack.enter_context(server).kill)
             wait_until(lambda: is_listening(port), "nats-server listens")
         if system == "iceoryx" and ICEORYX_DAEMON:
@@ -335,6 +338,12 @@ class Case:
 BESIDE_FLOOD = functools.partial(load_neighbour, size=32, rate=0, work_ns=0)
 MIX = ["topics=1000", "size=0", "headers=1", "groups=1", "publishers=4", "processes=2"]
 MIX_PEERS = {"zenoh": MIX, "zeromq": MIX, "nats": [*MIX, "backlog=20000"]}
+# The summary, the flags, and the backlogs of peers. ZeroMQ's own mark of 1,000 messages would queue a gigabyte.
+KEYS_LOADS = {
+    "mix": ("the mix", MIX, {"nats": 20000}),
+    "1k": ("a flood of 1 KiB", ["size=1024"], {"nats": 20000}),
+    "1m": ("a flood of 1 MiB", [f"size={1 << 20}"], {"nats": 32, "zeromq": 32}),
+}
 REQUESTS = ["requests=64", "size=0"]
 BURSTS = ["actors=1", "processes=0", "dispatchers=1", "time_ms=400"]
 BUSY = ["actors=1", "size=600", "work_ns=5000"]
@@ -367,7 +376,25 @@ def release_case(summary: str, load: Callable[[Streams], Results] | str, flags: 
     return Case(summary, load, flags, {LAST_RELEASE: flags})
 
 
+def keys_cases() -> Iterator[tuple[str, Case]]:
+    """Each load with keys, once with defaults and once with link.direct."""
+    for name, text, direct in ("keys", "keys", 0), ("tls", "keys and link.direct", 1):
+        for load, (summary, flags, backlogs) in KEYS_LOADS.items():
+            flags = [*flags, "keys=1"]
+            peers = {peer: [*flags, f"backlog={backlogs.get(peer, 0)}"] for peer in MIX_PEERS}
+            for actors, ends in enumerate(("threads", "actors")):
+                own = [*flags, f"actors={actors}", f"direct={direct}"]
+                yield f"{name}-{load}-{ends}", Case(f"{text}: {summary} between {ends}", "mix", own, peers)
+        flags = ["encrypted", "direct"] if direct else ["encrypted"]
+        yield f"{name}-round-trip", release_case(f"{text}: request and reply between threads", load_round_trip,
+                                                 [*flags, "from-call", "round-trip"])
+        yield f"{name}-beside-flood", release_case(f"{text}: a quiet topic beside a flood", BESIDE_FLOOD, flags)
+        yield f"{name}-beside-large", release_case(f"{text}: a quiet topic beside a flood of 1 MiB",
+                                                   functools.partial(BESIDE_FLOOD, size=1 << 20), flags)
+
+
 CASES = {
+    **dict(keys_cases()),
     "mix-actors": Case("1,000 topics, mixed sizes, headers and groups", "mix", [*MIX, "actors=1"], MIX_PEERS),
     "mix-threads": Case("the same between plain threads", "mix", MIX, MIX_PEERS),
     "requests": Case("64 requests in flight between two plain threads", "mix", REQUESTS, {"zeromq": REQUESTS}),
@@ -442,8 +469,13 @@ def run_program(folder: str, system: str, harness: str, flags: list[str]) -> Res
     if harness == "mix":
         words += [f"port{index}={port}" for index, port in enumerate(ports)]
     try:
-        with broker(system, ports[0]):
-            output = json.loads(subprocess.check_output(words, timeout=2 * PATIENCE_S))
+        with contextlib.ExitStack() as stack:
+            certificates = None
+            if system in ("zenoh", "nats") and "keys=1" in flags:
+                certificates = stack.enter_context(tempfile.TemporaryDirectory())
+                write_certificates(certificates)
+            stack.enter_context(broker(system, ports[0], certificates))
+            output = json.loads(subprocess.check_output(words, cwd=certificates, timeout=2 * PATIENCE_S))
     except (OSError, ValueError, subprocess.SubprocessError) as error:
         raise RunError(str(error)) from None
     if harness == "bench":

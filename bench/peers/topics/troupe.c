@@ -25,9 +25,6 @@
 
 #define TRANSPORT_WAIT_MS 20000
 #define TRANSPORT_TOPICS 16u
-/* A pair from ZeroMQ's manual. */
-#define TRANSPORT_PUBLIC_KEY "rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7"
-#define TRANSPORT_SECRET_KEY "JTKVSB%%)wK0E.X)V>+}o?pNmC{O&4W4b!Ni{Lh6"
 /* A flooding actor publishes this much in one receive, and then tells itself to continue. */
 #define TRANSPORT_BURST_LEN 256u
 #define TRANSPORT_BURST_SIZE (256u << 10)
@@ -314,8 +311,8 @@ static void transport_start_node(const peer_setup_t *setup)
     options.bind = addresses[setup->is_publisher];
     options.link_direct = peer_has_flag("direct");
     if (peer_has_flag("encrypted")) {
-        static const char *const allowed = TRANSPORT_PUBLIC_KEY;
-        options.secret_key = TRANSPORT_SECRET_KEY;
+        static const char *const allowed = PEER_PUBLIC_KEY;
+        options.secret_key = PEER_SECRET_KEY;
         options.allowed_keys = (troupe_string_list_t){&allowed, 1};
     }
     if (setup->is_publisher) {
