@@ -183,10 +183,14 @@ def write(listed: list[Figure], machine: str, results: Results, is_partial: bool
         draw(results)
 
 
-def describe_machine() -> str:
+def describe_machine(program: pathlib.Path) -> str:
     commit = subprocess.check_output(["git", "-C", ROOT, "describe", "--always", "--dirty"], text=True).strip()
     models = re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [os.uname().machine]
-    return f"The tables are of one run of commit `{commit}`, on {len(os.sched_getaffinity(0))} cores ({models[0]})."
+    text = f"The tables are of one run of commit `{commit}`, on {len(os.sched_getaffinity(0))} cores ({models[0]})."
+    cache = program.with_name("CMakeCache.txt")
+    if cache.exists() and "TROUPE_LTO:BOOL=OFF" in cache.read_text():
+        text += "\nThe build had no link-time optimization."
+    return text
 
 
 def measure(program: str, command: str, own: list[Figure], results: Results) -> None:
@@ -215,7 +219,7 @@ def main() -> None:
             parser.error("--partial needs the name of a group")
     program = arguments.program.resolve()
     saved = program.with_name(f"figures-{hashlib.sha256(program.read_bytes()).hexdigest()[:12]}.json")
-    machine, results = json.loads(saved.read_text()) if saved.exists() else (describe_machine(), {})
+    machine, results = json.loads(saved.read_text()) if saved.exists() else (describe_machine(program), {})
     groups = {figure["command"]: figure["group"] for figure in listed}
     for command, group in groups.items():
         if command not in results and group in (arguments.groups or [group]):

@@ -28,7 +28,7 @@
 #define TRP_LINK_FRAME_SIZE_MAX (TRP_LINK_BATCH_SIZE + 72u * 1024u + TRP_LINK_DESCRIPTION_SIZE_MAX)
 /* One chunk of a bulk body: large enough to cost little, small enough not to delay other lanes. */
 #define TRP_LINK_CHUNK_SIZE (64u * 1024u)
-/* The same on a fast lane without encryption, where each chunk's system calls and wake-ups are half of the work. */
+/* The same on a fast lane, where each chunk's system calls and wake-ups are half of the work. */
 #define TRP_LINK_LARGE_CHUNK_SIZE (1024u * 1024u)
 /* The same for a peer of release 0.2. */
 #define TRP_LINK_OLD_LARGE_CHUNK_SIZE (512u * 1024u)
@@ -115,6 +115,8 @@ _Static_assert(
  * slower lane, credit for them would come so rarely that the peer could seem stalled. */
 #define TRP_LINK_LARGE_BULK_WINDOW(chunk_size) (4u * (chunk_size))
 #define TRP_LINK_BULK_FAST_MS 50u
+/* CURVE sends nothing of a chunk until it has encrypted all, so large ones pay only if the network is not the limit. */
+#define TRP_LINK_CURVE_BULK_FAST_MS 5u
 /* The chunk credit at which an ack is due, and the most bodies that can be completed before that. */
 #define TRP_LINK_BULK_ACK_SIZE (TRP_LINK_BULK_WINDOW / 8u * TRP_LINK_ACK_EIGHTHS)
 #define TRP_LINK_BULK_ENDS_MAX (TRP_LINK_BULK_ACK_SIZE / TRP_LINK_ORDINARY_SIZE_MAX)

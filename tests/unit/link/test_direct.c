@@ -589,6 +589,92 @@ static void an_older_peer_is_not_asked_for_a_priority_lane(void)
     finish();
 }
 
+/* ---- large bodies ---------------------------------------------------------------------------- */
+
+/* Sends a large body, and returns the state of the lane for chunks. */
+static trp_direct_session_t probe_bulk(void)
+{
+    send_more(1, 100000);
+    await_all();
+    trp_peer_t *peer = enter(&a);
+    trp_direct_session_t result = peer->session.direct_bulk;
+    result.is_used = result.is_used && result.out->is_carrying;
+    leave(&a, peer);
+    return result;
+}
+
+/* Only the lane for chunks passes the proxy. */
+static void start_bulk(bool has_keys)
+{
+    start_urgent(has_keys, TRP_LANE_CONTROL);
+    flow.plan.type = scene_type(&a, "large", 8u << 20);
+    (void)scene_type(&b, "large", 8u << 20);
+}
+
+/* Returns when the lane is stuck in the middle of a body. */
+static void hold_bulk(void)
+{
+    REQUIRE(CHECK_WAIT(probe_bulk().is_used, PAIR_WAIT_MS));
+    atomic_store(&proxy.allowed, 1500000);
+    send_more(3, 2500001);
+    REQUIRE(CHECK_WAIT(atomic_load(&proxy.is_held), PAIR_WAIT_MS));
+}
+
+static void a_bulk_lane_that_is_full_or_cut_loses_and_repeats_nothing(void)
+{
+    start_bulk(true);
+    for (int is_cut = 1; is_cut >= 0; is_cut--) {
+        const uint64_t fallbacks = info().direct_fallbacks;
+        hold_bulk();
+        if (is_cut) {
+            proxy_cut(&proxy);
+        }
+        atomic_store(&proxy.is_held, false);
+        await_all();
+        CHECK_EQ_U64(info().direct_fallbacks, fallbacks + (uint64_t)is_cut);
+    }
+    finish();
+}
+
+static void a_silent_bulk_lane_is_given_up_before_the_session_or_a_stall(void)
+{
+    for (int is_stall = 0; is_stall < 2; is_stall++) {
+        start_bulk(true);
+        hold_bulk();
+        trp_peer_t *peer = enter(&a);
+        if (is_stall) {
+            peer->session.credit_ns[TRP_PARK_BULK] = a.end.link->now - a.end.link->stall_ns / 2;
+            trp_direct_check_stall(a.end.link, peer, TRP_LANE_BULK);
+        } else {
+            peer->silence.lanes[TRP_LANE_BULK].silent_ns = a.end.link->silent_ns / 2 + 1;
+            trp_direct_check(a.end.link, peer);
+        }
+        CHECK_FALSE(peer->session.direct_bulk.is_used);
+        trp_direct_note_t note = {.step = TRP_DIRECT_CLOSED_BULK, .number = UINT64_MAX};
+        CHECK_ERR(trp_direct_on_control(a.end.link, peer, &note), TROUPE_EPROTOCOL);
+        leave(&a, peer);
+        await_all();
+        finish();
+    }
+}
+
+static void an_older_peer_is_not_asked_for_a_bulk_lane(void)
+{
+    start_bulk(true);
+    trp_peer_t *peer = enter(&a);
+    trp_peer_set_capabilities(peer, TRP_LINK_CAPS | TRP_LINK_CAP_DIRECT);
+    leave(&a, peer);
+    CHECK_EQ_U64(probe_bulk().ask_ns, 0);
+    finish();
+}
+
+static void chunks_without_keys_stay_on_zeromq(void)
+{
+    start_bulk(false);
+    CHECK_EQ_U64(probe_bulk().ask_ns, 0);
+    finish();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_lane_that_is_late_full_and_cut_loses_and_repeats_nothing),
     CHECK_CASE(a_silent_lane_is_given_up_before_the_session),
@@ -604,6 +690,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_priority_lane_that_is_cut_or_silent_loses_and_repeats_nothing),
     CHECK_CASE(a_priority_lane_stays_while_the_peer_withholds_its_acks),
     CHECK_CASE(an_older_peer_is_not_asked_for_a_priority_lane),
+    CHECK_CASE(a_bulk_lane_that_is_full_or_cut_loses_and_repeats_nothing),
+    CHECK_CASE(a_silent_bulk_lane_is_given_up_before_the_session_or_a_stall),
+    CHECK_CASE(an_older_peer_is_not_asked_for_a_bulk_lane),
+    CHECK_CASE(chunks_without_keys_stay_on_zeromq),
 };
 
 CHECK_MAIN("link.direct", cases)

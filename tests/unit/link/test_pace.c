@@ -113,6 +113,20 @@ static void only_a_slow_lap_ends_large_chunks(void)
     trp_peer_unref(&peer);
 }
 
+static void curve_needs_a_faster_lap_than_tls(void)
+{
+    static trp_link_t link = {.has_curve = true};
+    trp_list_init(&link.transmit);
+    trp_peer_t *peer = trp_peer_new(&link, PEER, 1);
+    REQUIRE(peer != NULL);
+    CHECK(is_fast_after_body(peer, 0, TRP_LINK_BULK_WINDOW, 1));
+    CHECK(!is_fast_after_body(peer, 0, TRP_LINK_BULK_WINDOW, 2)); /* About 1 Gbit/s. */
+    peer->session.direct_bulk.is_used = true;
+    CHECK(is_fast_after_body(peer, 0, TRP_LINK_BULK_WINDOW, 2));
+    trp_transmit_remove(peer);
+    trp_peer_unref(&peer);
+}
+
 /* The frames of that size that a peer without those capabilities sends for one ack. */
 static uint32_t frames_per_ack(uint64_t lacks, trp_lane_t lane, uint32_t size)
 {
@@ -172,6 +186,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_fast_peer_gets_large_chunks),
     CHECK_CASE(an_older_peer_gets_only_small_chunks),
     CHECK_CASE(only_a_slow_lap_ends_large_chunks),
+    CHECK_CASE(curve_needs_a_faster_lap_than_tls),
     CHECK_CASE(only_small_frames_of_a_new_peer_get_rare_acks),
     CHECK_CASE(control_frames_get_an_ack_at_a_quarter_of_the_window),
     CHECK_CASE(only_senders_to_a_near_peer_are_parked_at_half_its_window),

@@ -32,6 +32,35 @@
 /* Bytes that one call writes, so that a long queue delays neither other peers nor a dispatcher. */
 #define DIRECT_WRITE_BUDGET ((size_t)512 * 1024)
 
+static const struct {
+    uint64_t capability;
+    uint16_t ask, offer;
+} direct_streams[TRP_LANE_LEN] = {
+    [TRP_LANE_CONTROL] = {TRP_LINK_CAP_DIRECT_CONTROL, TRP_DIRECT_ASK_CONTROL,
+                          TRP_DIRECT_OFFER_CONTROL},
+    [TRP_LANE_ORDINARY] = {TRP_LINK_CAP_DIRECT, TRP_DIRECT_ASK, TRP_DIRECT_OFFER},
+    [TRP_LANE_BULK] = {TRP_LINK_CAP_DIRECT_BULK, TRP_DIRECT_ASK_BULK, TRP_DIRECT_OFFER_BULK},
+};
+
+static void direct_send_control(trp_peer_t *peer, const trp_direct_note_t *note)
+{
+    uint8_t frame[TRP_WIRE_DIRECT_SIZE];
+    trp_wire_put_direct(frame, note);
+    (void)trp_socket_send(&peer->session.conn->lanes[TRP_LANE_CONTROL], frame, sizeof(frame));
+}
+
+static bool direct_is_carrying(trp_peer_t *peer, trp_lane_t stream)
+{
+    const trp_direct_lane_t *lane = trp_direct_of(peer, stream)->out;
+    return lane != NULL && lane->is_carrying;
+}
+
+/* The clock of a data lane's stall timeout. */
+static uint64_t *direct_credit_ns(trp_peer_t *peer, trp_lane_t stream)
+{
+    return &peer->session.credit_ns[stream == TRP_LANE_BULK ? TRP_PARK_BULK : TRP_PARK_FRAMES];
+}
+
 /* ---- ending a lane --------------------------------------------------------------------------- */
 
 static void direct_set_used(trp_direct_lane_t *lane, bool is_used)
@@ -85,10 +114,13 @@ static void direct_fail(trp_link_t *link, trp_direct_lane_t *lane, const char *p
     if (lane->is_outbound && lane->is_open) {
         trp_direct_session_t *own = trp_direct_of(peer, lane->stream);
         own->failures = link->now - lane->opened_ns < DIRECT_RETRY_MAX_NS ? own->failures : 0;
-        own->must_repeat = true;
-        if (lane->stream == TRP_LANE_ORDINARY) {
+        own->must_repeat = lane->is_carrying;
+        if (lane->stream == TRP_LANE_BULK && own->must_repeat) {
+            direct_send_control(peer, &(trp_direct_note_t){.step = TRP_DIRECT_CLOSE_BULK});
+        }
+        if (lane->stream != TRP_LANE_CONTROL) {
             /* A stall drops messages, so ZeroMQ gets at least half of the stall timeout. */
-            uint64_t *credit_ns = &peer->session.credit_ns[TRP_PARK_FRAMES];
+            uint64_t *credit_ns = direct_credit_ns(peer, lane->stream);
             *credit_ns = link->now - trp_min(link->now - *credit_ns, link->stall_ns / 2);
         }
         trp_counter_add(&peer->stats.direct_fallbacks, 1);
@@ -118,10 +150,10 @@ static void direct_end_offer(trp_direct_session_t *own)
 
 void trp_direct_end_session(trp_link_t *link, trp_peer_t *peer)
 {
-    direct_close_lane(link, peer->session.direct.out);
-    direct_close_lane(link, peer->session.direct.in);
-    direct_close_lane(link, peer->session.direct_control.out);
-    direct_close_lane(link, peer->session.direct_control.in);
+    for (trp_lane_t stream = 0; stream < TRP_LANE_LEN; stream++) {
+        direct_close_lane(link, trp_direct_of(peer, stream)->out);
+        direct_close_lane(link, trp_direct_of(peer, stream)->in);
+    }
     direct_end_offer(direct_offered(peer));
 }
 
@@ -135,9 +167,10 @@ void trp_direct_free_closed(trp_link_t *link)
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
-int trp_direct_fd(const trp_peer_t *peer)
+int trp_direct_path_fd(trp_peer_t *peer, trp_lane_t stream)
 {
-    return peer->session.direct.out->tcp.fd;
+    return direct_is_carrying(peer, stream) ? trp_direct_of(peer, stream)->out->tcp.fd
+                                            : peer->session.conn->lanes[stream].fd;
 }
 
 void trp_direct_write(trp_link_t *link, trp_direct_lane_t *lane)
@@ -162,6 +195,58 @@ void trp_direct_write(trp_link_t *link, trp_direct_lane_t *lane)
                          frame != stream->unsent || tcp->backlog.size > 0 || tcp->problem != NULL);
 }
 
+/* Returns whether the lane is idle. Otherwise the link thread goes on, after it has served the other lanes. */
+static bool direct_write_chunk(trp_link_t *link, trp_direct_lane_t *lane)
+{
+    const bool is_busy = trp_lane_write_chunk(lane);
+    trp_lane_charge(link, lane);
+    trp_lane_await_space(link, lane, is_busy || lane->tcp.problem != NULL);
+    return !lane->awaits_space;
+}
+
+bool trp_direct_flush_chunks(trp_link_t *link, trp_peer_t *peer)
+{
+    const trp_session_t *session = &peer->session;
+    trp_direct_lane_t *lane = session->direct_bulk.out;
+    if (!session->direct_bulk.is_used) {
+        return !session->direct_bulk.must_repeat;
+    }
+    return (lane->is_carrying || session->bulk_sent == session->bulk_released) &&
+           direct_write_chunk(link, lane);
+}
+
+void trp_direct_send_chunk(trp_link_t *link, trp_peer_t *peer, const trp_chunk_t *chunk,
+                           const trp_bulk_out_t *out, uint32_t size)
+{
+    trp_direct_lane_t *lane = peer->session.direct_bulk.out;
+    zmq_msg_t bytes;
+    lane->is_carrying = true;
+    if (trp_socket_init_chunk(&bytes, out, (size_t)chunk->offset, size)) {
+        trp_lane_begin_chunk(lane, chunk, &bytes);
+    } else {
+        trp_tcp_fail(&lane->tcp, TRP_TCP_NO_MEMORY);
+    }
+    (void)direct_write_chunk(link, lane);
+}
+
+static void direct_take(trp_link_t *link, trp_direct_lane_t *lane, zmq_msg_t *message,
+                        trp_direct_frame_fn on_frame)
+{
+    if (lane->stream != TRP_LANE_BULK) {
+        on_frame(link, lane->peer, lane->stream, message, NULL);
+    } else if (zmq_msg_size(&lane->chunk) == 0) {
+        (void)zmq_msg_move(&lane->chunk, message);
+        lane->parser.size_max = TRP_LINK_LARGE_CHUNK_SIZE;
+    } else {
+        zmq_msg_t frame; /* The handler may close the lane. */
+        (void)zmq_msg_init(&frame);
+        (void)zmq_msg_move(&frame, &lane->chunk);
+        lane->parser.size_max = TRP_ZMTP_SHORT_SIZE_MAX;
+        on_frame(link, lane->peer, lane->stream, &frame, message);
+        (void)zmq_msg_close(&frame);
+    }
+}
+
 static size_t direct_read_lane(trp_link_t *link, trp_direct_lane_t *lane, size_t budget,
                                trp_direct_frame_fn on_frame)
 {
@@ -170,7 +255,7 @@ static size_t direct_read_lane(trp_link_t *link, trp_direct_lane_t *lane, size_t
     (void)zmq_msg_init(&frame);
     lane->tcp.received_end = before + budget;
     while (trp_lane_read(lane, &frame)) {
-        on_frame(link, lane->peer, lane->stream, &frame);
+        direct_take(link, lane, &frame, on_frame);
     }
     (void)zmq_msg_close(&frame);
     if (lane->tcp.problem == NULL) {
@@ -196,8 +281,10 @@ size_t trp_direct_read(trp_link_t *link, size_t budget, trp_direct_frame_fn on_f
             link->is_router_drained = false;
             continue;
         }
-        const size_t share = budget / (size_t)len;
-        const size_t size = direct_read_lane(link, events[i].data.ptr, share, on_frame);
+        trp_direct_lane_t *lane = events[i].data.ptr;
+        const size_t share =
+            (lane->stream == TRP_LANE_BULK ? TRP_LANE_PIECE_SIZE : budget) / (size_t)len;
+        const size_t size = direct_read_lane(link, lane, share, on_frame);
         has_more = has_more || size >= share;
         taken += size;
     }
@@ -206,36 +293,42 @@ size_t trp_direct_read(trp_link_t *link, size_t budget, trp_direct_frame_fn on_f
 
 /* ---- negotiating ----------------------------------------------------------------------------- */
 
-static void direct_send_control(trp_peer_t *peer, const trp_direct_note_t *note)
+static bool direct_is_opening(const trp_direct_session_t *own)
 {
-    uint8_t frame[TRP_WIRE_DIRECT_SIZE];
-    trp_wire_put_direct(frame, note);
-    (void)trp_socket_send(&peer->session.conn->lanes[TRP_LANE_CONTROL], frame, sizeof(frame));
+    return own->is_asked || (own->out != NULL && !own->is_used);
 }
 
-/* An ASK ends the previous offer, so the control stream asks only while the ordinary one needs none. */
+/* An ASK ends the previous offer, so only the ordinary stream may ask while another needs its offer. */
+static bool direct_may_ask(const trp_session_t *session, trp_lane_t stream)
+{
+    if (stream == TRP_LANE_CONTROL) {
+        return session->direct.is_used && !direct_is_opening(&session->direct_bulk);
+    }
+    return stream == TRP_LANE_ORDINARY ||
+           (session->direct.is_used && !direct_is_opening(&session->direct_control));
+}
+
 void trp_direct_ask(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream)
 {
     trp_direct_session_t *own = trp_direct_of(peer, stream);
-    const bool is_control = stream == TRP_LANE_CONTROL;
-    const bool may_ask =
-        is_control ? trp_peer_can(peer, TRP_LINK_CAP_DIRECT_CONTROL) && trp_direct_is_used(peer)
-                   : trp_peer_can(peer, TRP_LINK_CAP_DIRECT) && link->direct != NULL;
-    if (may_ask && own->out == NULL && link->now >= own->ask_ns) {
+    if (link->direct != NULL && own->out == NULL && link->now >= own->ask_ns &&
+        trp_peer_can(peer, direct_streams[stream].capability) &&
+        direct_may_ask(&peer->session, stream)) {
         own->is_asked = true;
         own->ask_ns = link->now + DIRECT_RETRY_MAX_NS;
-        direct_send_control(peer, &(trp_direct_note_t){.step = is_control ? TRP_DIRECT_ASK_CONTROL
-                                                                          : TRP_DIRECT_ASK});
+        direct_send_control(peer, &(trp_direct_note_t){.step = direct_streams[stream].ask});
     }
 }
 
 void trp_direct_check(trp_link_t *link, trp_peer_t *peer)
 {
     trp_direct_ask(link, peer, TRP_LANE_ORDINARY);
-    if (trp_direct_is_used(peer) &&
-        peer->silence.lanes[TRP_LANE_ORDINARY].silent_ns > link->silent_ns / 2) {
-        /* ZeroMQ gets its chance before the silence ends the session. */
-        direct_fail(link, peer->session.direct.out, "the peer receives nothing on it");
+    for (trp_lane_t stream = TRP_LANE_ORDINARY; stream < TRP_LANE_LEN; stream++) {
+        if (direct_is_carrying(peer, stream) &&
+            peer->silence.lanes[stream].silent_ns > link->silent_ns / 2) {
+            /* ZeroMQ gets its chance before the silence ends the session. */
+            direct_fail(link, trp_direct_of(peer, stream)->out, "the peer receives nothing on it");
+        }
     }
     trp_direct_session_t *control = &peer->session.direct_control;
     const uint64_t before = control->awaited;
@@ -247,12 +340,15 @@ void trp_direct_check(trp_link_t *link, trp_peer_t *peer)
     }
 }
 
-void trp_direct_check_stall(trp_link_t *link, trp_peer_t *peer)
+void trp_direct_check_stall(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream)
 {
-    /* If the peer has acknowledged every frame, only its actors are slow. */
-    if (trp_direct_is_used(peer) && peer->ordinary.sent_weight > 0 &&
-        link->now - peer->session.credit_ns[TRP_PARK_FRAMES] >= link->stall_ns / 2) {
-        direct_fail(link, peer->session.direct.out, "the peer receives nothing on it");
+    const trp_session_t *session = &peer->session;
+    /* If the peer has received everything, only its actors are slow. */
+    const bool is_awaited = stream == TRP_LANE_BULK ? trp_session_awaits_chunks(session)
+                                                    : peer->ordinary.sent_weight > 0;
+    if (direct_is_carrying(peer, stream) && is_awaited &&
+        link->now - *direct_credit_ns(peer, stream) >= link->stall_ns / 2) {
+        direct_fail(link, trp_direct_of(peer, stream)->out, "the peer receives nothing on it");
     }
 }
 
@@ -268,8 +364,7 @@ static void direct_offer(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream)
     own->has_offered = true;
     own->offer_end_ns = link->now + link->unverified_peer_ns;
     link->direct->offers_end_ns = own->offer_end_ns;
-    const uint16_t step = stream == TRP_LANE_CONTROL ? TRP_DIRECT_OFFER_CONTROL : TRP_DIRECT_OFFER;
-    direct_send_control(peer, &(trp_direct_note_t){.step = step,
+    direct_send_control(peer, &(trp_direct_note_t){.step = direct_streams[stream].offer,
                                                    .port = link->direct->port,
                                                    .number = peer->next_ordinary,
                                                    .key = own->key});
@@ -285,20 +380,11 @@ static trp_direct_lane_t *direct_begin_lane(trp_link_t *link, int fd, const uint
     return lane;
 }
 
-troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
-                                   const trp_direct_note_t *note)
+static troupe_err_t direct_on_offer(trp_link_t *link, trp_peer_t *peer, trp_lane_t stream,
+                                    const trp_direct_note_t *note)
 {
-    const bool is_control =
-        note->step == TRP_DIRECT_ASK_CONTROL || note->step == TRP_DIRECT_OFFER_CONTROL;
-    const trp_lane_t stream = is_control ? TRP_LANE_CONTROL : TRP_LANE_ORDINARY;
     trp_direct_session_t *own = trp_direct_of(peer, stream);
-    if ((note->step == TRP_DIRECT_ASK || note->step == TRP_DIRECT_ASK_CONTROL) &&
-        link->direct != NULL) {
-        direct_offer(link, peer, stream);
-        return TROUPE_OK;
-    }
-    if ((note->step != TRP_DIRECT_OFFER && note->step != TRP_DIRECT_OFFER_CONTROL) ||
-        !own->is_asked) {
+    if (!own->is_asked) {
         return TROUPE_EPROTOCOL;
     }
     own->is_asked = false;
@@ -312,6 +398,54 @@ troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
         direct_retry_later(link, peer, stream, "no connection can be made");
     }
     return TROUPE_OK;
+}
+
+static void direct_on_close(trp_link_t *link, trp_peer_t *peer)
+{
+    const uint64_t received = peer->session.chunk_bytes + peer->late.kept + peer->waiting.size;
+    direct_close_lane(link, peer->session.direct_bulk.in);
+    direct_send_control(peer,
+                        &(trp_direct_note_t){.step = TRP_DIRECT_CLOSED_BULK, .number = received});
+}
+
+static troupe_err_t direct_on_closed(trp_link_t *link, trp_peer_t *peer, uint64_t received)
+{
+    trp_session_t *session = &peer->session;
+    if (!session->direct_bulk.must_repeat || received < session->bulk_released ||
+        received > session->bulk_sent) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (received < session->bulk_sent) {
+        session->bulk_sent = received; /* No credit will come for the lost chunks. */
+        trp_bulk_queue_repeat_chunks(&peer->bulk_out);
+    }
+    session->direct_bulk.must_repeat = false;
+    session->conn->lanes[TRP_LANE_BULK].steps++; /* The lane's silence begins anew. */
+    direct_resume_sending(link, peer);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
+                                   const trp_direct_note_t *note)
+{
+    if (link->direct == NULL) {
+        return TROUPE_EPROTOCOL;
+    }
+    for (trp_lane_t stream = 0; stream < TRP_LANE_LEN; stream++) {
+        if (note->step == direct_streams[stream].ask) {
+            direct_offer(link, peer, stream);
+            return TROUPE_OK;
+        }
+        if (note->step == direct_streams[stream].offer) {
+            return direct_on_offer(link, peer, stream, note);
+        }
+    }
+    if (note->step == TRP_DIRECT_CLOSE_BULK) {
+        direct_on_close(link, peer);
+        return TROUPE_OK;
+    }
+    return note->step == TRP_DIRECT_CLOSED_BULK ? direct_on_closed(link, peer, note->number)
+                                                : TROUPE_EPROTOCOL;
 }
 
 /* ---- opening a lane -------------------------------------------------------------------------- */
@@ -366,7 +500,9 @@ static bool direct_on_open(trp_link_t *link, trp_direct_lane_t *lane, const trp_
     lane->stream = peer->session.offered;
     trp_direct_of(peer, lane->stream)->in = lane;
     lane->peer = peer;
-    lane->parser.size_max = TRP_LINK_FRAME_SIZE_MAX;
+    if (lane->stream != TRP_LANE_BULK) {
+        lane->parser.size_max = TRP_LINK_FRAME_SIZE_MAX;
+    }
     trp_list_remove(&lane->link);
     link->direct->pending_len--;
     trp_lane_charge(link, lane);
@@ -389,6 +525,7 @@ static bool direct_on_accept(trp_link_t *link, trp_direct_lane_t *lane,
         trp_list_unlink(&peer->session.conn->lanes[TRP_LANE_ORDINARY].queued);
         direct_resume_sending(link, peer);
     }
+    lane->is_carrying = lane->stream != TRP_LANE_BULK;
     direct_set_used(lane, true);
     return true;
 }
@@ -428,7 +565,11 @@ static void direct_serve(trp_link_t *link, trp_direct_lane_t *lane)
     }
     direct_read_opening(link, lane);
     trp_tcp_flush(&lane->tcp);
-    if (lane->is_open && lane->is_outbound) {
+    if (lane->is_open && lane->is_outbound && lane->stream == TRP_LANE_BULK) {
+        if (direct_write_chunk(link, lane)) {
+            direct_resume_sending(link, lane->peer);
+        }
+    } else if (lane->is_open && lane->is_outbound) {
         trp_direct_write(link, lane);
     } else if (lane->is_open && lane->tcp.backlog.size == 0) {
         trp_lane_share(link, lane);

@@ -107,6 +107,7 @@ trp_direct_lane_t *trp_lane_open(trp_link_t *link, int fd, const uint8_t *key)
     }
     trp_tcp_init(&lane->tcp, fd, &link->direct->buffers);
     trp_zmtp_init(&lane->parser);
+    (void)zmq_msg_init(&lane->chunk);
     /* The first event starts the handshake, so that it always runs on the link thread. */
     lane->awaits_space = true;
     lane_poll(lane, link->epoll_fd, EPOLL_CTL_ADD, EPOLLIN | EPOLLOUT, &lane->watch);
@@ -132,6 +133,7 @@ void trp_lane_close(trp_link_t *link, trp_direct_lane_t *lane)
     trp_psk_destroy(&lane->tls);
     trp_tcp_fini(&lane->tcp);
     trp_zmtp_fini(&lane->parser);
+    (void)zmq_msg_close(&lane->chunk);
     explicit_bzero(lane->key, sizeof(lane->key));
     lane_set_charge(link, lane, 0);
     trp_list_unlink(&lane->link);
@@ -170,6 +172,41 @@ void trp_lane_write(trp_direct_lane_t *lane, const uint8_t *data, size_t size)
     if (joined < size) {
         lane_put(lane, data + joined, size - joined);
     }
+}
+
+void trp_lane_begin_chunk(trp_direct_lane_t *lane, const trp_chunk_t *chunk, zmq_msg_t *bytes)
+{
+    uint8_t start[TRP_WIRE_CHUNK_SIZE + 2 * TRP_ZMTP_HEADER_SIZE_MAX];
+    size_t size = trp_zmtp_put_header(start, TRP_WIRE_CHUNK_SIZE);
+    trp_wire_put_chunk(start + size, chunk);
+    size += TRP_WIRE_CHUNK_SIZE;
+    size += trp_zmtp_put_header(start + size, zmq_msg_size(bytes));
+    lane_put(lane, start, size);
+    (void)zmq_msg_move(&lane->chunk, bytes);
+}
+
+bool trp_lane_write_chunk(trp_direct_lane_t *lane)
+{
+    if (lane->tcp.backlog.size > 0) {
+        trp_tcp_flush(&lane->tcp);
+    }
+    if (lane->tcp.backlog.size > 0 || lane->tcp.problem != NULL) {
+        return true;
+    }
+    const size_t left = zmq_msg_size(&lane->chunk) - lane->chunk_written;
+    const size_t size = (size_t)trp_min(left, TRP_LANE_PIECE_SIZE);
+    if (size == 0) {
+        return false;
+    }
+    lane_put(lane, (const uint8_t *)zmq_msg_data(&lane->chunk) + lane->chunk_written, size);
+    trp_tcp_flush(&lane->tcp);
+    lane->chunk_written += size;
+    if (size == left) {
+        (void)zmq_msg_close(&lane->chunk);
+        (void)zmq_msg_init(&lane->chunk);
+        lane->chunk_written = 0;
+    }
+    return true;
 }
 
 bool trp_lane_read(trp_direct_lane_t *lane, zmq_msg_t *message)

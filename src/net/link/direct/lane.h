@@ -14,6 +14,9 @@
 #include "net/link/direct/zmtp.h"
 #include "net/link/state.h"
 
+/* So much of a chunk is written or read at a time, because small messages wait meanwhile. */
+#define TRP_LANE_PIECE_SIZE ((size_t)64 * 1024)
+
 /* The state that all direct lanes of a link share. */
 struct trp_direct {
     int listener;
@@ -35,7 +38,7 @@ struct trp_direct_lane {
     trp_watch_t watch;
     trp_timer_t deadline; /* For opening. */
     trp_peer_t *peer;     /* Its session owns the lane. NULL while it is pending. */
-    trp_lane_t stream;    /* The lane whose DATA frames it carries, once it has a peer. */
+    trp_lane_t stream;    /* The lane whose frames it carries, once it has a peer. */
     trp_tcp_t tcp;
     trp_psk_t *tls;
     trp_zmtp_t parser;
@@ -44,11 +47,16 @@ struct trp_direct_lane {
     bool is_outbound;
     bool has_greeted;
     bool is_open;
+    /* A chunk is two messages. Inbound: its frame, until its bytes have come. Outbound: its bytes, until all are
+     * written. Otherwise it is empty. */
+    zmq_msg_t chunk;
     /* Inbound: */
     bool is_shared;  /* Other threads than the link's may be woken for it. */
     uint32_t reader; /* The dispatcher that polls it, or TRP_SHARED_READ_NOBODY. */
     /* Outbound: */
     bool awaits_space; /* The link thread polls it for writing. */
+    bool is_carrying;  /* What is in flight went on this lane, and not only through ZeroMQ. */
+    size_t chunk_written;
     uint8_t key[TRP_LINK_DIRECT_KEY_SIZE];
     const trp_frame_t *last; /* The last frame written. It is valid until it is acknowledged, */
     uint64_t written;        /* which is when the peer has taken all below this sequence. */
@@ -63,6 +71,10 @@ void trp_lane_close(trp_link_t *link, trp_direct_lane_t *lane);
 bool trp_lane_greet(trp_direct_lane_t *lane);
 /* Writes one message. The caller flushes `tcp`. */
 void trp_lane_write(trp_direct_lane_t *lane, const uint8_t *data, size_t size);
+/* Writes a chunk's frame, and takes its bytes for trp_lane_write_chunk. */
+void trp_lane_begin_chunk(trp_direct_lane_t *lane, const trp_chunk_t *chunk, zmq_msg_t *bytes);
+/* Writes the next piece of the chunk, unless the socket is full. Returns false if there was nothing left to write. */
+bool trp_lane_write_chunk(trp_direct_lane_t *lane);
 /* Replaces `message` with the next one. Returns false if there is none for now. */
 bool trp_lane_read(trp_direct_lane_t *lane, zmq_msg_t *message);
 

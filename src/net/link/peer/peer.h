@@ -79,7 +79,7 @@ typedef struct trp_direct_session {
         awaited; /* Control stream: the first sequence unacknowledged at the last check, plus 1; or 0. */
     bool is_asked;
     bool is_used;          /* `out` is open. */
-    bool must_repeat;      /* ZeroMQ has yet to get the unacknowledged frames of a failed lane. */
+    bool must_repeat;      /* ZeroMQ has yet to get what a failed lane may have lost. */
     bool has_offered;      /* The peer may send a frame on both paths. */
     uint64_t offer_end_ns; /* Until then, `key` opens an inbound lane. */
     uint8_t key[TRP_LINK_DIRECT_KEY_SIZE];
@@ -129,13 +129,20 @@ typedef struct trp_session {
     uint32_t control_owed;  /* The bytes of those on the control stream. */
     uint32_t answered;      /* Frames answered since the peer last answered a ping. */
     uint32_t ends_len;
-    uint64_t ends[TRP_LINK_BULK_ENDS_MAX];       /* Bodies whose BULK_END goes with the next ack. */
-    uint64_t first_ordinary;                     /* Earlier sessions took the sequences below it. */
-    trp_direct_session_t direct, direct_control; /* For the ordinary and the control stream. */
+    uint64_t ends[TRP_LINK_BULK_ENDS_MAX]; /* Bodies whose BULK_END goes with the next ack. */
+    uint64_t first_ordinary;               /* Earlier sessions took the sequences below it. */
+    trp_direct_session_t direct, direct_control,
+        direct_bulk; /* The first is the ordinary lane's. */
     /* The stream of the latest offer. Only that one holds, because TLS finds a key by the peer's uid alone. */
     trp_lane_t offered;
     trp_shm_socket_t *shm_out, *shm_in; /* Owned; may be NULL (shm/shm.h). */
 } trp_session_t;
+
+/* Whether the peer should release chunks soon, if they reach it. */
+static inline bool trp_session_awaits_chunks(const trp_session_t *session)
+{
+    return session->bulk_sent > session->bulk_released && !session->keeps_bulk;
+}
 
 /* Decides when senders are parked, and records those that are (credit.h). It shares a cache line with the peer's
  * `outstanding`, because a sender reads both. Any thread reads it. The link thread writes, except for `parked`. */

@@ -158,6 +158,15 @@ trp_bulk_out_t *trp_bulk_queue_pop(trp_bulk_queue_t *queue)
     return out;
 }
 
+void trp_bulk_queue_repeat_chunks(trp_bulk_queue_t *queue)
+{
+    for (trp_bulk_out_t *out = queue->first; out != NULL; out = out->next) {
+        if (out->way == TRP_BULK_CHUNKS) {
+            out->offset = 0;
+        }
+    }
+}
+
 void trp_bulk_queue_rewind(trp_bulk_queue_t *queue)
 {
     queue->turn = NULL;

@@ -78,6 +78,8 @@ void trp_bulk_queue_decline(trp_bulk_queue_t *queue, const uint64_t *id);
 trp_bulk_out_t *trp_bulk_queue_end(trp_bulk_queue_t *queue, uint64_t id);
 trp_bulk_out_t *trp_bulk_queue_pop(trp_bulk_queue_t *queue);
 
+/* Restarts the bodies that go in chunks, because some chunks were lost. */
+void trp_bulk_queue_repeat_chunks(trp_bulk_queue_t *queue);
 /* Restarts all bodies when a session ends. */
 void trp_bulk_queue_rewind(trp_bulk_queue_t *queue);
 

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/fair_share.h"
 #include "base/memory.h"
+#include "net/link/direct/direct.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/session.h"
 #include "net/link/receive/deliver.h"
@@ -44,11 +45,26 @@ void trp_bulk_lane_push(trp_link_t *link, trp_bulk_out_t *out)
     trp_transmit_add(link, peer);
 }
 
-/* With keys, an I/O thread of ZeroMQ would hold up its other lanes while it encrypts a large chunk. */
-static bool bulk_lane_takes_large_chunks(const trp_link_t *link, trp_peer_t *peer)
+/* Returns whether another chunk may follow in this call. */
+static bool bulk_lane_send_chunk(trp_link_t *link, trp_peer_t *peer, const trp_chunk_t *chunk,
+                                 const trp_bulk_out_t *out, uint32_t size)
 {
-    return peer->session.is_bulk_fast && !link->has_curve &&
-           trp_peer_can(peer, TRP_LINK_CAP_LARGE_CHUNKS);
+    trp_session_t *session = &peer->session;
+    session->bulk_sent += size;
+    trp_counter_add(&peer->stats.bytes_out, size);
+    if (session->direct_bulk.is_used) {
+        trp_direct_send_chunk(link, peer, chunk, out, size);
+        return false;
+    }
+    if (!trp_socket_send_chunk(&session->conn->lanes[TRP_LANE_BULK], chunk, out, size)) {
+        trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the bulk connection was lost");
+        return false;
+    }
+    /* The gain is the faster cipher. Without keys, chunks would only take the link thread from small messages. */
+    if (link->has_curve) {
+        trp_direct_ask(link, peer, TRP_LANE_BULK);
+    }
+    return true;
 }
 
 /* Sends up to BULK_LANE_TURNS chunks, as credit allows. */
@@ -56,10 +72,10 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);
-    if (socket == NULL) {
+    if (socket == NULL || !trp_direct_flush_chunks(link, peer)) {
         return;
     }
-    const bool is_large = bulk_lane_takes_large_chunks(link, peer);
+    const bool is_large = session->is_bulk_fast && trp_peer_can(peer, TRP_LINK_CAP_LARGE_CHUNKS);
     const uint32_t large = trp_peer_can(peer, TRP_LINK_CAP_RUNS) ? TRP_LINK_LARGE_CHUNK_SIZE
                                                                  : TRP_LINK_OLD_LARGE_CHUNK_SIZE;
     const uint32_t size_max = is_large ? large : TRP_LINK_CHUNK_SIZE;
@@ -89,12 +105,9 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
             continue;
         }
         out->way = TRP_BULK_CHUNKS;
-        session->bulk_sent += size;
-        if (!trp_socket_send_chunk(socket, &chunk, out, size)) {
-            trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the bulk connection was lost");
+        if (!bulk_lane_send_chunk(link, peer, &chunk, out, size)) {
             return;
         }
-        trp_counter_add(&peer->stats.bytes_out, size);
     }
 }
 

@@ -278,9 +278,7 @@ static void socket_free_body(void *data, void *hint)
     trp_body_unref(hint);
 }
 
-/* Refers to the bytes if the body has them all. Otherwise copies them from the body and its tail. */
-static bool socket_init_chunk(zmq_msg_t *bytes, const trp_bulk_out_t *out, size_t offset,
-                              size_t size)
+bool trp_socket_init_chunk(zmq_msg_t *bytes, const trp_bulk_out_t *out, size_t offset, size_t size)
 {
     trp_body_t *body = out->body;
     const size_t body_offset = trp_min(offset, body->size);
@@ -313,7 +311,7 @@ bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk,
         return false;
     }
     trp_wire_put_chunk(zmq_msg_data(&head), chunk);
-    if (!socket_init_chunk(&bytes, out, (size_t)chunk->offset, size)) {
+    if (!trp_socket_init_chunk(&bytes, out, (size_t)chunk->offset, size)) {
         (void)zmq_msg_close(&head);
         return false;
     }

@@ -34,6 +34,9 @@ bool trp_socket_send_frame(trp_socket_t *socket, trp_frame_t *frame);
 /* Sends a chunk's header and bytes. ZeroMQ holds a reference to the body meanwhile. */
 bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk,
                            const trp_bulk_out_t *out, uint32_t size);
+/* Refers to a chunk's bytes if the body has them all. Otherwise copies them from the body and its tail. Returns false
+ * without memory. */
+bool trp_socket_init_chunk(zmq_msg_t *bytes, const trp_bulk_out_t *out, size_t offset, size_t size);
 
 /* ---- the listening socket -------------------------------------------------------------------- */
 

@@ -55,6 +55,7 @@
 
 /* Direct lanes. Only a node that listens for them announces this. */
 #define TRP_LINK_CAP_DIRECT UINT64_C(65536)
+#define TRP_LINK_CAP_DIRECT_BULK UINT64_C(16777216) /* Likewise: a direct lane for chunks. */
 
 typedef struct trp_hello_section {
     trp_view_t name;

@@ -126,7 +126,11 @@ enum {
     TRP_DIRECT_OPEN,
     TRP_DIRECT_ACCEPT,
     TRP_DIRECT_ASK_CONTROL, /* These two are for the control stream. */
-    TRP_DIRECT_OFFER_CONTROL
+    TRP_DIRECT_OFFER_CONTROL,
+    TRP_DIRECT_ASK_BULK, /* These four are for chunks. */
+    TRP_DIRECT_OFFER_BULK,
+    TRP_DIRECT_CLOSE_BULK,
+    TRP_DIRECT_CLOSED_BULK
 };
 
 /* A DIRECT frame (direct/direct.h). */
