@@ -93,10 +93,23 @@ static void nodes_choose_different_peers_and_no_silent_one_first(void)
     CHECK_EQ_U64(chosen, 7);
 }
 
+static void only_an_overloaded_host_gives_a_handshake_more_time(void)
+{
+    begin();
+    trp_socket_t *socket = trp_lane_queue_next(&queue, &order, 0, true);
+    CHECK_FALSE(trp_lane_queue_excuses(&queue, socket, 5 * TRP_NS_PER_S));
+    trp_lane_queue_tick(&queue, true);
+    CHECK_TRUE(trp_lane_queue_excuses(&queue, socket, 5 * TRP_NS_PER_S));
+    CHECK_FALSE(trp_lane_queue_excuses(&queue, socket, 12 * TRP_NS_PER_S));
+    trp_list_unlink(&socket->queued);
+    CHECK_FALSE(trp_lane_queue_excuses(&queue, socket, 5 * TRP_NS_PER_S));
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(an_overloaded_host_opens_one_lane_at_a_time),
     CHECK_CASE(the_width_doubles_on_an_idle_host_until_all_lanes_are_open),
     CHECK_CASE(without_pacing_no_lane_waits),
+    CHECK_CASE(only_an_overloaded_host_gives_a_handshake_more_time),
     CHECK_CASE(nodes_choose_different_peers_and_no_silent_one_first),
 };
 

@@ -82,3 +82,11 @@ void trp_lane_queue_tick(trp_lane_queue_t *queue, bool is_late)
         queue->width *= 2; /* This ends, because no lane waits once all fit. */
     }
 }
+
+/* ZeroMQ accepts one connection in each round of its I/O thread, so a starved peer leaves others in its backlog. A new
+ * session would only add to them. */
+bool trp_lane_queue_excuses(const trp_lane_queue_t *queue, const trp_socket_t *socket, uint64_t now)
+{
+    return queue->ticks_to_grow > 0 && trp_list_is_linked(&socket->queued) &&
+           now - socket->begun_ns < trp_clock_from_ms(TRP_LINK_UNVERIFIED_PEER_MS);
+}
