@@ -160,7 +160,9 @@ static void loop_item(trp_link_t *link, trp_work_item_t *item)
         trp_control_send(link, TRP_CONTAINER_OF(item, trp_service_out_t, item));
         break;
     case TRP_WORK_ITEM_RECEIVED:
-        trp_blocked_frames_remove(link, TRP_CONTAINER_OF(item, trp_received_t, item));
+        if (TRP_UNLIKELY(link->blocked.by_key.len > 0)) {
+            trp_blocked_frames_remove(link, TRP_CONTAINER_OF(item, trp_received_t, item));
+        }
         trp_deliver_returned(link, TRP_CONTAINER_OF(item, trp_received_t, item));
         break;
     case TRP_WORK_ITEM_COMMAND:

@@ -85,7 +85,8 @@ const program_t programs[] = {
     {"ticker", {2000, 0}, .stages = {
         {THREAD, .to = "rows"},
         {.from = "rows", .node = 1, ACTOR, .work_ms = 2000},
-        {.node = 1, ACTOR, .to = "polls", .habit = HABIT_ASKS_AT_TICKS, .may_lose = true},
+        {.node = 1, ACTOR, .to = "ticks", .habit = HABIT_ASKS_AT_TICKS, .may_lose = true},
+        {.from = "ticks", .node = 1, ACTOR, TOLD, .to = "polls", .habit = HABIT_ASKS_AT_TICKS, .may_lose = true},
         {.from = "polls", .node = 2, THREAD, TOLD, .habit = HABIT_NEVER_READS, .may_lose = true}}},
 
     /* ---- receivers that begin late ---- */

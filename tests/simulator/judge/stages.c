@@ -332,7 +332,7 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     options.no_ack = true;
     worker->actor = self;
     worker->is_stashing = stage->habit == HABIT_STASHES_UNTIL_READY;
-    if (stage->habit == HABIT_ASKS_AT_TICKS) {
+    if (stage->habit == HABIT_ASKS_AT_TICKS && stage->from == NULL) {
         return troupe_timer_every(self, 1, POLL_MS, TROUPE_TYPE_BYTES, "", 0);
     }
     if (stage->habit == HABIT_STASHES_UNTIL_TICK) {
@@ -405,8 +405,11 @@ static troupe_err_t actor_on_polled(troupe_actor_t *self, void *state, const tro
 static troupe_err_t actor_on_timer(worker_t *worker)
 {
     if (worker->stage->habit == HABIT_ASKS_AT_TICKS) {
-        const troupe_ref_t polled = crew_of(crew_of(worker->stage)->next)->workers[0].ref;
-        (void)!troupe_ask(worker->actor, polled, TROUPE_TYPE_BYTES, "", 0, POLL_TIMEOUT_MS,
+        const troupe_ref_t next = crew_of(crew_of(worker->stage)->next)->workers[0].ref;
+        if (worker->stage->from == NULL) {
+            return troupe_tell(worker->actor, next, TROUPE_TYPE_BYTES, "", 0);
+        }
+        (void)!troupe_ask(worker->actor, next, TROUPE_TYPE_BYTES, "", 0, POLL_TIMEOUT_MS,
                           actor_on_polled, NULL);
         return TROUPE_OK;
     }

@@ -362,7 +362,7 @@ void trp_blocked_frames_add_last(trp_link_t *link)
 /* If another dispatcher has kept the frame for long, it may have counted in an earlier backlog. */
 void trp_blocked_frames_remove(trp_link_t *link, const trp_received_t *received)
 {
-    for (uint32_t i = 0; link->blocked.by_key.len > 0 && i < link->runtime->len; i++) {
+    for (uint32_t i = 0; i < link->runtime->len; i++) {
         blocked_backlog_t *backlog =
             blocked_mask_has(received->counted, i) ? blocked_find(link, received->peer, i) : NULL;
         if (backlog != NULL) {

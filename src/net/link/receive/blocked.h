@@ -24,7 +24,7 @@ void trp_blocked_frames_fini(trp_link_t *link);
 bool trp_blocked_frames_screen(trp_link_t *link, trp_peer_t *peer, trp_frame_scan_t *scan,
                                zmq_msg_t *message);
 void trp_blocked_frames_add_last(trp_link_t *link);
-/* Call it before trp_deliver_returned. */
+/* Call it before trp_deliver_returned, if there are backlogs. */
 void trp_blocked_frames_remove(trp_link_t *link, const trp_received_t *received);
 
 /* Starts the search for frames that were posted before their dispatcher was known to be blocked. Call it in each round.
