@@ -93,7 +93,7 @@ static bool database_copy_is_harmless(const trp_fault_t *copy)
             return false;
         }
     }
-    return copy->at_ms >= 2 * TRP_PLAN_FORMED_MS;
+    return copy->at_ms >= 2 * TRP_PLAN_FORMED_MS && plan_servers(record.plan) > 1;
 }
 
 /* It is judged as the copy is made. */

@@ -272,7 +272,7 @@ static void follow_seeker(life_t *life, uint64_t elapsed_ms)
     }
 }
 
-excuse_t membership_may_not_serve(const life_t *life)
+static excuse_t side_may_not_serve(const life_t *life)
 {
     uint32_t side = 0;
     uint32_t dead = 0;
@@ -301,6 +301,18 @@ excuse_t membership_may_not_serve(const life_t *life)
     }
     return excuse_if(is_on_losing_side(life) || (side == 1 && dead + cut_off > 0),
                      EXCUSE_LOSING_SIDE);
+}
+
+/* A guest that reaches both sides of a split depends on the servers of both. */
+excuse_t membership_may_not_serve(const life_t *life)
+{
+    excuse_t excuse = side_may_not_serve(life);
+    for (uint32_t i = 0; i < record.lives_len && life->is_guest; i++) {
+        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+            excuse = excuse_either(excuse, side_may_not_serve(record.lives[i]));
+        }
+    }
+    return excuse;
 }
 
 /* The name service alone takes no node down. */
