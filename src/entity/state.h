@@ -129,8 +129,7 @@ typedef struct trp_entity_peer {
     uint64_t uid;
     uint64_t up_number;
     uint32_t state; /* troupe_member_state_t; 0: it is not a member. */
-    bool
-        is_guest; /* It hosts nothing, so placement never waits for it. In `self`, it is constant. */
+    bool is_guest;  /* Placement never waits for a guest. */
     bool is_unreachable;
     bool has_session;
     /* Other members reach the peer, but this node has long had no session with it. In `self`: such a peer

@@ -27,7 +27,8 @@ guest=(--cluster.guest=true --cluster.seeds=127.0.0.1:7001)
 refused "cluster.guest: a guest founds no cluster" --cluster.guest=true --node.bind=127.0.0.1:0
 refused "cluster.guest: a guest cannot be a seed" "${guest[@]}" --node.bind=127.0.0.1:7001
 refused "at most 15 roles" "${guest[@]}" --node.bind=127.0.0.1:0 "--cluster.roles=$(seq -s, 16)"
-run 0 "$TROUPE" node --check "${guest[@]}" --node.bind=127.0.0.1:0 --cluster.split_brain=lease
+run 0 "$TROUPE" node --check "${guest[@]}" --node.bind=127.0.0.1:0 --cluster.split_brain=lease \
+    "--store.url_file=$WORK/missing"
 
 run 0 "$TROUPE" node --check --node.bind=127.0.0.1:7001 --link.direct_port=7001 --monitor.address=127.0.0.2:7001
 run 0 "$TROUPE" node --check --node.bind=127.0.0.1:0 --monitor.address=127.0.0.1:0

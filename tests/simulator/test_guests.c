@@ -391,6 +391,30 @@ static void joins_and_leaves_wait_for_no_timer(void)
     end();
 }
 
+/* Nodes that dial each other at once replace their first session. */
+static void servers_that_restart_together_are_up_at_once(void)
+{
+    begin((world_t){.servers = 3});
+    for (uint32_t round = 0; round < 100; round++) {
+        (void)stop(round % 3);
+        (void)stop((round + 1) % 3);
+        mend();
+        for (uint32_t i = 0; i < world.servers; i++) {
+            REQUIRE_OK(troupe_node_wait_up(node_at(i), 2000));
+        }
+    }
+    end();
+}
+
+static void with_keep_all_a_dead_server_keeps_no_crashed_guest(void)
+{
+    begin((world_t){.servers = 3, .guests = 2, .policy = TROUPE_SPLIT_KEEP_ALL});
+    hit(CRASH, 1u << 2 | all_guests());
+    pass(5000);
+    CHECK_EQ_U64(members_at(0), 3);
+    end();
+}
+
 static void members_that_are_known_to_be_lost_delay_no_start(void)
 {
     begin((world_t){.servers = 4, .guests = 1, .policy = TROUPE_SPLIT_KEEP_ALL});
@@ -510,10 +534,11 @@ static troupe_err_t author_receive(troupe_actor_t *self, void *state TRP_UNUSED,
     return TROUPE_OK;
 }
 
+static const troupe_behavior_t author = {
+    .size = sizeof(author), .name = "author", .init = author_init, .receive = author_receive};
+
 static void a_guests_entries_stay_in_order_while_servers_restart(void)
 {
-    static const troupe_behavior_t author = {
-        .size = sizeof(author), .name = "author", .init = author_init, .receive = author_receive};
     troupe_history_stats_t stats = {.size = sizeof(stats)};
     begin((world_t){.servers = 3, .guests = 1});
     REQUIRE_OK(troupe_node_spawn(node_at(3), &author, NULL, NULL));
@@ -528,6 +553,17 @@ static void a_guests_entries_stay_in_order_while_servers_restart(void)
     CHECK_EQ_U64(world.count, 6000);
     CHECK_OK(troupe_history_stats(node_at(3), &stats));
     CHECK_EQ_U64(stats.appended + stats.dropped, 0);
+    end();
+}
+
+static void a_guest_without_servers_stops_at_once(void)
+{
+    begin((world_t){.servers = 1, .guests = 1});
+    (void)stop(0);
+    pass(5000);
+    REQUIRE_OK(troupe_node_spawn(node_at(1), &author, NULL, NULL));
+    pass(10);
+    CHECK_LT_U64(stop(1), 2000);
     end();
 }
 
@@ -547,6 +583,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(guests_that_start_together_know_each_other_when_up),
     CHECK_CASE(a_guests_last_reply_reaches_a_busy_asker),
     CHECK_CASE(a_guests_entries_stay_in_order_while_servers_restart),
+    CHECK_CASE(servers_that_restart_together_are_up_at_once),
+    CHECK_CASE(with_keep_all_a_dead_server_keeps_no_crashed_guest),
+    CHECK_CASE(a_guest_without_servers_stops_at_once),
 };
 
 CHECK_MAIN("simulator.guests", cases)

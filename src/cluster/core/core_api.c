@@ -384,6 +384,7 @@ void trp_cluster_core_peer_connected(trp_cluster_core_t *core, uint64_t now, uin
         core->stats.out_of_memory++;
     } else if (!trp_core_fence(core, uid)) {
         trp_join_on_connected(core, uid, address);
+        trp_first_sync_on_connected(core, uid);
         trp_detector_on_connected(core, uid);
         trp_missing_links_on_change(core, uid);
     }

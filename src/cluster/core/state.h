@@ -141,9 +141,8 @@ typedef struct trp_contact {
     trp_contact_origin_t origin;
     bool is_first; /* The first seed, which may found a cluster. */
     bool is_self;
-    bool is_alias; /* The node that was found there advertises another address. */
-    bool
-        is_guest; /* The node there has called as a guest, so a founder needs no promise from it. */
+    bool is_alias;   /* The node that was found there advertises another address. */
+    bool is_guest;   /* A founder needs no promise from a guest. */
     bool is_unnamed; /* The name service says that it does not exist. */
     /* An alias of this node counts as one until then, wherever else it leads. */
     uint64_t self_until;

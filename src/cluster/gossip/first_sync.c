@@ -35,6 +35,13 @@ void trp_first_sync_on_ack(trp_cluster_core_t *core, uint64_t from, uint64_t seq
     }
 }
 
+void trp_first_sync_on_connected(trp_cluster_core_t *core, uint64_t uid)
+{
+    if (core->first_sync.pings_left > 0 && uid == core->first_sync.with) {
+        trp_first_sync_begin(core, uid);
+    }
+}
+
 void trp_first_sync_tick(trp_cluster_core_t *core)
 {
     trp_first_sync_t *sync = &core->first_sync;

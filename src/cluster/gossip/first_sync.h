@@ -19,6 +19,8 @@
 
 void trp_first_sync_begin(trp_cluster_core_t *core, uint64_t with);
 void trp_first_sync_on_ack(trp_cluster_core_t *core, uint64_t from, uint64_t seq);
+/* A new session may have replaced one that carried a part of the exchange. */
+void trp_first_sync_on_connected(trp_cluster_core_t *core, uint64_t uid);
 /* Starts the next exchange, or repeats one whose peer has failed. */
 void trp_first_sync_tick(trp_cluster_core_t *core);
 

@@ -3,7 +3,6 @@
 
 #include "cluster/gossip/missing_links.h"
 
-#include "base/number.h"
 #include "cluster/core/view.h"
 
 #define MISSING_LINKS_CHECK_MS 500u
@@ -75,7 +74,9 @@ void trp_missing_links_on_change(trp_cluster_core_t *core, uint64_t uid)
         missing_links_set(core, member, TRP_MEMBER_LINKED);
         return;
     }
-    member->was_closed = core->time.now - trp_max(core->detector.heard_at, member->heard_at) <
-                         trp_clock_from_ms(MISSING_LINKS_CLOSED_MS);
+    /* A server hears each of its guests every second. */
+    const uint64_t heard_at =
+        trp_member_is_guest(member) ? member->heard_at : core->detector.heard_at;
+    member->was_closed = core->time.now - heard_at < trp_clock_from_ms(MISSING_LINKS_CLOSED_MS);
     core->links_at = core->links_at == TRP_CLOCK_NEVER ? core->time.now : core->links_at;
 }

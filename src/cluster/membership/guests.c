@@ -63,15 +63,17 @@ static void guests_probe(trp_cluster_core_t *core, trp_member_t *guest)
     }
 }
 
-/* One server decides, and only while it reaches all others. Otherwise it might be the one that is cut off. When a split
- * or a blackout has ended, the guests get time to reconnect. */
-static bool guests_may_judge(const trp_cluster_core_t *core)
+/* One server decides. It downs a silent guest only while it reaches all servers, because otherwise it might be the one
+ * that is cut off. When a split or a blackout has ended, the guests get time to reconnect. */
+static bool guests_may_judge(const trp_cluster_core_t *core, const trp_member_t *guest)
 {
     const trp_member_t *decider =
         core->strategy == TRP_QUORUM_KEEP_ALL ? core->holders.leader : core->holders.proposer;
-    return decider == core->self && core->totals.unreachable_hash == 0 &&
-           core->totals.reachable_len == core->totals.live_len &&
-           core->time.now >= core->guests.spared_until;
+    const bool is_calm = core->totals.unreachable_hash == 0 &&
+                         core->totals.reachable_len == core->totals.live_len &&
+                         core->time.now >= core->guests.spared_until;
+    return decider == core->self &&
+           (is_calm || (guest->was_closed && core->strategy == TRP_QUORUM_KEEP_ALL));
 }
 
 static bool guests_is_lost(const trp_cluster_core_t *core, const trp_member_t *guest)
@@ -83,14 +85,13 @@ static bool guests_is_lost(const trp_cluster_core_t *core, const trp_member_t *g
 
 static void guests_check(trp_cluster_core_t *core)
 {
-    const bool may_judge = guests_may_judge(core);
     core->guests.check_at = core->time.now + core->timings.probe_interval;
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
         if (!trp_member_is_guest(member) || !trp_member_is_live(member)) {
             continue;
         }
-        if (may_judge && guests_is_lost(core, member)) {
+        if (guests_is_lost(core, member) && guests_may_judge(core, member)) {
             trp_gossip_send_verdict(core, member);
             guests_tell_all(core, member);
         } else {

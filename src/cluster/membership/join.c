@@ -550,6 +550,10 @@ void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_unpack_t 
         core->stats.malformed++;
         return;
     }
+    if (trp_identity_is_guest(&item.identity)) {
+        trp_contacts_mark_guest(core, from);
+        return;
+    }
     if (trp_view_is_connected(core, from)) {
         join_call(core, from);
         return;

@@ -207,7 +207,7 @@ static troupe_err_t config_read_url_file(troupe_config_t *config)
     if (values->store_url_file == NULL && values->node.store_url == config->url_of_file) {
         values->node.store_url = NULL; /* A stronger source has emptied store.url_file. */
     }
-    if (values->store_url_file == NULL || place.source < mark->source) {
+    if (values->store_url_file == NULL || place.source < mark->source || values->node.guest) {
         return TROUPE_OK;
     }
     troupe_err_t err = trp_option_read_secret(&kind, values->store_url_file, &config->arena,

@@ -158,7 +158,9 @@ static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const hand
         return handoff_withdraw(history_owner);
     }
     if (history_owner->is_guest) {
-        return history_owner->stash_size == 0 ? handoff_withdraw(history_owner) : TROUPE_OK;
+        const bool can_flush =
+            history_owner->stash_size > 0 && history_owner->phase != TRP_HISTORY_OWNER_JOINING;
+        return can_flush ? TROUPE_OK : handoff_withdraw(history_owner);
     }
     if (history_owner->phase < TRP_HISTORY_OWNER_PAUSING) {
         handoff_begin_round(history_owner, peers, TRP_HISTORY_OWNER_PAUSING);

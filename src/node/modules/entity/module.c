@@ -318,7 +318,7 @@ static const char *entities_explain(troupe_err_t err)
 {
     switch (err) {
     case TROUPE_ENOENT:
-        return "this node has no store; ask one that has store.url";
+        return "this node has no store; ask one that has store.url, and is not a guest";
     case TROUPE_ETOOBIG:
         return "a key has at most 255 bytes";
     case TROUPE_EPERM:
