@@ -391,21 +391,6 @@ static void joins_and_leaves_wait_for_no_timer(void)
     end();
 }
 
-/* Nodes that dial each other at once replace their first session. */
-static void servers_that_restart_together_are_up_at_once(void)
-{
-    begin((world_t){.servers = 3});
-    for (uint32_t round = 0; round < 100; round++) {
-        (void)stop(round % 3);
-        (void)stop((round + 1) % 3);
-        mend();
-        for (uint32_t i = 0; i < world.servers; i++) {
-            REQUIRE_OK(troupe_node_wait_up(node_at(i), 2000));
-        }
-    }
-    end();
-}
-
 static void with_keep_all_a_dead_server_keeps_no_crashed_guest(void)
 {
     begin((world_t){.servers = 3, .guests = 2, .policy = TROUPE_SPLIT_KEEP_ALL});
@@ -583,7 +568,6 @@ static const check_case_t cases[] = {
     CHECK_CASE(guests_that_start_together_know_each_other_when_up),
     CHECK_CASE(a_guests_last_reply_reaches_a_busy_asker),
     CHECK_CASE(a_guests_entries_stay_in_order_while_servers_restart),
-    CHECK_CASE(servers_that_restart_together_are_up_at_once),
     CHECK_CASE(with_keep_all_a_dead_server_keeps_no_crashed_guest),
     CHECK_CASE(a_guest_without_servers_stops_at_once),
 };

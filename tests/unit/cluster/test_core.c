@@ -144,6 +144,25 @@ static void options_are_checked(void)
     trp_cluster_core_destroy(&core);
 }
 
+static void a_new_session_repeats_the_first_sync(void)
+{
+    const char *seed = "a:1";
+    const trp_cluster_options_t options = {
+        .uid = SELF, .address = "b:1", .seeds = &seed, .seeds_len = 1, .hold_ready = true};
+    const trp_item_t welcomer = record_of(7, seed);
+    trp_cluster_core_t *core = NULL;
+    wanted_t wanted;
+    REQUIRE_OK(trp_cluster_core_create(&options, START, &core));
+    trp_cluster_core_peer_connected(core, START, 7, seed);
+    say(core, START, 7, (trp_wire_t){.type = TRP_WIRE_WELCOME, .cluster = 5}, &welcomer);
+    drain(core, &wanted);
+    trp_cluster_core_peer_connected(core, START + MS, 7, seed);
+    drain(core, &wanted);
+    CHECK_EQ_U64(wanted.sends[TRP_WIRE_SYNC], 1);
+    CHECK_EQ_U64(wanted.sends[TRP_WIRE_PING], 1);
+    trp_cluster_core_destroy(&core);
+}
+
 static void a_seeker_is_welcomed_and_settled(void)
 {
     wanted_t wanted;
@@ -685,6 +704,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(contacts_that_are_silent_make_room_for_new_seeds),
     CHECK_CASE(a_node_that_waits_in_a_crowd_makes_few_calls),
     CHECK_CASE(a_cluster_is_formed_by_as_many_nodes_as_the_quorum_says),
+    CHECK_CASE(a_new_session_repeats_the_first_sync),
     CHECK_CASE(the_public_view_shows_a_member),
     CHECK_CASE(suspicion_shortens_with_each_voice),
     CHECK_CASE(creation_survives_want_of_memory),
