@@ -10,6 +10,8 @@
 
 #define TRP_LIKELY(cond) __builtin_expect(!!(cond), 1)
 #define TRP_UNLIKELY(cond) __builtin_expect(!!(cond), 0)
+/* ThreadSanitizer does not check the function. */
+#define TRP_ALLOWS_RACES __attribute__((no_sanitize("thread")))
 #define TRP_NOINLINE __attribute__((noinline))
 #define TRP_ALWAYS_INLINE inline __attribute__((always_inline))
 #define TRP_FLATTEN                                                                                \

@@ -573,6 +573,23 @@ static void until_the_stall_nobody_loses_anything(void)
     }
 }
 
+/* An actor that was quick takes several messages before the scheduler times it. */
+static void slow_callbacks_in_one_activation_are_no_stall(void)
+{
+    feed_begin((feed_t){PUBLISHES, .for_ms = 100});
+    scene.is_blocking = false;
+    feed_go_on(1000);
+    for (uint32_t i = 0; i < 64; i++, scene.fed++) {
+        CHECK_OK(stage_publish(PEER, "archive", 8));
+    }
+    scene.callback_ms = 2000;
+    feed_go_on(30000);
+    scene.callback_ms = 0;
+    feed_go_on(3000);
+    CHECK_NULL(strstr(stage.warnings, "receiver.stalled"));
+    CHECK_EQ_U64(feed_end(1000), 0);
+}
+
 /* They exceed what the blocked node can keep, so the rest waits in the sender's queue. */
 static void large_bodies_hold_up_their_lane_rather_than_being_dropped(void)
 {
@@ -656,6 +673,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(new_inboxes_avoid_a_blocked_dispatcher_of_the_default_group),
     CHECK_CASE(after_the_stall_a_feed_goes_on_and_only_its_excess_is_dropped),
     CHECK_CASE(after_the_stall_the_tells_and_calls_of_a_thread_are_refused),
+    CHECK_CASE(slow_callbacks_in_one_activation_are_no_stall),
     CHECK_CASE(until_the_stall_nobody_loses_anything),
     CHECK_CASE(large_bodies_hold_up_their_lane_rather_than_being_dropped),
     CHECK_CASE(waiting_frames_count_as_message_memory),

@@ -99,6 +99,7 @@ typedef struct trp_blocked_limits {
     uint64_t stall_ns;
     uint64_t since_ns;   /* When the backlog became high; 0: it is not. */
     uint64_t renewed_ns; /* The owner clears it if notices may have been lost. */
+    uint64_t taken;      /* The dispatcher's count of messages at the last update. */
     bool is_stalled;     /* The sources have waited for `stall_ns` during one callback. */
     trp_map_t by_key;
 } trp_blocked_limits_t;

@@ -5,6 +5,7 @@
 
 #include "actor/api/flow.h"
 
+#include "actor/api/balance.h"
 #include "actor/flow/receiver/congestion.h"
 #include "base/copy.h"
 #include "base/hash.h"
@@ -181,17 +182,29 @@ static void blocked_renew(trp_blocked_limits_t *limits, uint64_t now)
     }
 }
 
+/* The watchdog sees up to 16 callbacks as one, until their actor is timed. Only the count of messages tells them apart.
+ * Its owner raises it without an atomic operation, which would cost every message, and any change will do here. */
+static TRP_ALLOWS_RACES bool blocked_has_moved_on(trp_blocked_limits_t *limits)
+{
+    const volatile uint64_t *taken =
+        &trp_balance_of(limits->runtime->dispatchers[limits->index], TRP_USER)->taken;
+    const uint64_t before = limits->taken;
+    limits->taken = *taken;
+    return limits->taken != before;
+}
+
 void trp_blocked_limits_update(trp_blocked_limits_t *limits, bool is_high, uint64_t now)
 {
-    const bool is_long =
-        trp_watchdog_held_ns(limits->runtime, limits->index, NULL) >= limits->stall_ns;
+    const bool has_moved_on = blocked_has_moved_on(limits);
+    const bool is_long = !has_moved_on && trp_watchdog_held_ns(limits->runtime, limits->index,
+                                                               NULL) >= limits->stall_ns;
     limits->is_stalled = limits->is_stalled && is_long;
     if (!is_high && !limits->is_stalled) {
         limits->since_ns = 0;
         trp_blocked_limits_lift(limits);
         return;
     }
-    if (limits->since_ns == 0) {
+    if (limits->since_ns == 0 || has_moved_on) {
         limits->since_ns = now;
     }
     if (!limits->is_stalled && is_long && now >= limits->since_ns + limits->stall_ns) {
