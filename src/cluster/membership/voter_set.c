@@ -47,6 +47,7 @@ troupe_err_t trp_voters_form(trp_cluster_core_t *core)
         return err;
     }
     settle->epoch = 1;
+    settle->proposed_at = core->time.now; /* So the nodes that have waited enter in one batch. */
     trp_view_set_up_number(core, core->self, trp_voters_up_number(1, 0));
     trp_view_changed(core);
     return TROUPE_OK;
