@@ -59,8 +59,12 @@ static void table_params(const table_t *table, const bench_place_setup_t *setup,
     bench_params_count(params, "clients", setup->clients);
     bench_params_count(params, "nodes", setup->nodes);
     bench_params_count(params, "messages_per_client", messages);
-    bench_params_text(params, "keys", setup->has_keys ? "on" : "off");
-    bench_params_text(params, "message", setup->has_contract ? "contract" : "bytes");
+    if (setup->has_keys) {
+        bench_params_text(params, "keys", "on");
+    }
+    if (setup->has_contract) {
+        bench_params_text(params, "message", "contract");
+    }
 }
 
 /* What each client published in the last run; counted are deliveries, or publishes and answers. */

@@ -333,7 +333,9 @@ void plan_print(const plan_t *plan, FILE *out)
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings); i++) {
         uint32_t value = 0;
         memcpy(&value, (const char *)plan + settings[i].offset, sizeof(value));
-        (void)fprintf(out, " %s=%u", settings[i].name, value);
+        if (value > 0 || settings[i].offset != offsetof(plan_t, guests)) {
+            (void)fprintf(out, " %s=%u", settings[i].name, value);
+        }
     }
     (void)fputs(plan->faults.len > 0 ? " " : "", out);
     print_faults(&plan->faults, out);
