@@ -22,6 +22,7 @@
 #include "node/admin/admin.h"
 #include "node/config/config_private.h"
 #include "node/config/paths.h"
+#include "node/discovery/guest_address.h"
 #include "node/drain.h"
 #include "node/lookup.h"
 #include "node/module.h"
@@ -104,10 +105,34 @@ static troupe_err_t node_make_modules(trp_node_t *node, const trp_known_peers_t 
     return err == TROUPE_OK ? trp_lookup_init(node) : err;
 }
 
+/* A node's inheritance from its last incarnation. Each field may be NULL. */
+typedef struct node_inherited {
+    const trp_known_peers_t *peers;
+    const char *folder;
+    const trp_node_address_t *address;
+} node_inherited_t;
+
+static troupe_err_t node_init_settings(trp_node_t *node, const troupe_node_options_t *options,
+                                       const node_inherited_t *inherited, char *ret_problem)
+{
+    troupe_err_t err =
+        trp_settings_init_in(&node->settings, options, inherited->folder, ret_problem);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_guest_address_choose(&node->settings, inherited->address, ret_problem);
+    if (err != TROUPE_OK) {
+        trp_settings_fini(&node->settings);
+    }
+    return err;
+}
+
+/* If `config` is not NULL, a problem with the options becomes one of its errors. */
 static troupe_err_t node_create(const troupe_node_options_t *options,
-                                const trp_known_peers_t *inherited, const char *folder,
+                                const node_inherited_t *inherited, troupe_config_t *config,
                                 troupe_node_t **ret_node)
 {
+    static const trp_config_place_t whole = {TROUPE_CONFIG_FILE, "configuration", 0};
     char problem[TRP_OPTION_PROBLEM_SIZE];
     if (options == NULL || ret_node == NULL) {
         return TROUPE_EINVAL;
@@ -116,10 +141,13 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
     if (node == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_settings_init_in(&node->settings, options, folder, problem);
+    troupe_err_t err = node_init_settings(node, options, inherited, problem);
     if (err != TROUPE_OK) {
-        node_complain(options, problem);
         trp_free(node);
+        if (config != NULL && err != TROUPE_ENOMEM) {
+            return trp_config_complain(config, &whole, "%s", problem);
+        }
+        node_complain(options, problem);
         return err;
     }
     node_open_log(node);
@@ -128,7 +156,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
     troupe_node_t *made = &node->base;
     sigset_t signals;
     trp_signals_block(&signals);
-    err = node_make_modules(node, inherited);
+    err = node_make_modules(node, inherited->peers);
     node_restore_signals(&signals);
     if (err != TROUPE_OK) {
         troupe_node_destroy(&made);
@@ -141,7 +169,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
 troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_node_t **ret_node)
 {
     TRP_DEFER_CANCEL();
-    return node_create(options, NULL, NULL, ret_node);
+    return node_create(options, &(node_inherited_t){0}, NULL, ret_node);
 }
 
 troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
@@ -163,8 +191,10 @@ troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_n
         (void)trp_text_copy(copy, sizeof(copy), folder);
         folder = copy;
     }
+    const trp_node_address_t address = trp_node_of(*node)->settings.advertise;
+    const node_inherited_t last = {inherited, folder, cluster != NULL ? &address : NULL};
     troupe_node_destroy(node);
-    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, inherited, folder, node);
+    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, &last, NULL, node);
     trp_free(inherited);
     return err;
 }
@@ -177,7 +207,7 @@ troupe_err_t troupe_node_create_from_config(troupe_config_t *config, troupe_node
         return err;
     }
     const troupe_node_options_t options = trp_config_node_options(config);
-    return troupe_node_create(&options, ret_node);
+    return node_create(&options, &(node_inherited_t){0}, config, ret_node);
 }
 
 troupe_err_t troupe_node_recreate_from_config(const troupe_config_t *config, troupe_node_t **node)

@@ -513,7 +513,7 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
         TRP_MODULES_FOREACH (module, settings.modules, warn_of_options) {
             module->warn_of_options(&settings, &(trp_problems_t){config_add_warning, config});
         }
-        if (config->values.node.bind == NULL && settings.has_links &&
+        if (config->values.node.bind == NULL && config->values.node.bind_port != 0 &&
             trp_node_address_is_loopback(&settings.bind) &&
             (!trp_node_address_is_loopback(&settings.advertise) || settings.has_keys ||
              settings.values.node.insecure)) {

@@ -33,7 +33,7 @@
       "Version of the program, which `troupe members`, `troupe top` and the dashboard show.")      \
     X("node.bind", ADDRESS, node.bind, "", 0, 0, "",                                               \
       "Address to listen on for other nodes, host:port; port 0 takes a free one. Without it the "  \
-      "node has no links.")                                                                        \
+      "node has no links, except a guest, which takes the address that leads to its seeds.")       \
     X("node.bind_port", U32, node.bind_port, "0", 0, 65535, "",                                    \
       "In place of node.bind, for containers: listen at this port, on all addresses if the node "  \
       "has node.advertise and keys or security.insecure, otherwise on loopback. 0: not used.")     \

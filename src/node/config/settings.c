@@ -76,7 +76,10 @@ static bool settings_choose_bind(trp_settings_t *settings)
 static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
-    if (node->bind == NULL && node->bind_port != 0 && !settings_choose_bind(settings)) {
+    settings->chooses_address =
+        node->guest && node->bind == NULL && node->bind_port == 0 && node->advertise == NULL;
+    if (node->bind == NULL && (node->bind_port != 0 || settings->chooses_address) &&
+        !settings_choose_bind(settings)) {
         return TROUPE_ENOMEM;
     }
     settings->has_links = node->bind != NULL;

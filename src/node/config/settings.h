@@ -42,7 +42,8 @@ typedef struct trp_settings {
         *inherited_folder; /* The same if an earlier incarnation has chosen it, otherwise NULL. */
     bool has_links;
     bool has_keys;
-    bool is_before_0_4; /* The program was built with an earlier release. */
+    bool chooses_address; /* A guest without node.bind: see discovery/guest_address.h. */
+    bool is_before_0_4;   /* The program was built with an earlier release. */
     trp_node_address_t bind;
     trp_node_address_t advertise; /* As given, or the bound one. */
     trp_settings_group_t *groups;

@@ -1,0 +1,106 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Asks the kernel for the source address of the route to a seed. */
+
+#include "node/discovery/guest_address.h"
+
+#include <errno.h>
+#include <netdb.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/address.h"
+#include "base/text.h"
+#include "node/discovery/seeds.h"
+
+/* Connecting a UDP socket finds the route, and sends nothing. Returns NULL, or what is wrong. */
+static const char *guest_address_route(const char *numeric, trp_node_address_t *ret_own)
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM, .ai_flags = AI_NUMERICHOST};
+    struct addrinfo *target = NULL;
+    trp_node_address_t seed;
+    if (trp_node_address_parse(numeric, &seed) != TROUPE_OK ||
+        getaddrinfo(seed.host, strrchr(numeric, ':') + 1, &hints, &target) != 0) {
+        return "the address is not usable";
+    }
+    struct sockaddr_storage own;
+    socklen_t size = sizeof(own);
+    const int fd = socket(target->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    const char *problem = NULL;
+    if (fd < 0 || connect(fd, target->ai_addr, target->ai_addrlen) != 0 ||
+        getsockname(fd, (struct sockaddr *)&own, &size) != 0 ||
+        getnameinfo((struct sockaddr *)&own, size, ret_own->host, sizeof(ret_own->host), NULL, 0,
+                    NI_NUMERICHOST) != 0) {
+        problem = trp_text_of_errno(errno);
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    freeaddrinfo(target);
+    return problem;
+}
+
+/* A route over loopback counts only until a seed on the network is found, whose host could not dial that address. */
+static void guest_address_try(const char *text, trp_node_address_t *own, char *ret_problem)
+{
+    trp_node_address_t seed;
+    if ((own->host[0] != '\0' && !trp_node_address_is_loopback(own)) ||
+        trp_node_address_parse(text, &seed) != TROUPE_OK) {
+        return;
+    }
+    trp_address_list_t found;
+    trp_address_look_up(seed.host, seed.port, AF_INET, &found);
+    const char *problem = found.problem;
+    for (uint32_t i = 0; i < found.len; i++) {
+        problem = guest_address_route(found.items[i], own);
+        if (problem == NULL) {
+            return;
+        }
+    }
+    trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE, "%s: %s", text, problem);
+}
+
+troupe_err_t trp_guest_address_choose(trp_settings_t *settings, const trp_node_address_t *last,
+                                      char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    if (!settings->chooses_address) {
+        return TROUPE_OK;
+    }
+    troupe_node_options_t *node = &settings->values.node;
+    char cause[TRP_OPTION_PROBLEM_SIZE];
+    troupe_string_list_t seeds;
+    const troupe_err_t err = trp_seeds_gather(settings, &settings->arena, &seeds, cause);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_node_address_t own = {0};
+    for (size_t i = 0; i < seeds.len; i++) {
+        guest_address_try(seeds.items[i], &own, cause);
+    }
+    if (node->seeds_dns != NULL) {
+        guest_address_try(node->seeds_dns, &own, cause);
+    }
+    if (own.host[0] == '\0' && last == NULL) {
+        trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
+                        "cluster.seeds: no seed can be reached (%s); correct the seeds, or set "
+                        "node.bind to wait for them",
+                        cause[0] != '\0' ? cause : "the seeds file is empty");
+        return TROUPE_ECONFIG;
+    }
+    if (own.host[0] == '\0') {
+        memcpy(own.host, last->host, sizeof(own.host));
+    }
+    if (!trp_node_address_is_loopback(&own) && !settings->has_keys && !node->insecure) {
+        return trp_option_problem(ret_problem, TROUPE_EPERM, "cluster.seeds",
+                                  "seeds beyond loopback need keys; set security.secret_key_file "
+                                  "and security.allowed_keys_file, or security.insecure: true");
+    }
+    char bind[TROUPE_NODE_ADDRESS_SIZE];
+    trp_address_format(bind, sizeof(bind), own.host, 0);
+    settings->bind = own;
+    settings->advertise = own;
+    node->bind = trp_arena_keep(&settings->arena, bind, strlen(bind));
+    return node->bind != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
