@@ -115,9 +115,9 @@ TROUPE_API troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *
 /* The zero-terminated name of the topic, valid as long as the letter. NULL unless the letter came by a pattern, or by a
  * subscription `with_topic`. `ret_size` may be NULL. */
 TROUPE_API const char *troupe_letter_topic(const troupe_letter_t *letter, size_t *ret_size);
-/* Whether the letter answers a troupe_port_request. If so, gives the request's tag, and OK for a reply or else the error
- * that on_reply would get. A letter with an error has an empty body, or after troupe_inbox_keep_refusals the text of a
- * refusal. The outputs may be NULL. Since 0.3. */
+/* Whether the letter answers a troupe_port_request, or a function of <troupe/async.h>. If so, gives the tag, and OK for a
+ * reply or else the error that on_reply would get. A request's error has an empty body, or after
+ * troupe_inbox_keep_refusals the text of a refusal. The outputs may be NULL. Since 0.3. */
 TROUPE_API bool troupe_letter_answer(const troupe_letter_t *letter, uint64_t *ret_tag,
                                      troupe_err_t *ret_error);
 /* As troupe_inbox_reply, with headers as for troupe_tell_with_headers. Uses the type, body and size of `reply`. Since

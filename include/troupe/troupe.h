@@ -10,6 +10,7 @@
 #include <troupe/actor.h>
 #include <troupe/api.h>
 #include <troupe/ask.h>
+#include <troupe/async.h>
 #include <troupe/attribute.h>
 #include <troupe/audience.h>
 #include <troupe/backplane.h>

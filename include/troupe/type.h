@@ -40,6 +40,9 @@ typedef struct troupe_type {
 /* Bytes, up to TROUPE_BLOB_SIZE_MAX of them; registered on every node. Since 0.3. */
 #define TROUPE_TYPE_BLOB ((troupe_type_t){6})
 #define TROUPE_BLOB_SIZE_MAX 1048576u
+/* Bytes, up to TROUPE_BULK_SIZE_MAX of them; registered on every node. A node of an earlier release drops them, as it does
+ * any unknown type. Since 0.6. */
+#define TROUPE_TYPE_BULK ((troupe_type_t){7})
 
 #define TROUPE_TYPES_MAX 4096                       /* Types a node can register. */
 #define TROUPE_TYPE_NAME_SIZE_MAX 255               /* Bytes of a type's name. */

@@ -21,7 +21,7 @@ SUBJECTS = {
     "Nodes": "node node_options config settings main cluster lookup",
     "Actors": "actor ref type object packed ask abort timer offload router",
     "Topics": "pubsub publish history",
-    "Threads": "inbox topics",
+    "Threads": "inbox topics async",
     "Entities": "entity durable lease store",
     "Services": "call service endpoint intercept services",
     "Contracts": "contract typed layout",

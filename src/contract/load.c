@@ -635,6 +635,66 @@ troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max,
     return TROUPE_OK;
 }
 
+/* ---- hashes ---------------------------------------------------------------------------------- */
+
+/* Each message is described with all that it leads to, so the work can grow with the square of the input. */
+#define LOAD_DESCRIBED_SIZE_MAX ((size_t)16 * 1024 * 1024)
+#define LOAD_NAME_SIZE 128u
+
+/* Describes one message or service under the name of the contract that declares it, which may be an imported one. */
+static troupe_err_t load_describe(troupe_contract_t part, const char *name, troupe_memory_t *memory,
+                                  trp_view_t *ret_description)
+{
+    char declaring[LOAD_NAME_SIZE] = "";
+    const char *dot = strrchr(name, '.');
+    void *data = NULL;
+    size_t size = 0;
+    if (dot != NULL && (size_t)(dot - name) < sizeof(declaring)) {
+        part.name = memcpy(declaring, name, (size_t)(dot - name));
+    }
+    troupe_err_t err = troupe_contract_describe(&part, NULL, 0, &size);
+    if (err == TROUPE_OK) {
+        err = troupe_memory_take(memory, size, &data);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_contract_describe(&part, data, size, &size);
+    }
+    *ret_description = trp_view_make(data, size);
+    return err;
+}
+
+/* The tables lie in the contract's own arena, so they may be written. Stops at the first error. */
+static troupe_err_t load_set_hashes(load_contract_t *loaded)
+{
+    const troupe_contract_t *all = &loaded->contract;
+    trp_view_t text = {0};
+    size_t total = 0;
+    for (uint32_t i = 0; i < all->service_len && total < LOAD_DESCRIBED_SIZE_MAX; i++) {
+        troupe_service_t *service = (troupe_service_t *)(uintptr_t)all->services[i];
+        const troupe_contract_t part = {all->name, NULL, 0, 1, &all->services[i]};
+        const troupe_err_t err = load_describe(part, service->name, &loaded->memory, &text);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        service->description = text.data;
+        service->description_size = text.size;
+        service->hash = troupe_description_hash(text.data, text.size);
+        total += text.size;
+    }
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0;
+         i < all->message_len && total < LOAD_DESCRIBED_SIZE_MAX && err == TROUPE_OK; i++) {
+        troupe_layout_t *layout = (troupe_layout_t *)(uintptr_t)all->messages[i];
+        const troupe_contract_t part = {all->name, &all->messages[i], 1, 0, NULL};
+        troupe_memory_t scratch = TROUPE_MEMORY_INIT(NULL, 0, LOAD_DESCRIBED_SIZE_MAX);
+        err = load_describe(part, layout->name, &scratch, &text);
+        layout->hash = err == TROUPE_OK ? troupe_description_hash(text.data, text.size) : 0;
+        total += text.size;
+        troupe_memory_free(&scratch);
+    }
+    return err;
+}
+
 troupe_err_t troupe_contract_load(const void *description, size_t size,
                                   troupe_contract_t **ret_contract, troupe_problem_t *problem)
 {
@@ -642,8 +702,18 @@ troupe_err_t troupe_contract_load(const void *description, size_t size,
     if ((description == NULL && size > 0) || ret_contract == NULL) {
         return TROUPE_EINVAL;
     }
-    return trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, ret_contract,
-                             problem);
+    troupe_contract_t *contract = NULL;
+    const troupe_err_t err =
+        trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, &contract, problem);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (load_set_hashes((load_contract_t *)contract) == TROUPE_ENOMEM) {
+        troupe_contract_destroy(&contract);
+        return TROUPE_ENOMEM;
+    }
+    *ret_contract = contract;
+    return TROUPE_OK;
 }
 
 void troupe_contract_destroy(troupe_contract_t **contract)

@@ -15,9 +15,11 @@
 
 #include "durable/producer.h"
 
+#include <troupe/async.h>
 #include <troupe/call.h>
 
 #include "actor/api/send.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -563,4 +565,26 @@ troupe_err_t troupe_producer_publish(troupe_producer_t *producer, troupe_type_t 
 {
     troupe_err_t err = troupe_producer_send(producer, type, body, size, timeout_ms);
     return err == TROUPE_OK ? troupe_producer_flush(producer, timeout_ms, ret_seq) : err;
+}
+
+troupe_err_t troupe_producer_ask_begin(troupe_producer_t *producer, troupe_text_t id,
+                                       const troupe_ask_options_t *options, troupe_type_t type,
+                                       const void *body, size_t size)
+{
+    options = TRP_SIZED_READ(options);
+    if (producer == NULL || !trp_node_is_usable(producer->client.node) || options == NULL ||
+        troupe_ref_is_none(options->answer_to)) {
+        return TROUPE_EINVAL;
+    }
+    const troupe_entry_options_t entry = {sizeof(entry), id, options->headers,
+                                          options->headers_len};
+    trp_buf_clear(&producer->entry);
+    const troupe_err_t err =
+        producer_encode(producer->client.node, &entry, &(trp_typed_body_t){type, body, size},
+                        &producer->scratch, &producer->entry);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return trp_inbox_ask_begin(producer->inbox, producer->actor, options, producer->client.type,
+                               trp_buf_view(&producer->entry), trp_view_make(NULL, 0));
 }

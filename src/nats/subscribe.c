@@ -367,7 +367,8 @@ bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *m
                       trp_buf_t *json, trp_view_t *ret_body)
 {
     *json = (trp_buf_t){.limit = TRP_NATS_PAYLOAD_SIZE_MAX};
-    if (subscribe_is_bytes(message->type)) {
+    if (subscribe_is_bytes(message->type) ||
+        (message->type.id == TROUPE_TYPE_BULK.id && message->size <= TRP_NATS_PAYLOAD_SIZE_MAX)) {
         *ret_body = trp_view_make(message->body, message->size);
         return true;
     }

@@ -7,7 +7,10 @@
 
 #include <string.h>
 
+#include <troupe/async.h>
+
 #include "actor/api/send.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/memory.h"
@@ -315,4 +318,21 @@ troupe_err_t troupe_lookup_at(troupe_actor_t *self, const char *address, uint32_
     const trp_node_t *node = trp_node_of(troupe_actor_node(self));
     return troupe_ask(self, node->lookup, node->lookup_type, address, strlen(address), timeout_ms,
                       on_reply, context);
+}
+
+troupe_err_t troupe_inbox_lookup_begin(troupe_inbox_t *inbox, const char *address,
+                                       const troupe_ask_options_t *options)
+{
+    trp_node_address_t parsed;
+    const char *path = NULL;
+    if (inbox == NULL || address == NULL ||
+        trp_lookup_parse(address, &parsed, &path) != TROUPE_OK) {
+        return TROUPE_EINVAL;
+    }
+    if (trp_handle_is_closed(trp_inbox_handle(inbox))) {
+        return TROUPE_ESTOPPED;
+    }
+    const trp_node_t *node = trp_node_of(trp_inbox_runtime(inbox)->node);
+    return troupe_inbox_ask_begin(inbox, node->lookup, options, node->lookup_type, address,
+                                  strlen(address));
 }

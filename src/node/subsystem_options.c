@@ -130,13 +130,13 @@ troupe_err_t trp_node_make_link(trp_node_t *node)
 }
 
 /* The ids before the blob's are those of pub/sub, which a node may lack. */
-static troupe_err_t node_add_blob_type(trp_node_t *node)
+static troupe_err_t node_add_large_types(trp_node_t *node)
 {
     trp_types_t *types = &node->base.runtime->types;
-    const troupe_type_options_t options = {.size = sizeof(options),
-                                           .name = "troupe.blob",
-                                           .version = 1,
-                                           .size_max = TROUPE_BLOB_SIZE_MAX};
+    troupe_type_options_t options = {.size = sizeof(options),
+                                     .name = "troupe.blob",
+                                     .version = 1,
+                                     .size_max = TROUPE_BLOB_SIZE_MAX};
     troupe_type_t type = {0};
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && trp_types_at(types, TROUPE_TYPE_BLOB.id - 1) == NULL) {
@@ -144,6 +144,10 @@ static troupe_err_t node_add_blob_type(trp_node_t *node)
     }
     err = err == TROUPE_OK ? trp_types_register(types, &options, &type) : err;
     TRP_ASSERT(err != TROUPE_OK || type.id == TROUPE_TYPE_BLOB.id);
+    options.name = "troupe.bulk";
+    options.size_max = TROUPE_BULK_SIZE_MAX;
+    err = err == TROUPE_OK ? trp_types_register(types, &options, &type) : err;
+    TRP_ASSERT(err != TROUPE_OK || type.id == TROUPE_TYPE_BULK.id);
     return err;
 }
 
@@ -151,7 +155,7 @@ troupe_err_t trp_node_make_pubsub(trp_node_t *node)
 {
     const troupe_node_options_t *own = &node->settings.values.node;
     if (!trp_node_options_have_topics(own)) {
-        return node_add_blob_type(node);
+        return node_add_large_types(node);
     }
     trp_pubsub_options_t options;
     memset(&options, 0, sizeof(options));
@@ -165,7 +169,7 @@ troupe_err_t trp_node_make_pubsub(trp_node_t *node)
     options.no_dead_letters = own->pubsub_no_dead_letters;
     troupe_err_t err = trp_pubsub_create(&options, &node->pubsub);
     if (err == TROUPE_OK) {
-        err = node_add_blob_type(node);
+        err = node_add_large_types(node);
     }
     if (err != TROUPE_OK) {
         return err;

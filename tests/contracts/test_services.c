@@ -191,9 +191,30 @@ static void a_stream_gives_one_after_the_other(void)
     scene_end(&scene);
 }
 
+static void a_loaded_contract_has_the_generated_hashes(void)
+{
+    const troupe_service_t *generated = &bank_teller_service;
+    troupe_contract_t *contract = NULL;
+    REQUIRE_OK(
+        troupe_contract_load(generated->description, generated->description_size, &contract, NULL));
+    const troupe_service_t *loaded = contract->services[0];
+    CHECK_EQ_U64(loaded->hash, generated->hash);
+    CHECK_EQ_BYTES(loaded->description, loaded->description_size, generated->description,
+                   generated->description_size);
+    for (uint32_t i = 0; i < generated->method_len; i++) {
+        if (generated->methods[i].request != NULL) {
+            CHECK_EQ_U64(loaded->methods[i].request->hash, generated->methods[i].request->hash);
+        }
+    }
+    troupe_contract_destroy(&contract);
+}
+
 static const check_case_t cases[] = {
-    CHECK_CASE(a_call_has_a_reply_of_its_type),      CHECK_CASE(errors_arrive_with_their_data),
-    CHECK_CASE(a_method_without_a_function_is_none), CHECK_CASE(one_way_calls_and_slots_arrive),
+    CHECK_CASE(a_loaded_contract_has_the_generated_hashes),
+    CHECK_CASE(a_call_has_a_reply_of_its_type),
+    CHECK_CASE(errors_arrive_with_their_data),
+    CHECK_CASE(a_method_without_a_function_is_none),
+    CHECK_CASE(one_way_calls_and_slots_arrive),
     CHECK_CASE(a_stream_gives_one_after_the_other),
 };
 

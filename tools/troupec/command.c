@@ -357,3 +357,15 @@ trc_exit_t trc_command_json(const trc_arguments_t *arguments)
     }
     return trc_command_end(&session, TRC_EXIT_OK);
 }
+
+trc_exit_t trc_command_describe(const trc_arguments_t *arguments)
+{
+    trc_session_t session;
+    trc_command_begin(arguments, &session);
+    const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
+    const trc_description_t description =
+        contract != NULL ? trc_layout_describe_all(&session, contract) : (trc_description_t){0};
+    const bool is_written =
+        description.size > 0 && fwrite(description.data, description.size, 1, stdout) == 1;
+    return trc_command_end(&session, is_written ? TRC_EXIT_OK : TRC_EXIT_WRONG);
+}

@@ -52,6 +52,7 @@ trc_exit_t trc_command_end(trc_session_t *session, trc_exit_t exit);
 trc_exit_t trc_command_fmt(const trc_arguments_t *arguments);
 trc_exit_t trc_command_check(const trc_arguments_t *arguments);
 trc_exit_t trc_command_json(const trc_arguments_t *arguments);
+trc_exit_t trc_command_describe(const trc_arguments_t *arguments);
 trc_exit_t trc_command_c(const trc_arguments_t *arguments);
 trc_exit_t trc_command_ts(const trc_arguments_t *arguments);
 

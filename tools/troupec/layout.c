@@ -385,3 +385,9 @@ trc_description_t trc_layout_describe(trc_session_t *session, const trc_declarat
         .name = service->contract->name.text, .services = services, .service_len = 1};
     return layout_describe(session, &session->arena, service, &contract);
 }
+
+trc_description_t trc_layout_describe_all(trc_session_t *session, const trc_contract_t *contract)
+{
+    const trc_declaration_t about = {.name = contract->name};
+    return layout_describe(session, &session->arena, &about, trc_layout_make(session, contract));
+}

@@ -26,5 +26,7 @@ const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contr
  * service. What is too large to be described is reported. */
 uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message);
 trc_description_t trc_layout_describe(trc_session_t *session, const trc_declaration_t *service);
+/* Makes the whole contract, and describes it. */
+trc_description_t trc_layout_describe_all(trc_session_t *session, const trc_contract_t *contract);
 
 #endif

@@ -34,6 +34,9 @@ static const trc_command_t main_commands[] = {
      "check ", 1, TRC_ARGUMENTS_MAX, trc_command_fmt},
     {"json", "[--import DIR] CONTRACT", "prints what the contract says as JSON", "import ", 1, 1,
      trc_command_json},
+    {"describe", "[--import DIR] CONTRACT",
+     "prints the contract's binary description, which programs can load at run time", "import ", 1,
+     1, trc_command_describe},
 };
 
 static void main_help(FILE *out)

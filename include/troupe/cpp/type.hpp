@@ -175,11 +175,13 @@ template <class M> [[gnu::noinline]] troupe_type_t register_type(troupe_node_t *
 inline constexpr troupe_type_t text_type = __extension__ TROUPE_TYPE_TEXT;
 inline constexpr troupe_type_t bytes_type = __extension__ TROUPE_TYPE_BYTES;
 inline constexpr troupe_type_t blob_type = __extension__ TROUPE_TYPE_BLOB;
+inline constexpr troupe_type_t bulk_type = __extension__ TROUPE_TYPE_BULK;
 inline constexpr troupe_type_t ack_type = __extension__ TROUPE_TYPE_PUBSUB_ACK;
 
 inline bool is_predefined(troupe_type_t type)
 {
-    return type.id == text_type.id || type.id == bytes_type.id || type.id == blob_type.id;
+    return type.id == text_type.id || type.id == bytes_type.id || type.id == blob_type.id ||
+           type.id == bulk_type.id;
 }
 
 } // namespace troupe::detail::inline v0_4

@@ -154,6 +154,29 @@ typedef struct trp_thread_ask {
 /* OK if there is an answer, or none was wanted. Else the error of `start` or of the ask, ETIMEOUT, ECANCELED, ESTOPPED or ETHREAD. */
 troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask);
 
+/* An ask that no thread waits for. An actor asks, and passes each answer on to an inbox. */
+typedef struct trp_async_ask {
+    uint64_t inbox;
+    uint64_t tag;
+    uint64_t deadline_ns;
+    bool many;
+    bool keeps_refusal; /* See troupe_inbox_keep_refusals. */
+} trp_async_ask_t;
+
+/* In a callback of `self`. Returns the id of a new ask, as trp_ask_open gives it. 0: the inbox has got an error, and a
+ * question of that type counts as dropped. */
+uint64_t trp_answer_open_ask(troupe_actor_t *self, const trp_async_ask_t *request, uint64_t node,
+                             uint16_t type);
+/* On the dispatcher `d`. Tells the inbox of a question that was not sent. */
+void trp_answer_fail(trp_dispatcher_t *d, const trp_async_ask_t *request, troupe_err_t error);
+
+struct troupe_ask_options;
+
+/* troupe_inbox_ask_begin, with these encoded headers in place of the options' headers. */
+troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
+                                 const struct troupe_ask_options *options, troupe_type_t type,
+                                 trp_view_t body, trp_view_t headers);
+
 /* ---- ports and inboxes ----------------------------------------------------------------------- */
 
 /* How a port calls its publisher. */
@@ -182,9 +205,9 @@ struct troupe_letter {
 };
 
 trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox);
-/* troupe_inbox_reply with a shared body of bytes, which the caller keeps. */
-troupe_err_t trp_inbox_reply_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_body_t *body,
-                                    uint32_t timeout_ms);
+/* troupe_inbox_reply or troupe_inbox_tell with a shared body of bytes, which the caller keeps. */
+troupe_err_t trp_inbox_send_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_body_t *body,
+                                   bool is_reply, uint32_t timeout_ms);
 trp_handle_t *trp_inbox_handle(troupe_inbox_t *inbox);
 /* If a policy has dropped the last message of an inbox's queue, moves the newer one there at once. Otherwise readers
  * would always find the queue empty under a flood. On the cell's dispatcher. */

@@ -502,8 +502,7 @@ static void ask_send_refusal(trp_dispatcher_t *d, const trp_effect_t *effect, tr
                     effect->size - offsetof(ask_refusal_t, body));
 }
 
-/* Cuts a long text between two characters of UTF-8. */
-static size_t ask_text_size(const char *text)
+size_t trp_ask_refusal_size(const char *text)
 {
     size_t size = text != NULL ? strnlen(text, TROUPE_REFUSAL_SIZE_MAX) : 0;
     while (size > 0 && ((uint8_t)text[size] & 0xc0u) == 0x80u) {
@@ -528,7 +527,7 @@ troupe_err_t troupe_ask_refuse(troupe_actor_t *self, troupe_ref_t asker, troupe_
         return TROUPE_ESTOPPED;
     }
     const uint64_t word = (uint64_t)error;
-    const size_t text_size = ask_text_size(text);
+    const size_t text_size = trp_ask_refusal_size(text);
     ask_refusal_t refusal = {
         {ask_send_refusal, (uint32_t)(offsetof(ask_refusal_t, body) + sizeof(word) + text_size), 0},
         .asker = asker};

@@ -22,4 +22,7 @@ void trp_asks_cancel(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Fails all asks to a node that has gone. */
 void trp_asks_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason);
 
+/* The bytes of a refusal's text, which may be NULL. Cuts a long text between two characters of UTF-8. Any thread. */
+size_t trp_ask_refusal_size(const char *text);
+
 #endif

@@ -18,6 +18,7 @@
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/receiver/congestion.h"
 #include "actor/memory/cell_extra.h"
+#include "actor/threads/answer.h"
 #include "actor/threads/external_send.h"
 #include "actor/threads/letter.h"
 #include "actor/threads/letter_queue.h"
@@ -243,6 +244,15 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
+static troupe_err_t inbox_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    (void)state;
+    if (signal->kind == TROUPE_SIGNAL_TERMINATED) {
+        trp_answer_send_signal(self->dispatcher, self->id, signal);
+    }
+    return TROUPE_OK;
+}
+
 /* The unread messages of a closed inbox go back to the mailbox, and end as those of any actor. If the actor ends first,
  * as when the node stops, the program can still read them. */
 static void inbox_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
@@ -273,6 +283,7 @@ static const troupe_behavior_t inbox_behavior = {
     .state_size = sizeof(troupe_inbox_t *),
     .init = inbox_init,
     .receive = inbox_receive,
+    .signal = inbox_signal,
     .stop = inbox_stop,
 };
 
@@ -729,38 +740,12 @@ troupe_err_t troupe_inbox_reply(troupe_inbox_t *inbox, troupe_ref_t to, troupe_t
     return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
 }
 
-troupe_err_t trp_inbox_reply_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_body_t *body,
-                                    uint32_t timeout_ms)
+troupe_err_t trp_inbox_send_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_body_t *body,
+                                   bool is_reply, uint32_t timeout_ms)
 {
     trp_external_tell_t tell = {
-        inbox->runtime, {to, inbox->ref, {body->type}, body->data, body->size, 0, body}, true};
+        inbox->runtime, {to, inbox->ref, {body->type}, body->data, body->size, 0, body}, is_reply};
     return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
-}
-
-typedef struct inbox_failure {
-    troupe_ref_t asker;
-    troupe_err_t error;
-} inbox_failure_t;
-
-static void inbox_on_failure(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    const inbox_failure_t failure = TRP_PAYLOAD(inbox_failure_t, payload, size);
-    trp_ask_reply_fail(d, failure.asker, failure.error);
-}
-
-troupe_err_t troupe_inbox_reply_error(troupe_inbox_t *inbox, troupe_ref_t to, troupe_err_t error)
-{
-    if (inbox == NULL || trp_runtime_is_inherited(inbox->runtime) || error <= TROUPE_OK ||
-        error > TROUPE_EINTERNAL) {
-        return TROUPE_EINVAL;
-    }
-    if (inbox_is_closed(inbox)) {
-        return TROUPE_ESTOPPED;
-    }
-    const inbox_failure_t failure = {to, error};
-    return trp_id_is_ask(to.id) ? trp_runtime_post(inbox->runtime, trp_id_dispatcher(inbox->ref.id),
-                                                   inbox_on_failure, &failure, sizeof(failure))
-                                : TROUPE_ENOENT;
 }
 
 static troupe_err_t inbox_wait_for_space(void *context, uint64_t deadline_ns)

@@ -229,7 +229,7 @@ static troupe_err_t relay_find(troupe_kind_t *kind, uint32_t dispatcher, troupe_
 
 /* Writes the envelope into `out`, and the message for the relay into `ret_letter`. */
 static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *to,
-                                 const trp_typed_body_t *body, trp_buf_t *out,
+                                 const trp_typed_body_t *body, trp_view_t headers, trp_buf_t *out,
                                  trp_letter_spec_t *ret_letter)
 {
     trp_runtime_t *runtime = inbox != NULL ? trp_inbox_runtime(inbox) : NULL;
@@ -239,30 +239,37 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     if (err != TROUPE_OK) {
         return err;
     }
-    const trp_trailer_t trailer = send_trailer(to, body->type);
-    bool is_encoded = bytes.data == out->data;
-    size_t at = is_encoded ? bytes.size : 0;
-    out->size = at;
-    err = trp_buf_reserve(out, bytes.size - at + to->key.size + TRP_TRAILER_SIZE);
+    const trp_entities_t *entities = to->kind->entities;
+    const trp_trailer_t trailer =
+        send_trailer(to, headers.size > 0 ? entities->headers_type : body->type);
+    const size_t end_size = to->key.size + TRP_TRAILER_SIZE;
+    if (bytes.data == out->data) { /* An object is encoded there. */
+        out->size = bytes.size;
+    } else if ((err = trp_buf_reserve(out, bytes.size + end_size)) == TROUPE_OK) {
+        err = trp_buf_append(out, bytes.data, bytes.size);
+    }
+    if (err == TROUPE_OK && headers.size > 0) {
+        err =
+            trp_envelope_append_headers(out, trp_types_at(&runtime->types, body->type.id), headers);
+    }
+    err = err == TROUPE_OK ? trp_buf_reserve(out, end_size) : err;
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_envelope_write(out->data + at, is_encoded ? trp_view_make("", 0) : bytes, to->key,
-                       &trailer);
-    *ret_letter = (trp_letter_spec_t){.type = to->kind->entities->local_type,
-                                      .body = out->data,
-                                      .size = bytes.size + to->key.size + TRP_TRAILER_SIZE};
+    trp_envelope_write(out->data + out->size, trp_view_make("", 0), to->key, &trailer);
+    *ret_letter = (trp_letter_spec_t){
+        .type = entities->local_type, .body = out->data, .size = out->size + end_size};
     return relay_find(to->kind, trp_id_dispatcher(troupe_inbox_ref(inbox).id), &ret_letter->to);
 }
 
-troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,
-                                      const void *body, size_t size, uint32_t timeout_ms)
+troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
+                                   const trp_typed_body_t *body, trp_view_t headers,
+                                   uint32_t timeout_ms)
 {
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
-    troupe_err_t err =
-        send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
+    troupe_err_t err = send_prepare(inbox, &to, body, headers, &out, &letter);
     if (err == TROUPE_OK && trp_is_throttled(trp_inbox_runtime(inbox))) {
         const trp_destination_t destination = trp_entity_destination(&to);
         err = trp_external_pace(trp_inbox_runtime(inbox), &destination, 0,
@@ -276,6 +283,13 @@ troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
     return err;
 }
 
+troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,
+                                      const void *body, size_t size, uint32_t timeout_ms)
+{
+    return trp_inbox_entity_tell(inbox, to, &(trp_typed_body_t){type, body, size},
+                                 trp_view_make(NULL, 0), timeout_ms);
+}
+
 troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,
                                      const void *body, size_t size, uint32_t timeout_ms,
                                      troupe_letter_t **ret_reply)
@@ -283,11 +297,27 @@ troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to, 
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
-    troupe_err_t err =
-        send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
+    troupe_err_t err = send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size},
+                                    trp_view_make(NULL, 0), &out, &letter);
     if (err == TROUPE_OK) {
         err = troupe_inbox_ask(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms,
                                ret_reply);
+    }
+    trp_buf_fini(&out);
+    return err;
+}
+
+troupe_err_t trp_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to,
+                                        const trp_typed_body_t *body, trp_view_t headers,
+                                        const troupe_ask_options_t *options)
+{
+    trp_buf_t out;
+    trp_letter_spec_t letter;
+    trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
+    troupe_err_t err = send_prepare(inbox, &to, body, headers, &out, &letter);
+    if (err == TROUPE_OK) {
+        err = trp_inbox_ask_begin(inbox, letter.to, options, letter.type,
+                                  trp_view_make(letter.body, letter.size), trp_view_make(NULL, 0));
     }
     trp_buf_fini(&out);
     return err;

@@ -63,7 +63,8 @@ static troupe_err_t topic_relay(troupe_actor_t *self, const exposed_topic_t *exp
     const troupe_layout_t *layout = troupe_type_layout(node, message->type);
     void *copy = NULL;
     if (layout == NULL && message->type.id != TROUPE_TYPE_TEXT.id &&
-        message->type.id != TROUPE_TYPE_BYTES.id && message->type.id != TROUPE_TYPE_BLOB.id) {
+        message->type.id != TROUPE_TYPE_BYTES.id && message->type.id != TROUPE_TYPE_BLOB.id &&
+        message->type.id != TROUPE_TYPE_BULK.id) {
         return TROUPE_ETYPE;
     }
     troupe_err_t err =

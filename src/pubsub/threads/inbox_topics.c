@@ -3,6 +3,7 @@
 
 /* Subscriptions and requests of inboxes. Each is the actor's own call, made by the inbox's actor for the thread. */
 
+#include <troupe/async.h>
 #include <troupe/topics.h>
 
 #include "actor/api/threads.h"
@@ -242,25 +243,58 @@ bool troupe_letter_header_at(const troupe_letter_t *letter, size_t index,
            trp_publish_headers_find(letter->message, NULL, index, ret_header);
 }
 
-troupe_err_t troupe_inbox_reply_with_headers(troupe_inbox_t *inbox, troupe_ref_t to,
-                                             troupe_header_list_t headers,
-                                             const troupe_message_t *reply, uint32_t timeout_ms)
+static troupe_err_t inbox_send_with_headers(troupe_inbox_t *inbox, troupe_ref_t to,
+                                            troupe_header_list_t headers,
+                                            const troupe_message_t *message, bool is_reply,
+                                            uint32_t timeout_ms)
 {
-    if (inbox == NULL || reply == NULL || (reply->body == NULL && reply->size > 0)) {
+    if (inbox == NULL || message == NULL || (message->body == NULL && message->size > 0)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
     if (trp_runtime_is_inherited(runtime) || trp_handle_is_closed(trp_inbox_handle(inbox))) {
-        return troupe_inbox_reply(inbox, to, reply->type, reply->body, reply->size, timeout_ms);
+        return troupe_inbox_reply(inbox, to, message->type, message->body, message->size,
+                                  timeout_ms);
     }
     trp_body_t *body = NULL;
-    troupe_err_t err = trp_types_check(&runtime->types, reply->type, reply->size);
+    troupe_err_t err = trp_types_check(&runtime->types, message->type, message->size);
     if (err == TROUPE_OK) {
-        err = trp_publish_headers_body_new(runtime, reply->type.id,
-                                           trp_view_make(reply->body, reply->size), headers.items,
-                                           headers.len, &body);
+        err = trp_publish_headers_body_new(runtime, message->type.id,
+                                           trp_view_make(message->body, message->size),
+                                           headers.items, headers.len, &body);
     }
-    err = err == TROUPE_OK ? trp_inbox_reply_shared(inbox, to, body, timeout_ms) : err;
+    err = err == TROUPE_OK ? trp_inbox_send_shared(inbox, to, body, is_reply, timeout_ms) : err;
     trp_body_unref(body);
     return err;
+}
+
+troupe_err_t troupe_inbox_reply_with_headers(troupe_inbox_t *inbox, troupe_ref_t to,
+                                             troupe_header_list_t headers,
+                                             const troupe_message_t *reply, uint32_t timeout_ms)
+{
+    return inbox_send_with_headers(inbox, to, headers, reply, true, timeout_ms);
+}
+
+troupe_err_t troupe_inbox_tell_with_headers(troupe_inbox_t *inbox, troupe_ref_t to,
+                                            troupe_header_list_t headers,
+                                            const troupe_message_t *message, uint32_t timeout_ms)
+{
+    return inbox_send_with_headers(inbox, to, headers, message, false, timeout_ms);
+}
+
+troupe_err_t troupe_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
+                                    const troupe_ask_options_t *options, troupe_type_t type,
+                                    const void *body, size_t size)
+{
+    uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_view_t headers;
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (options == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const troupe_err_t err =
+        trp_publish_headers_encode(options->headers, options->headers_len, buffer, &headers);
+    return err == TROUPE_OK
+               ? trp_inbox_ask_begin(inbox, to, options, type, trp_view_make(body, size), headers)
+               : err;
 }

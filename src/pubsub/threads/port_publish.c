@@ -309,7 +309,7 @@ static troupe_err_t port_await_memory(void *context, uint64_t deadline_ns)
 /* A publish with options or a large body, or a request if that has an inbox. */
 static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publish_t publish,
                                                  const troupe_publish_options_t *options,
-                                                 const trp_port_request_t *request,
+                                                 const trp_async_ask_t *request,
                                                  uint32_t timeout_ms)
 {
     trp_runtime_t *runtime = port->runtime;
@@ -378,7 +378,7 @@ static inline troupe_err_t port_publish(troupe_port_t *port, port_publish_t *pub
                                         uint32_t timeout_ms)
 {
     static const troupe_publish_options_t defaults = TROUPE_PUBLISH_OPTIONS_INIT;
-    static const trp_port_request_t none = {0};
+    static const trp_async_ask_t none = {0};
     troupe_err_t err = port_check(port, publish);
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
         return err;
@@ -425,9 +425,9 @@ troupe_err_t troupe_port_request(troupe_port_t *port, troupe_inbox_t *inbox, con
                                            .headers = options->headers,
                                            .headers_len = options->headers_len,
                                            .from = troupe_inbox_ref(inbox)};
-    const trp_port_request_t request = {with.from.id, options->tag,
-                                        trp_clock_now() + trp_clock_from_ms(timeout_ms),
-                                        options->many, trp_inbox_handle(inbox)->keeps_refusals};
+    const trp_async_ask_t request = {with.from.id, options->tag,
+                                     trp_clock_now() + trp_clock_from_ms(timeout_ms), options->many,
+                                     trp_inbox_handle(inbox)->keeps_refusals};
     /* Replies pass the port's actor. A new one starts on the inbox's dispatcher, which saves a wake-up. */
     const bool is_same_node = port != NULL && port->runtime == trp_inbox_runtime(inbox);
     troupe_err_t err = trp_port_get_at(

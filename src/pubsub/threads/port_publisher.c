@@ -93,7 +93,7 @@ static TRP_NOINLINE void port_drop(trp_dispatcher_t *d, const trp_publication_t 
     trp_drop_new(d, TRP_MADE, reason, troupe_ref_none(), trp_dispatcher_ref(d, what->sender),
                  what->type);
     if (extra->request.inbox != 0) {
-        trp_port_request_fail(d, &extra->request, trp_drop_error(reason));
+        trp_answer_fail(d, &extra->request, trp_drop_error(reason));
     }
 }
 

@@ -49,8 +49,8 @@ typedef struct trp_port_extra {
     uint64_t sender;    /* 0: the port's actor. */
     trp_choice_t choice;
     troupe_publish_to_t to;
-    uint32_t headers_size;      /* 0 with `shared`. */
-    trp_port_request_t request; /* Has no inbox unless the record is a request. */
+    uint32_t headers_size;   /* 0 with `shared`. */
+    trp_async_ask_t request; /* Has no inbox unless the record is a request. */
 } trp_port_extra_t;
 
 typedef struct trp_port_buffer {

@@ -1,0 +1,304 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Work that a thread hands to its inbox's dispatcher without waiting: asks, answers, watches and refusals. Each is a
+ * task in the injector that also carries the inbox's tells, which keeps them in order. */
+
+#include <troupe/async.h>
+
+#include "actor/api/budget.h"
+#include "actor/api/send.h"
+#include "actor/behavior/ask_reply.h"
+#include "actor/threads/answer.h"
+#include "actor/threads/external_send.h"
+#include "base/clock.h"
+#include "base/number.h"
+#include "base/sized.h"
+
+#define ASYNC_TIMEOUT_MS 10000u
+
+typedef struct async_task {
+    uint64_t inbox;
+    troupe_ref_t to;
+    trp_async_ask_t ask;
+    trp_body_t *body;  /* A reference, or NULL. */
+    void *reservation; /* Space for `reserved_size` bytes in a link, or NULL. */
+    size_t reserved_size;
+    troupe_err_t error;
+} async_task_t;
+
+static void async_release(const trp_runtime_t *runtime, const async_task_t *task)
+{
+    if (task->reservation != NULL) {
+        runtime->remote.vacate(task->reservation, task->reserved_size);
+    }
+    trp_body_unref(task->body);
+}
+
+static void async_on_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const async_task_t task = TRP_PAYLOAD(async_task_t, payload, size);
+    async_release(d->runtime, &task);
+}
+
+static troupe_err_t async_check(troupe_inbox_t *inbox)
+{
+    if (inbox == NULL || trp_runtime_is_inherited(trp_inbox_runtime(inbox))) {
+        return TROUPE_EINVAL;
+    }
+    return trp_handle_is_closed(trp_inbox_handle(inbox)) ? TROUPE_ESTOPPED : TROUPE_OK;
+}
+
+/* Takes the task over, also if it fails. */
+static troupe_err_t async_post(troupe_inbox_t *inbox, trp_task_fn fn, async_task_t *task)
+{
+    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    task->inbox = troupe_inbox_ref(inbox).id;
+    const troupe_err_t err =
+        trp_runtime_post_task(runtime, trp_id_dispatcher(task->inbox),
+                              &(trp_task_t){fn, async_on_abandon, task, sizeof(*task)});
+    if (err != TROUPE_OK) {
+        async_release(runtime, task);
+    }
+    return err;
+}
+
+/* Runs `fn` as a callback of the inbox's actor. False: the actor has ended. */
+static bool async_call(trp_dispatcher_t *d, async_task_t *task,
+                       void (*fn)(troupe_actor_t *self, void *task))
+{
+    troupe_actor_t *cell = trp_cell_find(d, task->inbox);
+    if (cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0) {
+        return false;
+    }
+    trp_activation_call(d, cell, false, fn, task);
+    return true;
+}
+
+static bool async_is_local_actor(const trp_runtime_t *runtime, troupe_ref_t ref)
+{
+    return ref.node == runtime->uid && trp_id_dispatcher(ref.id) < runtime->len &&
+           !trp_id_is_ask(ref.id) && trp_id_slot(ref.id) != TRP_SLOT_DISPATCHER;
+}
+
+/* ---- asks ------------------------------------------------------------------------------------ */
+
+static void async_ask(troupe_actor_t *self, void *context)
+{
+    const async_task_t *task = context;
+    trp_dispatcher_t *d = self->dispatcher;
+    const uint64_t id = trp_answer_open_ask(self, &task->ask, task->to.node, task->body->type);
+    if (id == 0) {
+        return;
+    }
+    const troupe_err_t err =
+        trp_send_shared_question(d, task->to, id, task->body, trp_ask_deadline(d, id));
+    if (err != TROUPE_OK) {
+        trp_ask_reply_fail(d, trp_dispatcher_ref(d, id), err);
+    }
+}
+
+static void async_on_ask(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    async_task_t task = TRP_PAYLOAD(async_task_t, payload, size);
+    if (!async_call(d, &task, async_ask)) {
+        trp_answer_fail(d, &task.ask, TROUPE_ESTOPPED);
+    }
+    async_release(d->runtime, &task);
+}
+
+/* Like any ask, the question needs no credit from its receiver. */
+static troupe_err_t async_reserve(trp_runtime_t *runtime, async_task_t *task)
+{
+    const bool is_local = task->to.node == runtime->uid;
+    if (trp_runtime_is_closed(runtime, is_local ? TRP_CLOSED_THREADS : TRP_CLOSED_PORTS)) {
+        return TROUPE_ESTOPPED;
+    }
+    troupe_err_t err = trp_external_wait(runtime, trp_id_dispatcher(task->inbox), task->to, 0);
+    if (err == TROUPE_OK && trp_is_throttled(runtime)) {
+        err = trp_budget_wait(runtime, task->reserved_size, 0);
+    }
+    if (err == TROUPE_OK && !is_local && runtime->remote.reserve != NULL) {
+        err = runtime->remote.reserve(runtime->remote.context, task->to.node, task->reserved_size,
+                                      0, &task->reservation);
+    }
+    return err;
+}
+
+static troupe_err_t async_copy_question(trp_runtime_t *runtime, async_task_t *task,
+                                        troupe_type_t type, trp_view_t body, trp_view_t headers)
+{
+    if (body.size == TROUPE_SIZE_OBJECT) {
+        const troupe_err_t err = trp_object_copy(runtime, type, body.data, headers, &task->body);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        task->reserved_size = trp_body_weight(task->body);
+        return async_reserve(runtime, task);
+    }
+    task->reserved_size = body.size;
+    troupe_err_t err = trp_types_check(&runtime->types, type, body.size);
+    if (err == TROUPE_OK) {
+        err = async_reserve(runtime, task);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    task->body = trp_body_with_headers(runtime->depot, type.id, body, headers);
+    return task->body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
+}
+
+troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
+                                 const troupe_ask_options_t *options, troupe_type_t type,
+                                 trp_view_t body, trp_view_t headers)
+{
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    troupe_err_t err = options != NULL ? async_check(inbox) : TROUPE_EINVAL;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    const troupe_ref_t own = troupe_inbox_ref(inbox);
+    const troupe_ref_t answer_to =
+        troupe_ref_is_none(options->answer_to) ? own : options->answer_to;
+    if (troupe_ref_is_none(to) || (to.node == own.node && !async_is_local_actor(runtime, to)) ||
+        !async_is_local_actor(runtime, answer_to) || (body.data == NULL && body.size > 0) ||
+        options->timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
+        return TROUPE_EINVAL;
+    }
+    const uint64_t deadline_ns =
+        trp_clock_now() + trp_clock_from_ms(trp_or(options->timeout_ms, ASYNC_TIMEOUT_MS));
+    async_task_t task = {
+        .inbox = own.id, .to = to, .ask = {answer_to.id, options->tag, deadline_ns, false, true}};
+    err = async_copy_question(runtime, &task, type, body, headers);
+    if (err != TROUPE_OK) {
+        async_release(runtime, &task);
+        return err;
+    }
+    trp_dispatcher_t *d = to.node != own.node
+                              ? trp_send_batch_borrow(runtime, trp_id_dispatcher(own.id), true)
+                              : NULL;
+    if (d == NULL) {
+        return async_post(inbox, async_on_ask, &task);
+    }
+    async_on_ask(d, &task, sizeof(task));
+    trp_send_batch_give_back(d, true);
+    return TROUPE_OK;
+}
+
+static void async_on_answer(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const async_task_t task = TRP_PAYLOAD(async_task_t, payload, size);
+    trp_answer_send_body(d, &task.ask, task.body, task.error);
+    async_release(d->runtime, &task);
+}
+
+troupe_err_t troupe_inbox_post_answer(troupe_inbox_t *inbox, troupe_ref_t to, uint64_t tag,
+                                      troupe_err_t error, const void *body, size_t size)
+{
+    const troupe_err_t err = async_check(inbox);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    if (!async_is_local_actor(runtime, to) || (body == NULL && size > 0) ||
+        (unsigned)error > TROUPE_EINTERNAL) {
+        return TROUPE_EINVAL;
+    }
+    if (size > TROUPE_BULK_SIZE_MAX) {
+        return TROUPE_ETOOBIG;
+    }
+    async_task_t task = {.ask = {.inbox = to.id, .tag = tag},
+                         .body = trp_body_copy(runtime->depot, TROUPE_TYPE_BULK.id, body, size),
+                         .error = error};
+    return task.body != NULL ? async_post(inbox, async_on_answer, &task) : TROUPE_EOVERLOAD;
+}
+
+/* ---- watches --------------------------------------------------------------------------------- */
+
+static void async_watch(troupe_actor_t *self, void *context)
+{
+    const async_task_t *task = context;
+    const troupe_err_t err = troupe_watch(self, task->to);
+    if (err != TROUPE_OK) {
+        const troupe_signal_t signal = {TROUPE_SIGNAL_TERMINATED, err, task->to};
+        trp_answer_send_signal(self->dispatcher, self->id, &signal);
+    }
+}
+
+static void async_unwatch(troupe_actor_t *self, void *context)
+{
+    troupe_unwatch(self, ((const async_task_t *)context)->to);
+}
+
+static void async_on_watch(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    async_task_t task = TRP_PAYLOAD(async_task_t, payload, size);
+    (void)async_call(d, &task, async_watch);
+}
+
+static void async_on_unwatch(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    async_task_t task = TRP_PAYLOAD(async_task_t, payload, size);
+    (void)async_call(d, &task, async_unwatch);
+}
+
+static troupe_err_t async_post_watch(troupe_inbox_t *inbox, troupe_ref_t who, trp_task_fn fn)
+{
+    const troupe_err_t err =
+        troupe_ref_is_none(who) || who.id == 0 ? TROUPE_EINVAL : async_check(inbox);
+    return err == TROUPE_OK ? async_post(inbox, fn, &(async_task_t){.to = who}) : err;
+}
+
+troupe_err_t troupe_inbox_watch(troupe_inbox_t *inbox, troupe_ref_t who)
+{
+    return async_post_watch(inbox, who, async_on_watch);
+}
+
+troupe_err_t troupe_inbox_unwatch(troupe_inbox_t *inbox, troupe_ref_t who)
+{
+    return async_post_watch(inbox, who, async_on_unwatch);
+}
+
+/* ---- refusals -------------------------------------------------------------------------------- */
+
+static void async_on_refusal(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const async_task_t task = TRP_PAYLOAD(async_task_t, payload, size);
+    if (task.body != NULL) {
+        trp_system_send(d, task.to, TRP_SYSTEM_ASK_FAILED, 0, task.body->data, task.body->size);
+    } else {
+        trp_ask_reply_fail(d, task.to, task.error);
+    }
+    async_release(d->runtime, &task);
+}
+
+/* Without memory for the text, the asker gets only the error. */
+troupe_err_t troupe_inbox_refuse(troupe_inbox_t *inbox, troupe_ref_t to, troupe_err_t error,
+                                 const char *text)
+{
+    const troupe_err_t err =
+        error <= TROUPE_OK || error > TROUPE_EINTERNAL ? TROUPE_EINVAL : async_check(inbox);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (!trp_id_is_ask(to.id)) {
+        return TROUPE_ENOENT;
+    }
+    const uint64_t word = (uint64_t)error;
+    const size_t size = trp_ask_refusal_size(text);
+    async_task_t task = {.to = to, .error = error};
+    if (size > 0) {
+        task.body = trp_body_new(trp_inbox_runtime(inbox)->depot, sizeof(word) + size, false);
+    }
+    if (task.body != NULL) {
+        memcpy(task.body->data, &word, sizeof(word));
+        trp_copy(task.body->data + sizeof(word), text, size);
+    }
+    return async_post(inbox, async_on_refusal, &task);
+}
+
+troupe_err_t troupe_inbox_reply_error(troupe_inbox_t *inbox, troupe_ref_t to, troupe_err_t error)
+{
+    return troupe_inbox_refuse(inbox, to, error, NULL);
+}

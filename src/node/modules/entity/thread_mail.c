@@ -1,0 +1,40 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A thread's mail to entities, with headers. The pub/sub module encodes headers, and the entity module may not use it. */
+
+#include "base/sized.h"
+#include "entity/mail/send.h"
+#include "pubsub/publish/headers.h"
+
+troupe_err_t troupe_inbox_entity_tell_with_headers(troupe_inbox_t *inbox, troupe_entity_t to,
+                                                   troupe_header_list_t headers,
+                                                   const troupe_message_t *message,
+                                                   uint32_t timeout_ms)
+{
+    uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_view_t encoded;
+    if (message == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const trp_typed_body_t body = {message->type, message->body, message->size};
+    const troupe_err_t err =
+        trp_publish_headers_encode(headers.items, headers.len, buffer, &encoded);
+    return err == TROUPE_OK ? trp_inbox_entity_tell(inbox, to, &body, encoded, timeout_ms) : err;
+}
+
+troupe_err_t troupe_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to,
+                                           const troupe_ask_options_t *options, troupe_type_t type,
+                                           const void *body, size_t size)
+{
+    uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_view_t encoded;
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (options == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const trp_typed_body_t typed = {type, body, size};
+    const troupe_err_t err =
+        trp_publish_headers_encode(options->headers, options->headers_len, buffer, &encoded);
+    return err == TROUPE_OK ? trp_inbox_entity_ask_begin(inbox, to, &typed, encoded, options) : err;
+}
