@@ -55,7 +55,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|docs|edges|examples|install|gateway|hub|interop|monitor|nats|store|trace|fuzz)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|docs|edges|examples|install|gateway|hub|interop|monitor|nats|python|store|trace|fuzz)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -77,7 +77,7 @@ set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples
                     "docs.sessions")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|guide|jetstream)"
-                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "trace.node")
+                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "trace.node" "python[.].*")
 
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)
@@ -381,6 +381,28 @@ troupe_add_driven_program(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/prog
 troupe_contract(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/programs/stored.troupe")
 troupe_add_driven_program(troupe-entries "${PROJECT_SOURCE_DIR}/tests/compat/programs/entries.c")
 troupe_add_driven_program(troupe-alarms "${PROJECT_SOURCE_DIR}/tests/compat/programs/alarms.c")
+
+# The Python package in python/ of the build, and a C node for it to talk to. Without Python's headers, its tests skip.
+pkg_check_modules(TRP_PYTHON QUIET IMPORTED_TARGET python3>=3.11)
+if(TRP_PYTHON_FOUND AND NOT CMAKE_CROSSCOMPILING)
+    set(package "${PROJECT_BINARY_DIR}/python/troupe")
+    file(GLOB python_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/clients/python/native/*.c")
+    file(GLOB python_files CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/clients/python/troupe/*.*")
+    file(MAKE_DIRECTORY "${package}")
+    foreach(file IN LISTS python_files)
+        get_filename_component(name "${file}" NAME)
+        file(CREATE_LINK "${file}" "${package}/${name}" SYMBOLIC)
+    endforeach()
+    add_library(troupe-python MODULE ${python_sources})
+    target_link_libraries(troupe-python PRIVATE troupe_flags troupe_shared PkgConfig::TRP_PYTHON)
+    # Python's slots hold functions as `void *`.
+    set_source_files_properties(${python_sources} PROPERTIES COMPILE_OPTIONS -Wno-pedantic)
+    set_target_properties(troupe-python PROPERTIES PREFIX "" OUTPUT_NAME _native.abi3 LIBRARY_OUTPUT_DIRECTORY "${package}")
+endif()
+set(python_programs "${PROJECT_SOURCE_DIR}/tests/python/programs")
+troupe_add_driven_program(troupe-python-peer "${python_programs}/peer.c")
+troupe_contract(troupe-python-peer "${python_programs}/bank.troupe" "${contracts}/kinds.troupe" IMPORT "${contracts}")
+troupe_add_driven_program(troupe-camera "${PROJECT_SOURCE_DIR}/examples/python/camera.c")
 
 if(TARGET troupe_sim)
     include(TroupeSimTests)

@@ -10,6 +10,6 @@ project(troupe_examples LANGUAGES C CXX)
 enable_testing()
 
 foreach(example hello workers chat epoll rejoin protocol chatserver telemetry load bank quotes ping hubclient cpp
-                webchat dashboard nats nats_backplane testkit orders shop)
+                webchat dashboard nats nats_backplane testkit orders shop python)
     add_subdirectory(${example})
 endforeach()

@@ -88,7 +88,7 @@ def guard_of(path):
 
 
 def check_heads(errors):
-    for path in files("include", "src", "tools", "bench", "tests", "examples"):
+    for path in files("include", "src", "tools", "bench", "tests", "examples", "clients/python/native"):
         if "golden" in path.parts:
             continue  # Generated, as users have it.
         text = path.read_text()
@@ -212,7 +212,7 @@ def check_cycles(errors):
 def read_functions():
     command = ["ctags", "--languages=C", "--kinds-C=f", "--fields=+neS", "--output-format=json",
                "-f", "-"]
-    paths = [str(p) for p in files("src", "tools", "bench", "tests") if p.suffix == ".c"]
+    paths = [str(p) for p in files("src", "tools", "bench", "tests", "clients/python/native") if p.suffix == ".c"]
     out = subprocess.run(command + paths, check=True, capture_output=True, text=True).stdout
     return [json.loads(line) for line in out.splitlines() if line.startswith("{")]
 

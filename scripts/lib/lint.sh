@@ -9,7 +9,8 @@ readonly test_files='(^|/)tests?/'
 
 # linted_files REGEX: the files that match and are not exempt.
 linted_files() {
-    find . \( -path ./build -o -path ./tests/fuzz/corpus -o -name golden -o -name node_modules -o \
+    find . \( -path ./build -o -path ./clients/python/build -o \
+        -path ./tests/fuzz/corpus -o -name golden -o -name node_modules -o \
         -name uplot -o -type d -name '.?*' ! -name .ci \) -prune -o -type f -printf '%P\n' |
         grep -E "$1" | grep -vxFf scripts/lint/exempt.txt | LC_ALL=C sort || true
 }
@@ -46,11 +47,12 @@ lint_shell() {
 }
 
 lint_python() {
-    local status=0
+    local status=0 mypy=(mypy --strict --cache-dir=build/mypy --no-error-summary)
     linted_files '\.py$' | xargs -r flake8 || status=1
     # One file at a time, because scripts in different folders may have the same name.
-    linted_files '\.py$' | sed -E "\\#$test_files#d" |
-        xargs -r -n 1 mypy --strict --follow-imports=silent --cache-dir=build/mypy --no-error-summary || status=1
+    linted_files '\.py$' | sed -E "\\#$test_files|^clients/python/troupe/#d" |
+        MYPYPATH=clients/python xargs -r -n 1 "${mypy[@]}" --follow-imports=silent || status=1
+    [ ! -d clients/python ] || "${mypy[@]}" clients/python/troupe || status=1
     return $status
 }
 
@@ -109,7 +111,7 @@ lint_c() {
     fi
     mkdir -p build/tidy
     tidy_commands "$folder" >build/tidy/compile_commands.json || return
-    tidy_headers="(src|include/troupe|tools)/.*$(linted_files '^(bench|examples|tests)/.*\.h$' | sed 's/^/|/' | tr -d '\n')"
+    tidy_headers="(src|include/troupe|tools)/.*$(linted_files '^(bench|clients|examples|tests)/.*\.h$' | sed 's/^/|/' | tr -d '\n')"
     export tidy_headers
     export -f tidy_one
     # shellcheck disable=SC2016 # The inner shell expands it.

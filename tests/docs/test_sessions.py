@@ -59,7 +59,7 @@ def shell_in(folder: Path) -> Iterator[subprocess.Popen[str]]:
         f"Name: troupe\nDescription: the build\nVersion: 0\nLibs: -L{BUILD} -ltroupe -Wl,-rpath,{BUILD}\n"
         f"Cflags: -I{SOURCE}/include -Wall -Wextra -Wno-unused-parameter {flags}\n")
     environment = {"PATH": f"{BUILD}:{os.environ['PATH']}", "PKG_CONFIG_PATH": str(folder), "HOME": str(folder),
-                   "XDG_RUNTIME_DIR": str(folder), "LC_ALL": "C.UTF-8"}
+                   "XDG_RUNTIME_DIR": str(folder), "LC_ALL": "C.UTF-8", "PYTHONPATH": str(BUILD / "python")}
     with subprocess.Popen(["bash"], stdin=subprocess.PIPE, cwd=folder, env=environment, text=True,
                           start_new_session=True) as shell:
         try:
@@ -97,6 +97,11 @@ def check(page: Path) -> None:
         text = localized(page.read_text(), folder)
         for name, content in FILE.findall(text):
             (folder / name).write_text(content)
+        if "\nimport troupe" in text:
+            if os.environ.get("TROUPE_TEST_SANITIZER"):
+                raise Skip("Python is not built with the sanitizer")
+            if not (BUILD / "python/troupe/_native.abi3.so").exists():
+                raise Skip("python3-dev is not installed")
         if 'from "@nats-io/' in text:
             if not (packages := SOURCE / "examples/nats/node_modules").joinpath("installed.json").exists():
                 raise Skip("npm's NATS client is not installed")

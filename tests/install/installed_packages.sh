@@ -52,5 +52,8 @@ install_packages ./libtroupe{0.1,-sqlite0.1,-postgres0.1,-dev}_*.deb gcc libc6-d
 tests/install/first_program.sh installed
 "$(pkg-config --variable=troupec troupe)" check tests/install/greeting.troupe
 
-dpkg --purge troupe-tools libtroupe{-dev,-sqlite0.1,-postgres0.1,0.1}
+install_packages ./python3-troupe_*.deb
+tests/install/python_package.sh /usr/bin/python3 /usr/bin/troupe
+
+dpkg --purge python3-troupe troupe-tools libtroupe{-dev,-sqlite0.1,-postgres0.1,0.1}
 [ ! -e /etc/troupe ]

@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""One process of compare.py: side.py CASE SYSTEM COUNT [ADDRESS]. With an address it is the client, and sends.
+
+It prints its address when it is ready, begins after a line of input, and prints a line when it is done.
+"""
+
+import asyncio
+import signal
+import sys
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+CASE, SYSTEM, COUNT = sys.argv[1], sys.argv[2], int(sys.argv[3])
+SERVER = sys.argv[4] if len(sys.argv) > 4 else None
+IS_FLOOD = CASE.startswith("flood")
+OPTIONS: dict[str, Any] = {"node.bind": None if SERVER else "127.0.0.1:0", "cluster.seeds": SERVER,
+                           **({SYSTEM: True} if SYSTEM.startswith("link.") else {})}
+SMALL = bytes(64)
+numpy: Any = __import__("numpy") if CASE == "array" else None
+BODY = numpy.ones(1 << 19) if numpy else SMALL
+
+
+def read_each_page(array: Any) -> None:
+    assert array[::512].sum() == 1024
+
+
+def repeat(address: str, step: Callable[[], object]) -> None:
+    input(address + "\n")
+    for _ in range(COUNT):
+        step()
+    input("done\n")
+
+
+async def repeat_in_loop(address: str, step: Callable[[], Awaitable[object]]) -> None:
+    input(address + "\n")
+    for _ in range(COUNT):
+        await step()
+    input("done\n")
+
+
+def run_troupe() -> None:
+    def serve() -> None:
+        message = subscription.receive()
+        if numpy:
+            read_each_page(message.array())
+        message.reply(SMALL)
+
+    node = __import__("troupe").Node(OPTIONS)
+    if SERVER:
+        return repeat("", (lambda: node.publish("t", BODY)) if IS_FLOOD else lambda: node.request("t", BODY))
+    subscription = node.subscribe("t")
+    repeat(node.address, subscription.receive if IS_FLOOD else serve)
+
+
+async def run_troupe_in_loop() -> None:
+    async def serve() -> None:
+        await (await subscription.receive()).reply(SMALL)
+
+    async with __import__("troupe.aio").aio.Node(OPTIONS) as node:
+        if SERVER:
+            send: Callable[..., Awaitable[object]] = node.publish if IS_FLOOD else node.request
+            return await repeat_in_loop("", lambda: send("t", BODY))
+        subscription = await node.subscribe("t")
+        await repeat_in_loop(node.address, subscription.receive if IS_FLOOD else serve)
+
+
+def open_socket(zmq: Any, context: Any) -> tuple[Any, str]:
+    """A flood uses PUSH and PULL, which lose nothing and filter nothing."""
+    socket = context.socket([[zmq.REP, zmq.REQ], [zmq.PULL, zmq.PUSH]][IS_FLOOD][bool(SERVER)])
+    socket.hwm = 0
+    if SERVER:
+        socket.connect(f"tcp://{SERVER}")
+        return socket, ""
+    return socket, f"127.0.0.1:{socket.bind_to_random_port('tcp://127.0.0.1')}"
+
+
+def run_zmq() -> None:
+    def ask() -> None:
+        socket.send(BODY, copy=not numpy)
+        socket.recv()
+
+    def serve() -> None:
+        body = socket.recv(copy=not numpy)
+        if numpy:
+            read_each_page(numpy.frombuffer(body))
+        socket.send(SMALL)
+
+    zmq = __import__("zmq")
+    socket, address = open_socket(zmq, zmq.Context())
+    if IS_FLOOD:
+        return repeat(address, (lambda: socket.send(BODY)) if SERVER else socket.recv)
+    repeat(address, ask if SERVER else serve)
+
+
+async def run_zmq_in_loop() -> None:
+    async def ask() -> None:
+        await socket.send(BODY)
+        await socket.recv()
+
+    async def serve() -> None:
+        await socket.send(await socket.recv())
+
+    zmq = __import__("zmq.asyncio")
+    socket, address = open_socket(zmq, zmq.asyncio.Context())
+    if IS_FLOOD:
+        send: Callable[[bytes], Awaitable[object]] = socket.send
+        return await repeat_in_loop(address, (lambda: send(BODY)) if SERVER else socket.recv)
+    await repeat_in_loop(address, ask if SERVER else serve)
+
+
+signal.alarm(120)  # A lost message fails the run.
+if CASE.endswith("asyncio"):
+    asyncio.run(run_zmq_in_loop() if SYSTEM == "pyzmq" else run_troupe_in_loop())
+else:
+    (run_zmq if SYSTEM == "pyzmq" else run_troupe)()

@@ -1,0 +1,240 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Handles, and the methods of those that are inboxes. */
+
+#include "native.h"
+
+#include <fcntl.h>
+
+py_handle_t *py_handle_begin(PyObject *node)
+{
+    py_handle_t *self = py_object_new(py_module.handle_type);
+    if (self == NULL) {
+        return NULL;
+    }
+    self->node = (py_node_t *)Py_NewRef(node);
+    if (!py_node_enter(self->node)) {
+        Py_DECREF(&self->base);
+        return NULL;
+    }
+    self->link = &self->node->handles;
+    self->next = *self->link;
+    if (self->next != NULL) {
+        self->next->link = &self->next;
+    }
+    *self->link = self;
+    return self;
+}
+
+PyObject *py_handle_end(py_handle_t *handle, troupe_err_t err, const char *detail)
+{
+    py_node_leave(handle->node);
+    if (err != TROUPE_OK) {
+        Py_DECREF(&handle->base);
+        return py_fail(err, detail);
+    }
+    return &handle->base;
+}
+
+static void handle_end_work(py_handle_t *self)
+{
+    if (self->is_working && !self->node->is_inherited) {
+        self->is_working = false;
+        troupe_node_work_end(self->node->node);
+    }
+}
+
+/* Keeps the GIL, so that a handle is either open or closed. */
+void py_handle_close(py_handle_t *handle)
+{
+    if (handle->link == NULL) {
+        return;
+    }
+    *handle->link = handle->next;
+    if (handle->next != NULL) {
+        handle->next->link = handle->link;
+    }
+    handle->link = NULL;
+    if (!handle->node->is_inherited) {
+        handle_end_work(handle);
+        troupe_inbox_close(&handle->inbox);
+        troupe_producer_close(&handle->producer);
+        troupe_proxy_close(&handle->proxy);
+    }
+}
+
+static void handle_free(PyObject *object)
+{
+    py_handle_t *self = (py_handle_t *)object;
+    py_handle_close(self);
+    Py_XDECREF(self->topic);
+    Py_XDECREF(self->unread);
+    Py_DECREF(&self->node->base);
+    py_object_free(object);
+}
+
+/* ---- inboxes --------------------------------------------------------------------------------- */
+
+PyObject *py_inbox_open(PyObject *node, PyObject *args)
+{
+    troupe_inbox_options_t options = TROUPE_INBOX_OPTIONS_INIT;
+    PyObject *topic = Py_None;
+    int has_handler = 0;
+    if (!PyArg_ParseTuple(args, "|zOp", &options.name, &topic, &has_handler)) {
+        return NULL;
+    }
+    py_handle_t *self = py_handle_begin(node);
+    if (self == NULL) {
+        return NULL;
+    }
+    self->topic = Py_NewRef(topic);
+    self->has_handler = has_handler != 0;
+    const troupe_err_t err = troupe_inbox_open(self->node->node, &options, &self->inbox);
+    troupe_inbox_keep_refusals(self->inbox);
+    return py_handle_end(self, err,
+                         err == TROUPE_ESYSTEM ? "no file descriptor is left" : options.name);
+}
+
+/* A handler that is still running stays the node's work. */
+static PyObject *inbox_close(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    troupe_inbox_close(&((py_handle_t *)object)->inbox);
+    return py_none();
+}
+
+static PyObject *inbox_end_work(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    handle_end_work((py_handle_t *)object);
+    return py_none();
+}
+
+/* Another thread may close the inbox meanwhile, which the library allows. NULL: it has raised Stopped. */
+static troupe_inbox_t *inbox_enter(const py_handle_t *self)
+{
+    if (self->inbox == NULL && self->node->is_running) {
+        (void)py_fail(TROUPE_ESTOPPED, "the subscription is closed");
+        return NULL;
+    }
+    return py_node_enter(self->node) ? self->inbox : NULL;
+}
+
+/* Takes one letter at a time: a batch would take jobs from a group's other members, and lose them at a `break`. The
+ * first try keeps the GIL, because getting it back from a busy thread takes 5 ms. */
+static PyObject *inbox_take(py_handle_t *self, PyObject *owner, uint32_t wait_ms)
+{
+    troupe_letter_t *letter = NULL;
+    troupe_err_t err = troupe_inbox_receive(self->inbox, 0, &letter);
+    if (err != TROUPE_OK) {
+        handle_end_work(self);
+    }
+    if (err == TROUPE_EAGAIN && wait_ms > 0) {
+        troupe_inbox_t *inbox = self->inbox;
+        PyThreadState *thread = PyEval_SaveThread();
+        err = troupe_inbox_receive(inbox, wait_ms, &letter);
+        PyEval_RestoreThread(thread);
+    }
+    if (err == TROUPE_EAGAIN || err == TROUPE_ETIMEOUT) {
+        return py_none();
+    }
+    if (err != TROUPE_OK) {
+        return err == TROUPE_ESTOPPED ? py_node_fail(self->node) : py_fail(err, NULL);
+    }
+    if (self->has_handler && !self->is_working) {
+        self->is_working = troupe_node_work_begin(self->node->node) == TROUPE_OK;
+    }
+    PyObject *message = py_message_new(self, owner, &letter);
+    troupe_letter_free(&letter);
+    return message;
+}
+
+static PyObject *inbox_receive(PyObject *object, PyObject *args)
+{
+    py_handle_t *self = (py_handle_t *)object;
+    PyObject *owner = NULL;
+    unsigned wait_ms = 0;
+    if (!PyArg_ParseTuple(args, "OI", &owner, &wait_ms) || inbox_enter(self) == NULL) {
+        return NULL;
+    }
+    PyObject *message = self->unread;
+    self->unread = NULL;
+    if (message == NULL) {
+        message = inbox_take(self, owner, wait_ms);
+    }
+    py_node_leave(self->node);
+    /* After a Ctrl-C during the wait, the interpreter would raise before the caller has the message. */
+    if (message != NULL && message != Py_None && PyErr_CheckSignals() != 0) {
+        Py_XDECREF(self->unread);
+        self->unread = message;
+        return NULL;
+    }
+    return message;
+}
+
+static PyObject *inbox_subscribe(PyObject *object, PyObject *args)
+{
+    const py_handle_t *self = (py_handle_t *)object;
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    const char *topic = NULL;
+    const char *group = NULL;
+    int is_pattern = 0;
+    if (!PyArg_ParseTuple(args, "spzI", &topic, &is_pattern, &group, &options.queue_len_max)) {
+        return NULL;
+    }
+    troupe_inbox_t *inbox = inbox_enter(self);
+    if (inbox == NULL) {
+        return NULL;
+    }
+    options.group = group;
+    options.group_size = troupe_text_from(group).size;
+    options.cluster = true;
+    options.with_topic = self->topic == Py_None;
+    options.slow = options.queue_len_max > 0 ? TROUPE_SLOW_DROP_OLDEST : TROUPE_SLOW_MAILBOX;
+    PyThreadState *thread = PyEval_SaveThread();
+    const troupe_err_t err = is_pattern ? troupe_inbox_subscribe_pattern(inbox, topic, &options)
+                                        : troupe_inbox_subscribe(inbox, topic, &options);
+    PyEval_RestoreThread(thread);
+    py_node_leave(self->node);
+    /* A silent member learns of the subscription later. */
+    return err == TROUPE_ETIMEOUT ? py_none() : py_result(err, topic);
+}
+
+static PyObject *inbox_watch(PyObject *object, PyObject *ref)
+{
+    const py_handle_t *self = (py_handle_t *)object;
+    troupe_ref_t who;
+    if (!py_ref_read(ref, &who) || inbox_enter(self) == NULL) {
+        return NULL;
+    }
+    const troupe_err_t err = troupe_inbox_watch(self->inbox, who);
+    py_node_leave(self->node);
+    return py_result(err, NULL);
+}
+
+static PyObject *inbox_dup(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    const py_handle_t *self = (py_handle_t *)object;
+    if (inbox_enter(self) == NULL) {
+        return NULL;
+    }
+    const int fd = fcntl(troupe_inbox_fd(self->inbox), F_DUPFD_CLOEXEC, 0);
+    py_node_leave(self->node);
+    return fd >= 0 ? PyLong_FromLong(fd) : PyErr_SetFromErrno(PyExc_OSError);
+}
+
+static PyMethodDef handle_methods[] = {
+    {"close", inbox_close, METH_NOARGS, NULL},
+    {"end_work", inbox_end_work, METH_NOARGS, NULL},
+    {"receive", inbox_receive, METH_VARARGS, NULL},
+    {"subscribe", inbox_subscribe, METH_VARARGS, NULL},
+    {"watch", inbox_watch, METH_O, NULL},
+    {"dup", inbox_dup, METH_NOARGS, NULL},
+    {"read_result", py_service_read, METH_VARARGS, NULL},
+    {0},
+};
+
+static PyType_Slot handle_slots[] = {
+    {Py_tp_dealloc, handle_free}, {Py_tp_methods, handle_methods}, {0}};
+
+PyType_Spec py_handle_spec = {"troupe._native.Handle", sizeof(py_handle_t), 0,
+                              Py_TPFLAGS_DISALLOW_INSTANTIATION, handle_slots};

@@ -1,0 +1,224 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Letters and durable entries as Python objects, which stay valid after their node has gone. */
+
+#include "native.h"
+
+#include <structmember.h>
+
+/* Kept letters fill the node's memory, and would stop its intake. So beyond this size, large bodies are copied too. */
+#define VIEWS_SIZE_MAX ((size_t)32 * 1024 * 1024)
+
+/* ---- views ----------------------------------------------------------------------------------- */
+
+typedef struct py_view {
+    PyObject base;
+    troupe_letter_t *letter;
+    troupe_bytes_t body;
+} py_view_t;
+
+static size_t views_size;
+
+static int view_get_buffer(PyObject *object, Py_buffer *buffer, int flags)
+{
+    const troupe_bytes_t body = ((py_view_t *)object)->body;
+    return PyBuffer_FillInfo(buffer, object, (void *)(uintptr_t)body.data, (Py_ssize_t)body.size, 1,
+                             flags);
+}
+
+static void view_free(PyObject *object)
+{
+    py_view_t *self = (py_view_t *)object;
+    views_size -= self->body.size;
+    troupe_letter_free(&self->letter);
+    py_object_free(object);
+}
+
+static PyType_Slot view_slots[] = {
+    {Py_bf_getbuffer, view_get_buffer}, {Py_tp_dealloc, view_free}, {0}};
+
+PyType_Spec py_view_spec = {"troupe._native.View", sizeof(py_view_t), 0,
+                            Py_TPFLAGS_DISALLOW_INSTANTIATION, view_slots};
+
+static PyObject *view_or_copy(troupe_letter_t **letter_p)
+{
+    const troupe_message_t *message = troupe_letter_message(*letter_p);
+    if (message->size <= (size_t)TROUPE_BODY_SIZE_MAX || views_size >= VIEWS_SIZE_MAX) {
+        return PyBytes_FromStringAndSize(message->body, (Py_ssize_t)message->size);
+    }
+    py_view_t *view = py_object_new(py_module.view_type);
+    if (view == NULL) {
+        return NULL;
+    }
+    view->body = (troupe_bytes_t){message->body, message->size};
+    view->letter = *letter_p;
+    *letter_p = NULL;
+    views_size += message->size;
+    troupe_letter_keep(view->letter);
+    PyObject *data = PyMemoryView_FromObject(&view->base);
+    Py_DECREF(&view->base);
+    return data;
+}
+
+/* ---- messages and entries -------------------------------------------------------------------- */
+
+/* Python reads an object that is NULL as None. */
+typedef struct py_content {
+    PyObject base;
+    PyObject *data;
+    PyObject *type;
+    PyObject *headers;
+    PyObject *fields; /* A contract's message, or the text that says why it is unreadable. */
+    PyObject *topic;
+    PyObject *owner;
+    troupe_ref_t sender; /* For a signal, the actor that has ended. */
+    uint64_t tag;
+    troupe_err_t error;
+} py_content_t;
+
+static void content_free(PyObject *object)
+{
+    const py_content_t *self = (py_content_t *)object;
+    Py_XDECREF(self->data);
+    Py_XDECREF(self->type);
+    Py_XDECREF(self->headers);
+    Py_XDECREF(self->fields);
+    Py_XDECREF(self->topic);
+    Py_XDECREF(self->owner);
+    py_object_free(object);
+}
+
+static bool content_add_header(py_content_t *self, troupe_header_t header)
+{
+    if (self->headers == NULL) {
+        self->headers = PyDict_New();
+    }
+    return self->headers != NULL &&
+           py_dict_put(self->headers, py_text(header.name), py_text(header.value));
+}
+
+/* Decodes at once, because the layout may end with the node. A peer's wrong bytes must not fail the receive. */
+static bool content_decode(py_content_t *self, const py_node_t *node, troupe_type_t type,
+                           troupe_bytes_t packed)
+{
+    const troupe_layout_t *layout = troupe_type_layout(node->node, type);
+    if (layout == NULL) {
+        return true;
+    }
+    self->fields = py_fields_unpack(layout, packed, false);
+    return self->fields != NULL;
+}
+
+static PyObject *message_type_name(const py_node_t *node, troupe_type_t type)
+{
+    PyObject *id = PyLong_FromLong(type.id);
+    if (id == NULL) {
+        return NULL;
+    }
+    PyObject *name = Py_XNewRef(PyDict_GetItem(node->type_names, id));
+    if (name == NULL) {
+        name = py_text(troupe_text_from(troupe_type_name(node->node, type)));
+        if (name != NULL && PyDict_SetItem(node->type_names, id, name) != 0) {
+            Py_CLEAR(name);
+        }
+    }
+    Py_DECREF(id);
+    return name;
+}
+
+static bool message_fill(py_content_t *self, const py_handle_t *from, const troupe_letter_t *letter)
+{
+    const troupe_message_t *message = troupe_letter_message(letter);
+    troupe_signal_t signal;
+    troupe_header_t header;
+    troupe_text_t topic;
+    for (size_t i = 0; troupe_letter_header_at(letter, i, &header); i++) {
+        if (!content_add_header(self, header)) {
+            return false;
+        }
+    }
+    (void)troupe_letter_answer(letter, &self->tag, &self->error);
+    self->sender = troupe_letter_signal(letter, &signal) ? signal.who : message->sender;
+    topic.data = troupe_letter_topic(letter, &topic.size);
+    self->topic = topic.data != NULL ? py_text(topic) : Py_NewRef(from->topic);
+    self->type = message_type_name(from->node, message->type);
+    return self->topic != NULL && self->type != NULL &&
+           content_decode(self, from->node, message->type,
+                          (troupe_bytes_t){message->body, message->size});
+}
+
+PyObject *py_message_new(const py_handle_t *from, PyObject *owner, troupe_letter_t **letter_p)
+{
+    py_content_t *self = py_object_new(py_module.message_type);
+    if (self == NULL) {
+        return NULL;
+    }
+    self->owner = Py_NewRef(owner);
+    self->data = message_fill(self, from, *letter_p) ? view_or_copy(letter_p) : NULL;
+    if (self->data == NULL) {
+        Py_DECREF(&self->base);
+        return NULL;
+    }
+    return &self->base;
+}
+
+PyObject *py_entry_new(py_node_t *node, const troupe_entry_t *entry)
+{
+    troupe_header_t header;
+    py_content_t *self = py_object_new(py_module.entry_type);
+    if (self == NULL) {
+        return NULL;
+    }
+    self->type = py_text(entry->type_name);
+    self->data = PyBytes_FromStringAndSize(entry->bytes.data, (Py_ssize_t)entry->bytes.size);
+    bool is_whole = self->type != NULL && self->data != NULL &&
+                    content_decode(self, node, entry->message.type,
+                                   (troupe_bytes_t){entry->bytes.data, entry->bytes.size});
+    for (size_t i = 0; is_whole && troupe_entry_header_at(entry, i, &header); i++) {
+        is_whole = content_add_header(self, header);
+    }
+    if (!is_whole) {
+        Py_DECREF(&self->base);
+        return NULL;
+    }
+    return &self->base;
+}
+
+static PyObject *content_sender(PyObject *object, void *Py_UNUSED(context))
+{
+    return py_ref(((py_content_t *)object)->sender);
+}
+
+static PyObject *content_is_request(PyObject *object, void *Py_UNUSED(context))
+{
+    return PyBool_FromLong(troupe_ref_is_ask(((py_content_t *)object)->sender));
+}
+
+static PyMemberDef content_members[] = {
+    {"data", T_OBJECT, offsetof(py_content_t, data), READONLY,
+     "The body: bytes, or above 64 KiB usually a read-only memoryview."},
+    {"type", T_OBJECT, offsetof(py_content_t, type), READONLY, "The name of the body's type."},
+    {"_topic", T_OBJECT, offsetof(py_content_t, topic), READONLY, NULL},
+    {"_headers", T_OBJECT, offsetof(py_content_t, headers), READONLY, NULL},
+    {"_fields", T_OBJECT, offsetof(py_content_t, fields), READONLY, NULL},
+    {"_node", T_OBJECT, offsetof(py_content_t, owner), READONLY, NULL},
+    {"_tag", T_ULONGLONG, offsetof(py_content_t, tag), READONLY, NULL},
+    {"_error", T_INT, offsetof(py_content_t, error), READONLY, NULL},
+    {0},
+};
+
+static PyGetSetDef content_getters[] = {
+    {.name = "_sender", .get = content_sender},
+    {.name = "_is_request", .get = content_is_request},
+    {0},
+};
+
+static PyType_Slot content_slots[] = {{Py_tp_dealloc, content_free},
+                                      {Py_tp_members, content_members},
+                                      {Py_tp_getset, content_getters},
+                                      {0}};
+
+PyType_Spec py_content_spec = {"troupe._native.Content", sizeof(py_content_t), 0,
+                               Py_TPFLAGS_BASETYPE | Py_TPFLAGS_DISALLOW_INSTANTIATION,
+                               content_slots};

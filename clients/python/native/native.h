@@ -1,0 +1,144 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The native half of the package, on Troupe's public API and Python's stable ABI.
+ *
+ * No thread of the node runs Python or waits for the GIL. Mail and answers wait in inboxes, and the log in a socket.
+ * The library's waits ignore signals, so the Python half waits in short slices.
+ *
+ * Thread rule: the GIL guards all fields. Even an allocation can run a finalizer, and so let another thread stop the
+ * node. A function therefore uses the node only between py_node_enter and py_node_leave. */
+
+#ifndef TROUPE_CLIENTS_PYTHON_NATIVE_NATIVE_H
+#define TROUPE_CLIENTS_PYTHON_NATIVE_NATIVE_H
+
+#define Py_LIMITED_API 0x030b0000
+#define PY_SSIZE_T_CLEAN
+#include <Python.h>
+
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <troupe/troupe.h>
+
+/* ---- module.c -------------------------------------------------------------------------------- */
+
+typedef struct py_module {
+    PyObject *handle_type;
+    PyObject *view_type;
+    PyObject *message_type; /* The Python half gives these three. */
+    PyObject *entry_type;
+    PyObject *make_error;
+} py_module_t;
+
+extern py_module_t py_module;
+
+/* Raises the error, unless an exception is set. Returns NULL. */
+PyObject *py_fail(troupe_err_t err, const char *detail);
+/* None, or the same. */
+PyObject *py_result(troupe_err_t err, const char *detail);
+PyObject *py_none(void);
+/* Replaces invalid UTF-8. */
+PyObject *py_text(troupe_text_t text);
+/* Borrows the zero-terminated UTF-8 of a str. */
+bool py_text_read(PyObject *object, troupe_text_t *ret_text);
+/* In Python, a reference is its 16 bytes. The second function is a converter for PyArg_ParseTuple. */
+PyObject *py_ref(troupe_ref_t ref);
+int py_ref_read(PyObject *object, void *ret_ref);
+/* Takes the key and the value over. Either may be NULL after an error. The first value of a key counts. */
+bool py_dict_put(PyObject *dict, PyObject *key, PyObject *value);
+void *py_object_new(PyObject *type);
+void py_object_free(PyObject *object);
+
+/* ---- node.c ---------------------------------------------------------------------------------- */
+
+typedef struct py_node {
+    PyObject base;
+    troupe_config_t *config;
+    troupe_node_t *node;
+    troupe_port_t *port;
+    troupe_inbox_t
+        *sender; /* All tells, asks and replies leave in its name, which keeps them in order. */
+    struct py_handle *handles;
+    PyObject *contracts;  /* A capsule for each description. The node's types point into them. */
+    PyObject *type_names; /* A cache, by the type's id. */
+    uint32_t users;       /* Calls that have entered. */
+    bool is_running;
+    bool is_inherited; /* This process is a forked child. */
+    int log_fd;
+    _Atomic uint64_t log_dropped; /* The node's threads add to it. Relaxed: it orders nothing. */
+} py_node_t;
+
+extern PyType_Spec py_node_spec;
+
+/* Raises Stopped, with the reason. Returns NULL. */
+PyObject *py_node_fail(const py_node_t *node);
+/* False: it has raised Stopped. */
+bool py_node_enter(py_node_t *node);
+void py_node_leave(py_node_t *node);
+
+/* ---- handle.c -------------------------------------------------------------------------------- */
+
+/* An inbox, a producer or a proxy. It closes with its last reference, or when the node stops. */
+typedef struct py_handle {
+    PyObject base;
+    py_node_t *node;
+    struct py_handle *next;
+    struct py_handle **link; /* NULL: it is closed. */
+    troupe_inbox_t *inbox;
+    troupe_producer_t *producer;
+    troupe_proxy_t *proxy;
+    const troupe_service_t *service;
+    PyObject *topic;  /* For letters that name none. */
+    PyObject *unread; /* A message whose receive a signal has interrupted, or NULL. */
+    bool has_handler; /* A message counts as the node's work until the next receive. */
+    bool is_working;
+} py_handle_t;
+
+extern PyType_Spec py_handle_spec;
+
+/* Enters the node, and makes a handle for the caller to fill. */
+py_handle_t *py_handle_begin(PyObject *node);
+/* Leaves the node. Returns the handle, or frees it and raises the error. */
+PyObject *py_handle_end(py_handle_t *handle, troupe_err_t err, const char *detail);
+void py_handle_close(py_handle_t *handle);
+PyObject *py_inbox_open(PyObject *node, PyObject *args);
+
+/* ---- message.c ------------------------------------------------------------------------------- */
+
+extern PyType_Spec py_content_spec;
+extern PyType_Spec py_view_spec;
+
+/* May take the letter over. `owner` is the node of the Python half. */
+PyObject *py_message_new(const py_handle_t *from, PyObject *owner, troupe_letter_t **letter_p);
+PyObject *py_entry_new(py_node_t *node, const troupe_entry_t *entry);
+
+/* ---- fields.c: a contract's message as a dictionary ------------------------------------------ */
+
+/* Returns the dictionary, or a str that says what is wrong with the bytes. */
+PyObject *py_fields_unpack(const troupe_layout_t *layout, troupe_bytes_t packed, bool is_json);
+/* Returns bytes. */
+PyObject *py_fields_pack(const troupe_layout_t *layout, PyObject *fields);
+/* Returns a valid struct that lies in `memory` with all that it points to. */
+const void *py_fields_to_struct(const troupe_layout_t *layout, PyObject *fields,
+                                troupe_memory_t *memory);
+
+/* ---- send.c, service.c and durable.c --------------------------------------------------------- */
+
+PyObject *py_send(PyObject *node, PyObject *args);
+PyObject *py_publish(PyObject *node, PyObject *args);
+
+PyObject *py_contract_register(PyObject *node, PyObject *description);
+PyObject *py_service_describe(PyObject *node, PyObject *args);
+PyObject *py_service_open(PyObject *node, PyObject *description);
+PyObject *py_service_read(PyObject *handle, PyObject *args);
+/* Starts a call, whose result goes to an inbox. EFULL: try again. After other errors, an exception may be set. */
+troupe_err_t py_service_call(const py_handle_t *handle, const char *name, troupe_text_t key,
+                             PyObject *fields, const troupe_ask_options_t *ask);
+
+PyObject *py_producer_open(PyObject *node, PyObject *args);
+PyObject *py_consume(PyObject *node, PyObject *args);
+
+#endif

@@ -1,0 +1,307 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The node: its configuration, its log and its life. One Python thread at a time creates, starts and stops it. */
+
+#include "native.h"
+
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define NODE_LOG_LINE_SIZE 8192u
+
+PyObject *py_node_fail(const py_node_t *node)
+{
+    if (node->is_inherited) {
+        return py_fail(TROUPE_ESTOPPED, "a node does not survive fork(); create it in the child");
+    }
+    if (node->node == NULL || troupe_node_state(node->node) >= TROUPE_NODE_STOPPING) {
+        return py_fail(TROUPE_ESTOPPED, "the node is closed");
+    }
+    if (!troupe_node_is_up(node->node)) {
+        return py_fail(TROUPE_ESTOPPED, "the node is not a member of its cluster now");
+    }
+    return py_fail(TROUPE_ESTOPPED, NULL);
+}
+
+bool py_node_enter(py_node_t *node)
+{
+    if (!node->is_running) {
+        (void)py_node_fail(node);
+        return false;
+    }
+    node->users++;
+    return true;
+}
+
+void py_node_leave(py_node_t *node)
+{
+    node->users--;
+}
+
+/* ---- on the node's threads ------------------------------------------------------------------- */
+
+static void node_on_log(const troupe_log_record_t *record, void *user)
+{
+    py_node_t *self = user;
+    char line[NODE_LOG_LINE_SIZE];
+    const size_t size = troupe_log_format_json(record, line, sizeof(line));
+    if (size == 0 || send(self->log_fd, line, size, MSG_DONTWAIT | MSG_NOSIGNAL) < 0) {
+        atomic_fetch_add_explicit(&self->log_dropped, 1, memory_order_relaxed);
+    }
+}
+
+/* An empty record wakes the reader of the log. If the socket is full, the reader wakes anyway. */
+static void node_on_state(troupe_node_t *Py_UNUSED(node), troupe_node_state_t Py_UNUSED(state),
+                          troupe_err_t Py_UNUSED(reason), void *user)
+{
+    (void)send(((const py_node_t *)user)->log_fd, "{}", 2, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+/* ---- the configuration ----------------------------------------------------------------------- */
+
+static PyObject *node_new(PyTypeObject *type, PyObject *args, PyObject *Py_UNUSED(keywords))
+{
+    const char *file = NULL;
+    int log_fd = -1;
+    if (!PyArg_ParseTuple(args, "yi", &file, &log_fd)) {
+        return NULL;
+    }
+    py_node_t *self = py_object_new((PyObject *)type);
+    if (self == NULL) {
+        return NULL;
+    }
+    self->log_fd = log_fd;
+    self->contracts = PyDict_New();
+    self->type_names = PyDict_New();
+    if (PyErr_Occurred() != NULL || troupe_config_create(&self->config) != TROUPE_OK) {
+        Py_DECREF(&self->base);
+        return PyErr_NoMemory();
+    }
+    troupe_config_set_log(self->config, node_on_log, self);
+    troupe_config_set_on_state(self->config, node_on_state, self);
+    troupe_err_t err = troupe_config_load_environment(self->config, (const char *const *)environ);
+    if (err == TROUPE_OK && file[0] != '\0') {
+        err = troupe_config_load_file(self->config, file);
+    }
+    if (err != TROUPE_OK) {
+        (void)py_fail(err, troupe_config_errors(self->config));
+        Py_DECREF(&self->base);
+        return NULL;
+    }
+    return &self->base;
+}
+
+static PyObject *node_set_option(PyObject *object, PyObject *args)
+{
+    const py_node_t *self = (py_node_t *)object;
+    const char *key = NULL;
+    const char *value = NULL;
+    if (!PyArg_ParseTuple(args, "ss", &key, &value)) {
+        return NULL;
+    }
+    const troupe_err_t err = troupe_config_set(self->config, TROUPE_CONFIG_FLAG, key, value);
+    return py_result(err, troupe_config_errors(self->config));
+}
+
+static PyObject *node_option(PyObject *object, PyObject *args)
+{
+    char text[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    const char *key = NULL;
+    troupe_config_source_t source = TROUPE_CONFIG_DEFAULT;
+    if (!PyArg_ParseTuple(args, "s", &key)) {
+        return NULL;
+    }
+    const troupe_err_t err =
+        troupe_config_get(((py_node_t *)object)->config, key, text, sizeof(text), &source);
+    if (err == TROUPE_ETOOBIG) {
+        return PyUnicode_FromString("...");
+    }
+    return err == TROUPE_OK && source != TROUPE_CONFIG_DEFAULT ? py_text(troupe_text_from(text))
+                                                               : py_result(err, key);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static PyObject *node_create(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    py_node_t *self = (py_node_t *)object;
+    PyDict_Clear(self->type_names);
+    const troupe_err_t err = self->node != NULL
+                                 ? troupe_node_recreate_from_config(self->config, &self->node)
+                                 : troupe_node_create_from_config(self->config, &self->node);
+    if (err != TROUPE_OK) {
+        return py_fail(err, troupe_config_errors(self->config));
+    }
+    return py_text(troupe_text_from(troupe_config_warnings(self->config)));
+}
+
+static PyObject *node_register_struct(PyObject *object, PyObject *args)
+{
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    troupe_type_t type;
+    unsigned long long version = 0;
+    Py_ssize_t size = 0;
+    if (!PyArg_ParseTuple(args, "sKn", &options.name, &version, &size)) {
+        return NULL;
+    }
+    options.version = version;
+    options.fixed_size = (size_t)size;
+    return py_result(troupe_type_register(((py_node_t *)object)->node, &options, &type),
+                     options.name);
+}
+
+static PyObject *node_start(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    py_node_t *self = (py_node_t *)object;
+    PyThreadState *thread = PyEval_SaveThread();
+    troupe_err_t err = troupe_node_start(self->node);
+    PyEval_RestoreThread(thread);
+    if (err == TROUPE_OK) {
+        err = troupe_inbox_open(self->node, NULL, &self->sender);
+    }
+    if (err == TROUPE_OK) {
+        troupe_inbox_discard_mail(self->sender);
+        err = troupe_port_open(self->node, &self->port);
+    }
+    self->is_running = err == TROUPE_OK;
+    return py_result(err, NULL);
+}
+
+static PyObject *node_is_up(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    const py_node_t *self = (py_node_t *)object;
+    if (troupe_node_state(self->node) == TROUPE_NODE_REFUSED) {
+        return py_fail(troupe_node_wait_up(self->node, 1), "every seed has refused this node");
+    }
+    return PyBool_FromLong(troupe_node_is_up(self->node));
+}
+
+/* The stop ends every wait in the library, so the calls that have entered soon leave. */
+static PyObject *node_stop(PyObject *object, PyObject *args)
+{
+    py_node_t *self = (py_node_t *)object;
+    unsigned timeout_ms = 0;
+    if (!PyArg_ParseTuple(args, "I", &timeout_ms)) {
+        return NULL;
+    }
+    PyThreadState *thread = PyEval_SaveThread();
+    const troupe_err_t err =
+        self->node != NULL ? troupe_node_stop(self->node, timeout_ms) : TROUPE_OK;
+    PyEval_RestoreThread(thread);
+    self->is_running = false;
+    while (self->users > 0) {
+        thread = PyEval_SaveThread();
+        (void)poll(NULL, 0, 1);
+        PyEval_RestoreThread(thread);
+    }
+    while (self->handles != NULL) {
+        py_handle_close(self->handles);
+    }
+    troupe_inbox_close(&self->sender);
+    troupe_port_close(&self->port);
+    return PyBool_FromLong(err == TROUPE_OK);
+}
+
+static PyObject *node_destroy(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    troupe_node_destroy(&((py_node_t *)object)->node);
+    return py_none();
+}
+
+/* A forked child has none of the node's threads, so it leaves all that the library owns alone. */
+static PyObject *node_disown(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    py_node_t *self = (py_node_t *)object;
+    self->is_inherited = true;
+    self->is_running = false;
+    self->node = NULL;
+    return py_none();
+}
+
+static void node_free(PyObject *object)
+{
+    py_node_t *self = (py_node_t *)object;
+    if (!self->is_inherited) {
+        troupe_inbox_close(&self->sender);
+        troupe_port_close(&self->port);
+        troupe_node_destroy(&self->node);
+    }
+    troupe_config_destroy(&self->config);
+    Py_XDECREF(self->contracts);
+    Py_XDECREF(self->type_names);
+    py_object_free(object);
+}
+
+/* ---- queries --------------------------------------------------------------------------------- */
+
+static PyObject *node_state(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    const troupe_node_t *node = ((py_node_t *)object)->node;
+    return PyUnicode_FromString(
+        troupe_node_state_name(node != NULL ? troupe_node_state(node) : TROUPE_NODE_STOPPED));
+}
+
+static PyObject *node_address(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    const py_node_t *self = (py_node_t *)object;
+    return PyUnicode_FromString(self->is_running ? troupe_node_address(self->node) : "");
+}
+
+static PyObject *node_check(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    const py_node_t *self = (py_node_t *)object;
+    return self->is_running ? py_none() : py_node_fail(self);
+}
+
+static PyObject *node_take_log_dropped(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    py_node_t *self = (py_node_t *)object;
+    return PyLong_FromUnsignedLongLong(
+        atomic_exchange_explicit(&self->log_dropped, 0, memory_order_relaxed));
+}
+
+static PyObject *node_lookup(PyObject *object, PyObject *args)
+{
+    py_node_t *self = (py_node_t *)object;
+    const char *path = NULL;
+    troupe_ref_t ref;
+    if (!PyArg_ParseTuple(args, "s", &path) || !py_node_enter(self)) {
+        return NULL;
+    }
+    const troupe_err_t err = troupe_node_lookup(self->node, path, &ref);
+    py_node_leave(self);
+    return err == TROUPE_OK ? py_ref(ref) : py_fail(err, path);
+}
+
+static PyMethodDef node_methods[] = {
+    {"set_option", node_set_option, METH_VARARGS, NULL},
+    {"option", node_option, METH_VARARGS, NULL},
+    {"create", node_create, METH_NOARGS, NULL},
+    {"register_struct", node_register_struct, METH_VARARGS, NULL},
+    {"register_contract", py_contract_register, METH_O, NULL},
+    {"start", node_start, METH_NOARGS, NULL},
+    {"is_up", node_is_up, METH_NOARGS, NULL},
+    {"stop", node_stop, METH_VARARGS, NULL},
+    {"destroy", node_destroy, METH_NOARGS, NULL},
+    {"disown", node_disown, METH_NOARGS, NULL},
+    {"state", node_state, METH_NOARGS, NULL},
+    {"address", node_address, METH_NOARGS, NULL},
+    {"check", node_check, METH_NOARGS, NULL},
+    {"take_log_dropped", node_take_log_dropped, METH_NOARGS, NULL},
+    {"lookup", node_lookup, METH_VARARGS, NULL},
+    {"open_inbox", py_inbox_open, METH_VARARGS, NULL},
+    {"publish", py_publish, METH_VARARGS, NULL},
+    {"send", py_send, METH_VARARGS, NULL},
+    {"describe", py_service_describe, METH_VARARGS, NULL},
+    {"open_proxy", py_service_open, METH_O, NULL},
+    {"open_producer", py_producer_open, METH_VARARGS, NULL},
+    {"consume", py_consume, METH_VARARGS, NULL},
+    {0},
+};
+
+static PyType_Slot node_slots[] = {
+    {Py_tp_new, node_new}, {Py_tp_dealloc, node_free}, {Py_tp_methods, node_methods}, {0}};
+
+PyType_Spec py_node_spec = {"troupe._native.Node", sizeof(py_node_t), 0, 0, node_slots};

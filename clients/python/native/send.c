@@ -1,0 +1,280 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Every way to send. An attempt returns False if there is no room, and the Python half then repeats it. */
+
+#include "native.h"
+
+#include <poll.h>
+
+/* _message.py has the same numbers. */
+typedef enum py_operation {
+    SEND_PUBLISH,
+    SEND_TO_GROUPS,
+    SEND_BY_KEY,
+    SEND_TELL,
+    SEND_ENTITY_TELL,
+    SEND_REPLY,
+    SEND_REFUSAL,
+    SEND_REQUEST, /* From here on, an inbox gets an answer, and the library cannot wait for room. */
+    SEND_ASK,
+    SEND_ENTITY_ASK,
+    SEND_LOOKUP,
+    SEND_APPEND,
+    SEND_CALL,
+} py_operation_t;
+
+typedef struct py_outgoing {
+    py_node_t *node;
+    int operation;
+    const char *name;  /* A topic, kind, address or method, or the text of a refusal. */
+    troupe_text_t key; /* An entity's or a call's key, or an entry's id. */
+    troupe_ref_t to;
+    const py_handle_t *handle; /* A producer or a proxy. */
+    troupe_inbox_t *answers;
+    troupe_ask_options_t
+        options; /* Any operation keeps its headers here, and SEND_BY_KEY its key as the tag. */
+    troupe_message_t message;
+} py_outgoing_t;
+
+/* ---- with or without the GIL ----------------------------------------------------------------- */
+
+static troupe_err_t send_publish(const py_outgoing_t *out, uint32_t wait_ms)
+{
+    const troupe_message_t *m = &out->message;
+    if (out->operation == SEND_PUBLISH && out->options.headers_len == 0) {
+        return troupe_port_publish(out->node->port, out->name, m->type, m->body, m->size, wait_ms);
+    }
+    const troupe_publish_options_t options = {
+        .size = sizeof(options),
+        .to = out->operation == SEND_PUBLISH ? TROUPE_TO_SUBSCRIBERS : TROUPE_TO_GROUPS,
+        .routing = out->operation == SEND_BY_KEY ? TROUPE_ROUTING_HASH : TROUPE_ROUTING_DEFAULT,
+        .key = out->options.tag,
+        .headers = out->options.headers,
+        .headers_len = out->options.headers_len};
+    troupe_topic_t topic;
+    troupe_err_t err =
+        troupe_topic_open(out->node->node, out->name, strlen(out->name), NULL, &topic);
+    if (err == TROUPE_OK) {
+        err = troupe_port_publish_with(out->node->port, topic, &options, m->type, m->body, m->size,
+                                       wait_ms);
+        troupe_topic_close(out->node->node, &topic);
+    }
+    return err;
+}
+
+static troupe_err_t send_to_entity(const py_outgoing_t *out, uint32_t wait_ms)
+{
+    const troupe_message_t *m = &out->message;
+    troupe_entity_t to = {.key = out->key};
+    const troupe_err_t err = troupe_kind_open(out->node->node, out->name, &to.kind);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (out->operation == SEND_ENTITY_ASK) {
+        return troupe_inbox_entity_ask_begin(out->node->sender, to, &out->options, m->type, m->body,
+                                             m->size);
+    }
+    const troupe_header_list_t headers = {out->options.headers, out->options.headers_len};
+    return troupe_inbox_entity_tell_with_headers(out->node->sender, to, headers, m, wait_ms);
+}
+
+static troupe_err_t send_once(const py_outgoing_t *out, uint32_t wait_ms)
+{
+    const troupe_message_t *m = &out->message;
+    const troupe_header_list_t headers = {out->options.headers, out->options.headers_len};
+    const troupe_request_options_t request = {sizeof(request),  false, headers.items, headers.len,
+                                              out->options.tag, NULL};
+    troupe_inbox_t *sender = out->node->sender;
+    switch (out->operation) {
+    case SEND_TELL:
+        return headers.len > 0
+                   ? troupe_inbox_tell_with_headers(sender, out->to, headers, m, wait_ms)
+                   : troupe_inbox_tell(sender, out->to, m->type, m->body, m->size, wait_ms);
+    case SEND_REPLY:
+        return headers.len > 0
+                   ? troupe_inbox_reply_with_headers(sender, out->to, headers, m, wait_ms)
+                   : troupe_inbox_reply(sender, out->to, m->type, m->body, m->size, wait_ms);
+    case SEND_REFUSAL:
+        return troupe_inbox_refuse(sender, out->to, TROUPE_EFAILED, out->name);
+    case SEND_REQUEST:
+        return troupe_port_request(out->node->port, out->answers, out->name, &request, m->type,
+                                   m->body, m->size, out->options.timeout_ms);
+    case SEND_ASK:
+        return troupe_inbox_ask_begin(sender, out->to, &out->options, m->type, m->body, m->size);
+    case SEND_LOOKUP:
+        return troupe_inbox_lookup_begin(sender, out->name, &out->options);
+    case SEND_ENTITY_TELL:
+    case SEND_ENTITY_ASK:
+        return send_to_entity(out, wait_ms);
+    default:
+        return send_publish(out, wait_ms);
+    }
+}
+
+/* ---- with the GIL ---------------------------------------------------------------------------- */
+
+/* A quick attempt keeps the GIL, because getting it back from a busy thread takes 5 ms. The GIL also keeps a producer
+ * to one thread at a time. */
+static troupe_err_t send_bytes(const py_outgoing_t *out, uint32_t wait_ms)
+{
+    const troupe_message_t *m = &out->message;
+    if (out->operation == SEND_APPEND && out->handle != NULL) {
+        return troupe_producer_ask_begin(out->handle->producer, out->key, &out->options, m->type,
+                                         m->body, m->size);
+    }
+    if (wait_ms == 0 && m->size <= (size_t)TROUPE_BODY_SIZE_MAX) {
+        return send_once(out, 0);
+    }
+    PyThreadState *thread = PyEval_SaveThread();
+    const troupe_err_t err = send_once(out, wait_ms);
+    PyEval_RestoreThread(thread);
+    return err;
+}
+
+/* Sets the type, and returns an object with the bytes. */
+static PyObject *send_encode(py_outgoing_t *out, PyObject *body, const char *type)
+{
+    if (type == NULL) {
+        out->message.type = PyUnicode_Check(body) ? TROUPE_TYPE_TEXT : TROUPE_TYPE_BYTES;
+    } else if (troupe_type_find(out->node->node, type, &out->message.type) != TROUPE_OK) {
+        char detail[TROUPE_PROBLEM_SIZE];
+        (void)snprintf(detail, sizeof(detail),
+                       "%.100s; pass it to Node() in contracts= or types=", type);
+        return py_fail(TROUPE_ETYPE, detail);
+    }
+    const troupe_layout_t *layout = troupe_type_layout(out->node->node, out->message.type);
+    if (layout != NULL) {
+        return py_fields_pack(layout, body);
+    }
+    return PyUnicode_Check(body) ? PyUnicode_AsUTF8String(body) : Py_NewRef(body);
+}
+
+static troupe_err_t send_body(py_outgoing_t *out, PyObject *body, const char *type,
+                              uint32_t wait_ms)
+{
+    if (out->operation == SEND_CALL && out->handle != NULL) {
+        return py_service_call(out->handle, out->name, out->key, body, &out->options);
+    }
+    Py_buffer buffer;
+    PyObject *encoded = send_encode(out, body, type);
+    const bool has_buffer =
+        encoded != NULL && PyObject_GetBuffer(encoded, &buffer, PyBUF_SIMPLE) == 0;
+    Py_XDECREF(encoded);
+    if (!has_buffer) {
+        return TROUPE_EBODY;
+    }
+    out->message.body = buffer.buf;
+    out->message.size = (size_t)buffer.len;
+    if (type == NULL && out->message.size > (size_t)TROUPE_BODY_SIZE_MAX) {
+        out->message.type =
+            out->message.size > TROUPE_BLOB_SIZE_MAX ? TROUPE_TYPE_BULK : TROUPE_TYPE_BLOB;
+    }
+    const troupe_err_t err = send_bytes(out, wait_ms);
+    PyBuffer_Release(&buffer);
+    return err;
+}
+
+/* `texts` is a tuple of names and values in turn. The caller frees the result, which points into them. */
+static troupe_header_t *send_read_headers(PyObject *texts, size_t *ret_len)
+{
+    const Py_ssize_t len = PyTuple_Size(texts) / 2;
+    troupe_header_t *headers = PyMem_Calloc((size_t)len, sizeof(*headers));
+    for (Py_ssize_t i = 0; i < len && headers != NULL; i++) {
+        if (!py_text_read(PyTuple_GetItem(texts, 2 * i), &headers[i].name) ||
+            !py_text_read(PyTuple_GetItem(texts, 2 * i + 1), &headers[i].value)) {
+            PyMem_Free(headers);
+            return NULL;
+        }
+    }
+    *ret_len = (size_t)len;
+    return headers;
+}
+
+static const py_handle_t *send_handle_of(PyObject *object)
+{
+    return Py_IS_TYPE(object, (PyTypeObject *)py_module.handle_type) ? (py_handle_t *)object : NULL;
+}
+
+/* While a node joins, it knows no subscribers, so a publish would be lost without an error. */
+static bool send_is_too_early(const py_node_t *node)
+{
+    return troupe_node_state(node->node) == TROUPE_NODE_JOINING;
+}
+
+static troupe_err_t send_set_route(py_outgoing_t *out, PyObject *to, const py_handle_t *answers)
+{
+    out->handle = send_handle_of(to);
+    if ((out->handle != NULL && out->handle->link == NULL) ||
+        (answers != NULL && answers->inbox == NULL) ||
+        (out->operation != SEND_REPLY && out->operation != SEND_REFUSAL &&
+         send_is_too_early(out->node))) {
+        return TROUPE_ESTOPPED;
+    }
+    if (answers != NULL) {
+        out->answers = answers->inbox;
+        out->options.answer_to = troupe_inbox_ref(answers->inbox);
+    }
+    return !PyBytes_Check(to) || py_ref_read(to, &out->to) ? TROUPE_OK : TROUPE_EINVAL;
+}
+
+PyObject *py_send(PyObject *node, PyObject *args)
+{
+    py_outgoing_t out = {.node = (py_node_t *)node, .options = TROUPE_ASK_OPTIONS_INIT};
+    PyObject *to = NULL;
+    PyObject *key = NULL;
+    PyObject *body = NULL;
+    PyObject *texts = NULL;
+    PyObject *answers = Py_None;
+    const char *type = NULL;
+    unsigned long long tag = 0;
+    unsigned wait_ms = 0;
+    if (!PyArg_ParseTuple(args, "(isOU)(OzO!)I|KOI", &out.operation, &out.name, &to, &key, &body,
+                          &type, &PyTuple_Type, &texts, &wait_ms, &tag, &answers,
+                          &out.options.timeout_ms) ||
+        !py_text_read(key, &out.key) || !py_node_enter(out.node)) {
+        return NULL;
+    }
+    troupe_header_t *headers = send_read_headers(texts, &out.options.headers_len);
+    out.options.headers = headers;
+    out.options.tag = tag;
+    troupe_err_t err =
+        headers != NULL ? send_set_route(&out, to, send_handle_of(answers)) : TROUPE_ENOMEM;
+    if (err == TROUPE_OK) {
+        err = send_body(&out, body, type, wait_ms);
+    }
+    PyMem_Free(headers);
+    py_node_leave(out.node);
+    if (err == TROUPE_EFULL && wait_ms > 0) { /* Some operations return at once. */
+        PyThreadState *thread = PyEval_SaveThread();
+        (void)poll(NULL, 0, 1);
+        PyEval_RestoreThread(thread);
+    }
+    if (err == TROUPE_OK || err == TROUPE_EFULL) {
+        return PyBool_FromLong(err == TROUPE_OK);
+    }
+    return err == TROUPE_ESTOPPED ? py_node_fail(out.node) : py_fail(err, out.name);
+}
+
+/* The fast path. It runs no Python code, so it need not enter the node. After False, py_send finds the error. */
+PyObject *py_publish(PyObject *node, PyObject *args)
+{
+    const py_node_t *self = (py_node_t *)node;
+    PyObject *topic = NULL;
+    PyObject *body = NULL;
+    troupe_text_t name;
+    if (!PyArg_UnpackTuple(args, "publish", 2, 2, &topic, &body)) {
+        return NULL;
+    }
+    if (!PyBytes_CheckExact(body) || !PyUnicode_CheckExact(topic)) {
+        return PyBool_FromLong(false);
+    }
+    if (!py_text_read(topic, &name)) {
+        return NULL;
+    }
+    const size_t size = (size_t)PyBytes_Size(body);
+    return PyBool_FromLong(self->is_running && size <= (size_t)TROUPE_BODY_SIZE_MAX &&
+                           strlen(name.data) == name.size && !send_is_too_early(self) &&
+                           troupe_port_publish(self->port, name.data, TROUPE_TYPE_BYTES,
+                                               PyBytes_AsString(body), size, 0) == TROUPE_OK);
+}

@@ -1,0 +1,27 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""A Troupe node in a Python program. `troupe.aio` has the same names for asyncio.
+
+    with troupe.Node(seeds="127.0.0.1:7001") as node:
+        node.publish("orders", {"item": "tea"})
+"""
+
+import contextlib as _contextlib
+
+# Python's OpenSSL must load first. The library would load the system's, which may be too old for it, as under conda.
+with _contextlib.suppress(ImportError):
+    import ssl as _ssl  # noqa: F401
+
+from . import _native
+from ._blocking import Actor, Node, Ref, Subscription
+from ._errors import Error, Failed, Invalid, NotFound, Stopped, Timeout
+from ._handlers import Consumer
+from ._message import Entry, Message
+
+__all__ = ["Actor", "Consumer", "Entry", "Error", "Failed", "Invalid", "Message", "Node", "NotFound", "Ref", "Stopped",
+           "Subscription", "Timeout"]
+__version__ = _native.version
+
+for _error in Error, Failed, Invalid, NotFound, Stopped, Timeout:
+    _error.__module__ = __name__  # For tracebacks.

@@ -1,0 +1,288 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""The node for threads. The library's waits ignore signals, so the main thread waits in slices."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import functools
+import inspect
+import math
+import signal
+import threading
+from collections.abc import Callable, Iterator
+from time import monotonic, sleep
+from typing import Any, Self
+
+from ._errors import EFULL, Error, NotFound, Stopped, Timeout, check_name, check_text, check_timeout, make_error
+from ._handlers import Consumer, Handler, Mailbox, Supervisor, check_handler, log
+from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REQUEST, TELL, Body, Entry, Headers, Message,
+                       Route, encode, flatten, route_publish)
+from ._node import CLOSE_TIMEOUT, GRACE, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+
+SLICE_MS = 50
+THREAD_SLICE_MS = 60000  # Other threads get no signals.
+
+
+def slice_ms(left: float) -> int:
+    most = SLICE_MS if threading.current_thread() is threading.main_thread() else THREAD_SLICE_MS
+    return math.ceil(min(max(left, 0) * 1000, most))
+
+
+def check_blocking(handler: object) -> None:
+    check_handler(handler)
+    if inspect.iscoroutinefunction(handler):
+        raise TypeError("a coroutine function needs troupe.aio.Node")
+
+
+class Subscription(Mailbox):
+    """The messages of a topic. Iterating ends when the subscription or its node is closed."""
+
+    def receive(self, timeout: float | None = None) -> Message:
+        """Takes the next message. Raises Timeout, or Stopped after a close."""
+        if timeout is None:
+            end, wait_ms = math.inf, SLICE_MS
+        else:
+            end, wait_ms = monotonic() + check_timeout(timeout), 0
+        while True:
+            session = self._session
+            try:
+                if (message := self._inbox.receive(self._node, wait_ms)) is not None:
+                    return message
+            except Stopped:
+                if not self._reopens(session):
+                    raise
+                sleep(PAUSE)
+            if (wait_ms := slice_ms(end - monotonic())) == 0:
+                raise Timeout(f"no message on {self._topic} within {timeout} s")
+
+    def __iter__(self) -> Iterator[Message]:
+        self._reader = threading.current_thread()
+        try:
+            while True:
+                yield self.receive()
+        except Stopped:
+            if self._node._is_inherited:
+                raise
+            if not self._has_handler:
+                self._node._check_failure()
+        finally:
+            self._reader = None
+
+    def _start(self, handler: Handler | None) -> Self:
+        try:
+            in_background(self._subscribe).result()
+            if handler is not None:
+                self._node._start_thread(str(self._name or self._topic), functools.partial(self._serve, handler))
+        except BaseException:
+            self.close()
+            raise
+        return self
+
+    def _serve(self, handler: Handler) -> None:
+        try:
+            for message in self:
+                self._handle(handler, message)
+                del message  # Its view would stay alive during the wait.
+            if isinstance(handler, Supervisor):
+                handler.close()
+        except Exception:
+            log.exception("the actor %s ends", self._name)
+        finally:
+            self.close()
+            self._inbox.end_work()
+
+    def _handle(self, handler: Handler, message: Message) -> None:
+        try:
+            result = handler(message)
+            if result is not None and message._is_request:
+                message.reply(result)
+        except Exception as error:
+            self._report(message, error)
+            if isinstance(handler, Supervisor):
+                handler.close()
+                handler.restart()
+
+
+class Ref(BaseRef):
+    """An actor by its `path`, or an entity by its kind and `key`. A thread's tells and asks arrive in order."""
+
+    def __init__(self, node: Node, path: str, key: str | None = None) -> None:
+        super().__init__(path, key)
+        self._node = node
+
+    def tell(self, body: Any = b"", *, headers: Headers = None, type: str | None = None, timeout: float = 30) -> None:
+        """Sends a message. While the receiver is behind, waits up to `timeout` seconds."""
+        self._node._send(self._route(TELL, ENTITY_TELL, timeout), encode(body, headers, type), timeout)
+
+    def ask(self, body: Any = b"", *, headers: Headers = None, type: str | None = None, timeout: float = 10) -> Message:
+        """Sends a message, and returns the answer. Raises Timeout, NotFound or Failed."""
+        route = self._route(ASK, ENTITY_ASK, timeout)
+        try:
+            return self._node._ask(route, encode(body, headers, type), timeout)._checked(self.path)
+        except NotFound:
+            self._node._session.refs.pop(self.path, None)
+            raise
+
+    def _route(self, to_actor: int, to_entity: int, timeout: float) -> Route:
+        if self.key is not None:
+            return to_entity, self.path, None, self.key
+        session = self._node._session
+        if (ref := session.find_ref(self.path)) is None:
+            ref = session.add_ref(self.path, self._node._ask((LOOKUP, self.path, None, ""), EMPTY, timeout))
+        return to_actor, self.path, ref, ""
+
+
+class Actor(Ref):
+    """An actor of this node, from `Node.spawn`."""
+
+    _mailbox: Mailbox
+
+    def close(self) -> None:
+        """Ends the actor after the message that it is handling. Frees its name, and drops its other mail."""
+        self._mailbox.close()
+
+
+class Node(BaseNode):
+    """A node that any thread may use. Creating it waits until it is up.
+
+    A body is bytes, a str, a NumPy array, a ctypes structure, or a value that is sent as JSON. With `type`, it is a
+    dictionary with the fields of that contract's message. Times are seconds.
+    """
+
+    def _started(self) -> None:
+        try:
+            self._wait_up()
+        except BaseException:
+            with contextlib.suppress(Timeout):
+                self.close(0)
+            raise
+
+    def close(self, timeout: float = CLOSE_TIMEOUT) -> None:
+        """Lets the handlers finish their mail, delivers what was sent, and leaves the cluster.
+
+        Raises Timeout if that was cut short; the node is closed all the same. In a handler, it does not wait.
+        """
+        timeout = check_timeout(timeout)
+        self._begin_close(timeout, threading.current_thread())
+        self._finish_close(timeout)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, error_type: object, *_: object) -> None:
+        try:
+            self.close()
+        except Timeout:
+            if error_type is None:
+                raise
+
+    def run(self) -> None:
+        """Waits for Ctrl-C, SIGTERM, `troupe leave` or a close. Only the main thread gets signals."""
+        if self._is_inherited:
+            self._native.check()
+        with contextlib.suppress(KeyboardInterrupt), contextlib.ExitStack() as stack:
+            if threading.current_thread() is threading.main_thread():
+                before = signal.signal(signal.SIGTERM, signal.default_int_handler)
+                stack.callback(signal.signal, signal.SIGTERM, before or signal.SIG_DFL)
+            self._ended.wait()
+        self._check_failure()
+
+    def publish(self, topic: str, body: Any = b"", *, headers: Headers = None, type: str | None = None,
+                groups: bool = False, key: int | None = None, timeout: float = 30) -> None:
+        """Sends to all subscribers, and to one member of each queue. While one is behind, waits up to `timeout`.
+
+        With `groups`, sends to one member of each group instead. Messages with the same `key` go to the same member.
+        """
+        if headers is None and type is None and key is None and not groups and self._native.publish(topic, body):
+            return
+        route, tag = route_publish(topic, groups, key)
+        self._send(route, encode(body, headers, type), timeout, tag)
+
+    def subscribe(self, topic: str, handler: Handler | None = None, *, queue: str | None = None,
+                  group: str | None = None, keep: int = 0) -> Subscription:
+        """Subscribes to a topic or a pattern, and returns when the other members know.
+
+        A handler runs on a thread of its own, and a result other than None answers a request. The members of a
+        `queue` or a `group` share the messages. With `keep`, only so many wait, and older ones are dropped.
+        """
+        if handler is not None:
+            check_blocking(handler)
+        return Subscription(self, check_name("topic", topic), queue=queue, group=group, keep=keep,
+                            has_handler=handler is not None)._start(handler)
+
+    def request(self, topic: str, body: Any = b"", *, headers: Headers = None, type: str | None = None,
+                timeout: float = 10) -> Message:
+        """Asks the topic's subscribers, and returns the first answer. Raises Timeout, NotFound or Failed."""
+        route = (REQUEST, check_name("topic", topic), None, "")
+        return self._ask(route, encode(body, headers, type), timeout)._checked(topic)
+
+    def spawn(self, name: str, cls: Callable[..., Any], *args: Any, topic: str | None = None) -> Actor:
+        """Runs `cls(*args).receive(message)` as the handler of /user/NAME, and of `topic` if that is given.
+
+        After an exception, a new instance takes over, ten times a minute at most. An instance may have a `close()`.
+        """
+        actor = Actor(self, actor_path(name))
+        supervisor = Supervisor(cls, args)
+        check_blocking(supervisor.instance.receive)
+        actor._mailbox = Subscription(self, topic, name=name, has_handler=True)._start(supervisor)
+        return actor
+
+    def actor(self, path: str) -> Ref:
+        """Names the actor at /user/NAME or troupe://HOST:PORT/user/NAME. It is looked up when it is used."""
+        return Ref(self, path)
+
+    def entity(self, kind: str, key: str) -> Ref:
+        """Names an entity, wherever it runs."""
+        return Ref(self, kind, check_text("key", key))
+
+    def call(self, method: str, fields: dict[str, Any] | None = None, *, key: str = "", headers: Headers = None,
+             timeout: float = 10) -> Any:
+        """Calls CONTRACT.SERVICE.METHOD, and returns the reply's fields, or None. A declared error raises Failed."""
+        service, name = split_method(method, fields, key)
+        session, end = self._session, monotonic() + check_timeout(timeout)
+        if (proxy := session.proxies.get(service)) is None:
+            if not concurrent.futures.wait([fetch := session.fetch_proxy(service)], end - monotonic()).done:
+                raise Timeout(f"no servant of {service} has answered within {timeout} s")
+            proxy = fetch.result()
+        try:
+            body = (fields or {}, None, flatten(headers))
+            return read_result(proxy, name, self._ask((CALL, name, proxy, key), body, max(end - monotonic(), 0)))
+        except Error as error:
+            session.note_call_error(service, error)
+            raise
+
+    def append(self, topic: str, body: Any, *, id: str = "", headers: Headers = None, type: str | None = None,
+               timeout: float = 10) -> int:
+        """Stores an entry of a durable topic, and returns its number. An `id` that was seen lately stores nothing."""
+        answer = self._ask(self._session.route_append(topic, id), encode(body, headers, type), timeout)
+        return self._session.read_receipt(topic, answer)
+
+    def consume(self, topic: str, name: str, handler: Callable[[Entry], Any]) -> Consumer:
+        """Works for a durable topic's consumer, on its own thread. If the handler raises, the entry comes again."""
+        check_blocking(handler)
+        return Consumer(self, topic, name, handler)
+
+    def _send(self, route: Route, body: Body, timeout: float, tag: int = 0, answers: Any = None) -> None:
+        left, wait_ms, end = check_timeout(timeout), 0, 0.0
+        while not self._native.send(route, body, wait_ms, tag, answers, int(left * 1000) or 1):
+            end = end or monotonic() + left
+            if (left := end - monotonic()) <= 0:
+                raise make_error(EFULL, f"no room to send to {route[1] or 'the asker'} within {timeout} s")
+            wait_ms = slice_ms(left)
+
+    def _ask(self, route: Route, body: Body, timeout: float) -> Message:
+        """After an exception, the inbox is dropped, and so is its late answer."""
+        idle, began = self._session.idle, monotonic()
+        try:
+            inbox = idle.pop()
+        except IndexError:
+            inbox = self._native.open_inbox()
+        self._send(route, body, timeout, 0, inbox)
+        while (answer := inbox.receive(self, SLICE_MS)) is None:
+            if monotonic() > began + timeout + GRACE:
+                raise Timeout(f"no answer from {route[1]} within {timeout} s")
+        idle.append(inbox)
+        return answer

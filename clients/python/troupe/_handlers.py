@@ -1,0 +1,163 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Mailboxes, actors' instances and consumers, for both the blocking and the asyncio node."""
+
+from __future__ import annotations
+
+import contextlib
+import logging
+import time
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, Self
+
+from ._errors import Error, Invalid, Stopped, check_integer, check_name, wrong_type
+from ._message import EMPTY, REFUSAL, Entry, Message
+
+if TYPE_CHECKING:
+    from ._node import BaseNode
+
+RESTARTS_MAX = 10
+RESTARTS_PERIOD = 60
+DURABLE_NAME_SIZE_MAX = 255
+CONSUMER_PAUSE = 1  # Seconds after an error of the topic.
+
+Handler = Callable[[Message], Any]
+log = logging.getLogger("troupe")
+
+
+def check_handler(handler: object) -> None:
+    if not callable(handler):
+        raise wrong_type("handler", "callable", handler)
+
+
+class Supervisor:
+    """Holds an actor's instance, and replaces it after an exception."""
+
+    def __init__(self, cls: Callable[..., Any], args: tuple[Any, ...]) -> None:
+        self.make: Callable[[], Any] = lambda: cls(*args)
+        self.instance = self.make()
+        self.failures: list[float] = []
+        if not callable(getattr(self.instance, "receive", None)):
+            raise TypeError(f"{cls!r} has no method receive(self, message)")
+
+    def __call__(self, message: Message) -> Any:
+        return self.instance.receive(message)
+
+    def close(self) -> Any:
+        """Returns the result of the instance's `close`, which a task may have to await."""
+        instance, self.instance = self.instance, None
+        return getattr(instance, "close", lambda: None)()
+
+    def restart(self) -> None:
+        now = time.monotonic()
+        self.failures = [at for at in self.failures if at > now - RESTARTS_PERIOD] + [now]
+        if len(self.failures) > RESTARTS_MAX:
+            raise Stopped(f"the actor has failed more than {RESTARTS_MAX} times in {RESTARTS_PERIOD} s")
+        self.instance = self.make()
+
+
+class Mailbox:
+    """An inbox that is opened again when its node rejoins. It closes with its last reference."""
+
+    def __init__(self, node: BaseNode, topic: str | None, *, name: str | None = None, queue: str | None = None,
+                 group: str | None = None, keep: int = 0, has_handler: bool = False) -> None:
+        if queue is not None and group is not None:
+            raise Invalid("give a queue or a group, not both")
+        for what, value in ("topic", topic), ("queue", queue), ("group", group):
+            if value is not None:
+                check_name(what, value)
+        self._node, self._topic, self._name, self._has_handler = node, topic, name, has_handler
+        self._group = "troupe.queue." + queue if queue else group
+        self._keep = check_integer("keep", keep, 31)
+        self._is_closed = False
+        self._reader: object = None  # The thread or task that iterates.
+        self._open()
+        node._add_mailbox(self)
+
+    def _open(self) -> None:
+        session = self._node._session
+        self._inbox = self._node._native.open_inbox(self._name, None if self._name else self._topic, self._has_handler)
+        self._session = session
+        if self._is_closed:
+            self._inbox.close()
+
+    def _subscribe(self) -> None:
+        """Waits for all members, so the program's threads run this in the background."""
+        if self._topic is not None:
+            is_pattern = not {"*", ">"}.isdisjoint(self._topic.split("."))
+            self._inbox.subscribe(self._topic, is_pattern, self._group, self._keep)
+
+    def _reopens(self, session: object) -> bool:
+        """Whether another inbox follows the one that was opened in `session`, and has stopped."""
+        node = self._node
+        return not self._is_closed and not node._is_closing and (node.state != "up" or session is not node._session)
+
+    def _is_read(self, closer: object) -> bool:
+        return self._reader not in (None, closer)
+
+    def _report(self, message: Message, error: BaseException) -> None:
+        log.error("the handler of %s has raised", self._name or message.topic, exc_info=error)
+        if message.is_request:
+            text = repr(error).encode(errors="replace").decode().replace("\0", "")
+            with contextlib.suppress(Error):
+                self._node._native.send((REFUSAL, text, message._sender, ""), EMPTY, 0)
+
+    def close(self) -> None:
+        """Ends the subscription, and drops its unread messages. A handler that is running may finish."""
+        self._is_closed = True
+        self._inbox.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+class Consumer:
+    """A worker of a durable topic, from `Node.consume`. It runs until it or its node is closed."""
+
+    def __init__(self, node: BaseNode, topic: str, name: str, handler: Callable[[Entry], Any]) -> None:
+        for what, value in ("topic", topic), ("name", name):
+            if len(check_name(what, value).encode()) > DURABLE_NAME_SIZE_MAX:
+                raise Invalid(f"{what} must have at most {DURABLE_NAME_SIZE_MAX} bytes")
+        check_handler(handler)
+        node._native.check()
+        self._node, self._topic, self._name, self._handler = node, topic, name, handler
+        self._is_closed = False
+        node._start_thread(topic, self._run)
+
+    def _is_over(self) -> bool:
+        return self._is_closed or self._node._is_closing
+
+    def _run(self) -> None:
+        while not self._is_over():
+            try:
+                self._node._native.consume(self._topic, self._name, self._handle)
+            except Error as error:
+                if not isinstance(error, Stopped):
+                    log.error("the consumer %s of %s cannot read: %s", self._name, self._topic, error)
+                self._node._ended.wait(CONSUMER_PAUSE)
+
+    def _handle(self, entry: Entry, seq: int, failures: int, id: str) -> bool | None:
+        entry.seq, entry.failures, entry.id = seq, failures, id
+        try:
+            return None if self._is_over() else self._call(entry)
+        except Exception:
+            log.exception("the consumer %s of %s has raised", self._name, self._topic)
+            return False
+
+    def _call(self, entry: Entry) -> bool | None:
+        self._handler(entry)
+        return True
+
+    def close(self) -> None:
+        """Takes no further entries. A handler that is running may finish. The consumer keeps its position."""
+        self._is_closed = True
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()

@@ -1,0 +1,171 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Messages that arrive, and the bodies and routes of those that leave."""
+
+from __future__ import annotations
+
+import builtins
+import json
+import sys
+from collections.abc import Mapping
+from typing import Any, TypeVar
+
+from . import _native
+from ._errors import EBODY, ETYPE, Invalid, check_integer, check_name, check_text, make_error, wrong_type
+
+# native/send.c has the same numbers.
+(PUBLISH, TO_GROUPS, BY_KEY, TELL, ENTITY_TELL, REPLY, REFUSAL, REQUEST, ASK, ENTITY_ASK, LOOKUP, APPEND,
+ CALL) = range(13)
+
+T = TypeVar("T")
+Headers = Mapping[str, str] | None
+Route = tuple[int, str, object, str]  # The operation, a name, a reference or a handle, and a key.
+Body = tuple[object, str | None, tuple[str, ...]]  # The data, its type, and the headers' names and values in turn.
+EMPTY: Body = (b"", None, ())
+NOBODY = bytes(16)
+
+
+class Content(_native.Content):
+    """The body and the headers of a message or an entry. They stay valid after the node has closed."""
+
+    __slots__ = ()
+
+    @property
+    def text(self) -> str:
+        """The body, decoded as UTF-8."""
+        return str(self.data, "utf-8")
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """The sender's headers."""
+        return self._headers or {}
+
+    def json(self) -> Any:
+        """A contract's message as a dictionary, or any other body parsed as JSON."""
+        if isinstance(self._fields, str):
+            raise make_error(EBODY, f"{self.type}: {self._fields}")
+        if self._fields is not None:
+            return self._fields
+        try:
+            return json.loads(self.text)
+        except (ValueError, RecursionError) as error:
+            hint = "" if self.type.startswith("troupe.") else "; pass its contract to Node() in contracts="
+            raise make_error(EBODY, f"this {self.type} is not JSON ({error}){hint}") from None
+
+    def array(self) -> Any:
+        """A read-only NumPy array on the body, without a copy. The headers `dtype` and `shape` describe it."""
+        numpy = __import__("numpy")
+        try:
+            flat = numpy.frombuffer(self.data, self.headers.get("dtype", "u1"))
+            return flat.reshape(json.loads(self.headers.get("shape", "-1")))
+        except (ValueError, TypeError, SyntaxError, RecursionError) as error:
+            raise make_error(EBODY, f"the headers dtype and shape do not describe the body ({error})") from None
+
+    def struct(self, cls: builtins.type[T]) -> T:
+        """A copy of the body as a ctypes structure, whose `_name_` must be the body's type."""
+        name, _, size = describe_struct(cls)
+        if (name, size) != (self.type, len(self.data)):
+            raise make_error(ETYPE, f"wanted {name} of {size} bytes, but got {self.type} of {len(self.data)}")
+        copy: T = getattr(cls, "from_buffer_copy")(self.data)
+        return copy
+
+
+class Message(Content):
+    """A received message or answer."""
+
+    __slots__ = ()
+
+    @property
+    def topic(self) -> str | None:
+        """The topic on which the message was published, or None."""
+        return self._topic
+
+    @property
+    def is_request(self) -> bool:
+        """Whether the sender waits for an answer."""
+        return self._is_request
+
+    def reply(self, body: Any = b"", *, headers: Headers = None, type: str | None = None, timeout: float = 30) -> Any:
+        """Answers the sender, now or later. With `troupe.aio`, await the result."""
+        if (sender := self._sender) == NOBODY:
+            raise Invalid("the message has no sender to reply to")
+        return self._node._send((REPLY, "", sender, ""), encode(body, headers, type), timeout)
+
+    def _checked(self, target: str) -> Message:
+        if self._error:
+            raise make_error(self._error, str(self.data, "utf-8", "replace") or f"no answer from {target}")
+        return self
+
+    def __repr__(self) -> str:
+        return f"<Message {self.topic!r}, {self.type} of {len(self.data)} bytes: {bytes(self.data[:40])!r}>"
+
+
+class Entry(Content):
+    """An entry of a durable topic, with its number `seq`, its earlier `failures`, and its `id`, which may be empty."""
+
+    __slots__ = ("seq", "failures", "id")
+    seq: int
+    failures: int
+    id: str
+
+    def __repr__(self) -> str:
+        return f"<Entry {self.seq}, {self.type} of {len(self.data)} bytes: {bytes(self.data[:40])!r}>"
+
+
+def describe_struct(cls: Any) -> tuple[str, int, int]:
+    """Returns the name, the version and the size."""
+    if not hasattr(cls, "from_buffer_copy") or not hasattr(cls, "_name_"):
+        raise TypeError(f"{cls!r} is not a ctypes structure with a _name_")
+    return (check_name("_name_", cls._name_), check_integer("_version_", getattr(cls, "_version_", 0), 64),
+            sys.modules["ctypes"].sizeof(cls))
+
+
+def flatten(headers: Headers) -> tuple[str, ...]:
+    if headers is None:
+        return ()
+    if not isinstance(headers, Mapping):
+        raise wrong_type("headers", "a dict", headers)
+    texts: list[str] = []
+    for name, value in headers.items():
+        texts += check_name("a header's name", name), check_text(f"the header {name}", value)
+    return tuple(texts)
+
+
+def to_builtin(value: Any) -> Any:
+    if hasattr(value, "dtype"):  # NumPy's numbers and arrays.
+        return value.tolist()
+    raise TypeError(f"a {type(value).__name__} cannot be sent as JSON")
+
+
+to_json = json.JSONEncoder(default=to_builtin).encode
+
+
+def encode(body: Any, headers: Headers, type: str | None) -> Body:
+    texts = flatten(headers)
+    if type is not None:
+        return body, check_name("type", type), texts
+    if isinstance(body, (bytes, str, bytearray)):
+        return body, None, texts
+    if isinstance(body, memoryview):
+        return body if body.c_contiguous else body.tobytes(), None, texts
+    if hasattr(body, "_fields_"):
+        return body, describe_struct(body.__class__)[0], texts
+    numpy = sys.modules.get("numpy")
+    if numpy is None or not isinstance(body, numpy.ndarray):
+        return to_json(body), None, texts
+    if body.dtype.kind not in "biufcmMSU":
+        raise TypeError(f"an array of {body.dtype} cannot be sent")
+    layout = {"dtype": body.dtype.str, "shape": str(list(body.shape))}
+    return numpy.asarray(body).ravel().view("u1"), None, flatten({**(headers or {}), **layout})
+
+
+def route_publish(topic: str, groups: bool, key: int | None) -> tuple[Route, int]:
+    """Returns the route and the key."""
+    check_name("topic", topic)
+    if key is None:
+        return (TO_GROUPS if groups else PUBLISH, topic, None, ""), 0
+    return (BY_KEY, topic, None, ""), check_integer("key", key, 64)
+
+
+_native.setup(Message, Entry, make_error)

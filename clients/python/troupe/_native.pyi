@@ -1,0 +1,73 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""The C extension. A reference is 16 bytes. Every function raises the errors that `setup` was told to make."""
+
+from collections.abc import Callable
+from typing import Any
+
+from ._message import Body, Entry, Message, Route
+
+version: str
+
+def setup(message: type[Content], entry: type[Content], error: Callable[[int, str], Exception], /) -> None: ...
+def error_text(code: int, /) -> str: ...
+
+class Content:
+    data: bytes | memoryview
+    type: str
+    _topic: str | None
+    _headers: dict[str, str] | None
+    _fields: dict[str, Any] | str | None
+    _node: Any
+    _sender: bytes
+    _is_request: bool
+    _tag: int
+    _error: int
+
+class Handle:
+    """An inbox, a producer or a proxy. It closes with its last reference."""
+    def close(self) -> None: ...
+    def end_work(self) -> None:
+        """Says that the handler has ended, so that a stop need not wait."""
+    def receive(self, owner: object, wait_ms: int, /) -> Message | None: ...
+    def subscribe(self, topic: str, is_pattern: bool, group: str | None, keep: int, /) -> None: ...
+    def watch(self, ref: bytes, /) -> None: ...
+    def dup(self) -> int:
+        """A descriptor that the caller must close. It is readable while a message waits, and after the inbox's end."""
+    def read_result(self, method: str, body: bytes, /) -> tuple[str, dict[str, Any] | str | None]:
+        """For a proxy: the name and the fields of a reply, or of a raised error."""
+
+class Node:
+    def __init__(self, file: bytes, log_fd: int, /) -> None: ...
+    def set_option(self, key: str, value: str, /) -> None: ...
+    def option(self, key: str, /) -> str | None:
+        """None: nobody has set the option."""
+    def create(self) -> str:
+        """Creates the first or the next incarnation, and returns the configuration's warnings."""
+    def register_struct(self, name: str, version: int, size: int, /) -> None: ...
+    def register_contract(self, description: bytes, /) -> None: ...
+    def start(self) -> None: ...
+    def is_up(self) -> bool:
+        """Raises if every seed has refused the node."""
+    def stop(self, timeout_ms: int, /) -> bool:
+        """Also closes all handles. False: a step was cut short."""
+    def destroy(self) -> None: ...
+    def disown(self) -> None: ...
+    def state(self) -> str: ...
+    def address(self) -> str: ...
+    def check(self) -> None:
+        """Raises Stopped unless the node runs."""
+    def take_log_dropped(self) -> int: ...
+    def lookup(self, path: str, /) -> bytes: ...
+    def open_inbox(self, name: str | None = ..., topic: str | None = ..., has_handler: bool = ..., /) -> Handle: ...
+    def publish(self, topic: str, body: object, /) -> bool:
+        """The fast path for small bytes. False: use `send`."""
+    def send(self, route: Route, body: Body, wait_ms: int, tag: int = ..., answers: Handle | None = ...,
+             timeout_ms: int = ..., /) -> bool:
+        """False: there was no room, and nothing was sent."""
+    def describe(self, service: str, /) -> bytes: ...
+    def open_proxy(self, description: bytes, /) -> Handle: ...
+    def open_producer(self, topic: str, /) -> Handle: ...
+    def consume(self, topic: str, name: str, handler: Callable[[Entry, int, int, str], bool | None], /) -> None:
+        """Returns when the topic is idle. True acknowledges an entry, False fails it, and None gives it back."""

@@ -1,0 +1,398 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""The life of a node, which the blocking and the asyncio node share.
+
+After the start, one thread owns that life. It forwards the log, rejoins and stops the node, so Ctrl-C interrupts none
+of these.
+"""
+
+from __future__ import annotations
+
+import atexit
+import collections
+import contextlib
+import json
+import logging
+import os
+import select
+import socket
+import sys
+import threading
+import time
+import weakref
+from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import Future
+from typing import Any, TypeVar
+from urllib.parse import quote
+
+from . import _native
+from ._config import Path, configure, read_contract
+from ._errors import (EBODY, EFULL, ERAISED, ETIMEOUT, EVERSION, Error, Failed, Invalid, NotFound, Stopped, Timeout,
+                      check_name, check_text, check_timeout, make_error, wrong_type)
+from ._handlers import Mailbox, log
+from ._message import APPEND, Message, Route, describe_struct
+
+T = TypeVar("T")
+
+# All times are seconds.
+PAUSE = 0.02  # Between two looks at a node that rejoins, or for a service.
+GRACE = 1  # The library's own timeout comes first, and says more.
+DISCOVERY = 2  # A new member may need this long to hear of a service.
+CLOSE_TIMEOUT = 10
+PRODUCERS_MAX = 64
+LOG_LINE_SIZE = 8192
+LOG_BATCH = 1000
+LEVELS = {"trace": 5, "debug": logging.DEBUG, "info": logging.INFO, "warn": logging.WARNING, "error": logging.ERROR}
+
+running: set[BaseNode] = set()
+
+
+def in_background(function: Callable[[], T]) -> Future[T]:
+    """Runs a call that ignores signals, so that its caller can give up. An executor would delay the exit."""
+    future: Future[T] = Future()
+    future.set_running_or_notify_cancel()
+    functions = [function]  # When the caller goes on, the thread must hold no reference to a subscription.
+
+    def run() -> None:
+        try:
+            future.set_result(functions.pop()())
+        except Exception as error:
+            future.set_exception(error)
+
+    threading.Thread(target=run, name="troupe", daemon=True).start()
+    return future
+
+
+def actor_path(name: str) -> str:
+    return "/user/" + quote(check_name("name", name), safe="")
+
+
+def split_method(method: str, fields: object, key: str) -> tuple[str, str]:
+    service, _, name = check_name("method", method).rpartition(".")
+    if not service or not name:
+        raise Invalid(f"method must be CONTRACT.SERVICE.METHOD, not {method!r}")
+    if fields is not None and not isinstance(fields, dict):
+        raise wrong_type("fields", "a dict", fields)
+    check_text("key", key)
+    return service, name
+
+
+def read_result(proxy: _native.Handle, method: str, answer: Message) -> Any:
+    if answer._error != ERAISED:
+        answer._checked(method)
+    name, fields = proxy.read_result(method, bytes(answer.data))
+    if isinstance(fields, str):
+        raise make_error(EBODY, f"{name}: {fields}")
+    if answer._error:
+        error = Failed(f"{method} has raised {name or 'an unknown error'} {fields or {}}")
+        error.code, error.name, error.fields = ERAISED, name, fields or {}
+        raise error
+    return fields
+
+
+class Session:
+    """The caches of one incarnation of the node."""
+
+    watcher: _native.Handle
+
+    def __init__(self, native: _native.Node) -> None:
+        self.native = native
+        self.idle: list[_native.Handle] = []  # Inboxes for the answers that threads wait for.
+        self.refs: dict[str, bytes] = {}
+        self.proxies: dict[str, _native.Handle] = {}
+        self.fetches: dict[str, Future[_native.Handle]] = {}
+        self.producers: dict[str, _native.Handle] = {}
+
+    def find_ref(self, path: str) -> bytes | None:
+        return self.native.lookup(path) if path[0] == "/" else self.refs.get(path)
+
+    def add_ref(self, path: str, answer: Message) -> bytes:
+        """Without the watch, every tell after the other side's restart would be lost."""
+        ref = self.refs[path] = bytes(answer._checked(path).data)
+        self.watcher.watch(ref)
+        return ref
+
+    def forget_ended_refs(self) -> None:
+        ended = set()
+        while signal := self.watcher.receive(None, 0):
+            ended.add(signal._sender)
+        for path, ref in self.refs.copy().items() if ended else ():
+            if ref in ended:
+                self.refs.pop(path, None)
+
+    def route_append(self, topic: str, id: str) -> Route:
+        """The route keeps its producer open, even if the cache drops it."""
+        producer = self.producers.get(check_name("topic", topic))
+        if producer is None:
+            if len(self.producers) >= PRODUCERS_MAX:
+                self.producers = {}
+            producer = self.producers[topic] = self.native.open_producer(topic)
+        return APPEND, topic, producer, check_text("id", id)
+
+    def read_receipt(self, topic: str, answer: Message) -> int:
+        if answer._error not in (0, EFULL, ETIMEOUT):  # The producer has given up.
+            self.producers.pop(topic, None)
+        return int.from_bytes(answer._checked(f"the store of {topic}").data[:8], "little")
+
+    def fetch_proxy(self, service: str) -> Future[_native.Handle]:
+        """Callers that come together share one fetch."""
+        def fetch() -> _native.Handle:
+            end = time.monotonic() + DISCOVERY
+            while True:
+                try:
+                    return self.proxies.setdefault(service, self.native.open_proxy(self.native.describe(service)))
+                except NotFound:
+                    if time.monotonic() > end:
+                        raise NotFound(f"no member serves {service}") from None
+                time.sleep(PAUSE)
+
+        future = self.fetches.get(service)
+        if future is None or future.done():
+            future = self.fetches[service] = in_background(fetch)
+            future.add_done_callback(lambda _: self.fetches.pop(service, None))
+        return future
+
+    def note_call_error(self, service: str, error: Error) -> None:
+        """The service may have a new version, which the next call then fetches."""
+        if isinstance(error, NotFound) or error.code in (EBODY, EVERSION):
+            self.proxies.pop(service, None)
+
+
+class BaseRef:
+    def __init__(self, path: str, key: str | None) -> None:
+        if key is None and not check_name("path", path).startswith(("/", "troupe://")):
+            raise Invalid(f"path must be /user/NAME or troupe://HOST:PORT/user/NAME, not {path!r}")
+        self.path, self.key = check_name("kind", path), key
+
+    def __repr__(self) -> str:
+        return f"<actor {self.path}>" if self.key is None else f"<entity {self.path} {self.key!r}>"
+
+
+class BaseNode:
+    def __init__(self, options: Mapping[str, Any] | None = None, *, bind: str | None = None,
+                 seeds: str | list[str] | None = None, file: Path | None = None, types: Iterable[type] = (),
+                 contracts: Path | Iterable[Path] = (), timeout: float = 20) -> None:
+        """Starts a node. With seeds and no `bind`, it joins as a guest. With neither, it has no links.
+
+        options: keys of the configuration, such as {"link.direct": True}. They override `file` and TROUPE_* variables.
+        bind, seeds: short for `node.bind` and `cluster.seeds`.
+        types: ctypes structures, each with the `_name_` and optionally the `_version_` of its type.
+        contracts: .troupe files, or files that `troupec describe` has written.
+        timeout: the seconds to wait for the cluster.
+        """
+        self._join_timeout = check_timeout(timeout)
+        self._structs = [describe_struct(cls) for cls in types]
+        paths = [contracts] if isinstance(contracts, (str, os.PathLike)) else contracts
+        self._contracts = {path: read_contract(path) for path in paths}
+        # A WeakSet cannot be copied while other threads add to it.
+        self._mailboxes: set[weakref.ref[Mailbox]] = set()
+        self._threads: set[threading.Thread] = set()
+        self._problems: collections.deque[str] = collections.deque(maxlen=3)
+        self._is_closing = self._is_inherited = self._was_cut_short = False
+        self._stop_timeout: float = GRACE
+        self._failure: Error | None = None
+        self._joined, self._ended = threading.Event(), threading.Event()
+        self._log, self._wake = socket.socketpair(type=socket.SOCK_SEQPACKET)
+        self._log.setblocking(False)
+        self._wake.setblocking(False)
+        try:
+            path = os.environ.get("TROUPE_CONFIG", "") if file is None else file
+            self._native = _native.Node(os.fsencode(path), self._wake.fileno())
+            configure(self._native, {} if options is None else options, bind, seeds)
+            self._start()
+        except BaseException as error:
+            self._end()
+            self._explain(error)
+            raise
+        self._owner = threading.Thread(target=self._own, name="troupe", daemon=True)
+        self._owner.start()
+        self._started()
+
+    def _started(self) -> None:
+        raise NotImplementedError
+
+    @property
+    def state(self) -> str:
+        """For example "joining", "up" or "stopped"."""
+        return self._native.state()
+
+    @property
+    def address(self) -> str:
+        """The HOST:PORT that other nodes dial. It is empty without links, and may change at a rejoin."""
+        return self._native.address()
+
+    def __repr__(self) -> str:
+        return f"<Node {self.address or 'without links'}, {self.state}>"
+
+    def _start(self) -> None:
+        for warning in self._native.create().splitlines():
+            log.warning("%s", warning)
+        for struct in self._structs:
+            self._native.register_struct(*struct)
+        for path, description in self._contracts.items():
+            try:
+                self._native.register_contract(description)
+            except Invalid as error:
+                raise Invalid(f"{path} is no .troupe file, and no output of `troupec describe`: {error}") from None
+        self._session = Session(self._native)
+        self._native.start()
+        self._session.watcher = self._native.open_inbox()
+        close_at_exit(self)
+
+    def _wait_up(self) -> None:
+        if not self._joined.wait(self._join_timeout) and self.state != "up":
+            raise self._explain(Timeout(f"the node has not joined a cluster within {self._join_timeout} s; its seeds "
+                                        f"are {self._native.option('cluster.seeds') or 'in a file or in DNS'}"))
+        self._check_failure()
+
+    def _check_failure(self) -> None:
+        if self._failure is not None:
+            raise self._explain(self._failure)
+
+    def _explain(self, error: BaseException) -> BaseException:
+        if isinstance(error, Error):
+            for problem in self._problems.copy():
+                error.add_note(problem)
+        return error
+
+    def _add_mailbox(self, mailbox: Mailbox) -> None:
+        self._mailboxes.add(weakref.ref(mailbox, self._mailboxes.discard))
+
+    def _open_mailboxes(self) -> list[Mailbox]:
+        return [mailbox for ref in self._mailboxes.copy() if (mailbox := ref()) and not mailbox._is_closed]
+
+    def _start_thread(self, name: str, function: Callable[[], None]) -> None:
+        def run() -> None:
+            self._threads.add(threading.current_thread())
+            try:
+                function()
+            finally:
+                self._threads.discard(threading.current_thread())
+
+        threading.Thread(target=run, name="troupe " + name, daemon=True).start()
+
+    # ---- the owner's thread
+
+    def _own(self) -> None:
+        try:
+            while self._follow() == "down" and not self._is_closing:
+                if self._native.option("node.rejoin") == "false":
+                    raise Stopped("the cluster has downed this node, and node.rejoin is false")
+                self._rejoin()
+        except Error as error:
+            self._failure = error
+            if self._joined.is_set():
+                log.error("the node ends: %s", error)
+        finally:
+            self._end()
+
+    def _follow(self) -> str:
+        """Returns the state when this incarnation must end."""
+        poll = select.poll()
+        poll.register(self._log, select.POLLIN)
+        with open(self._session.watcher.dup(), "rb", buffering=0) as signals:
+            poll.register(signals, select.POLLIN)
+            while not self._is_closing and self.state not in ("down", "left"):
+                if self._native.is_up():
+                    self._joined.set()
+                poll.poll()
+                self._forward_log()
+                try:
+                    self._session.forget_ended_refs()
+                except Stopped:  # The node is going down, and the descriptor stays readable.
+                    time.sleep(PAUSE)
+        return self.state
+
+    def _rejoin(self) -> None:
+        self._native.stop(GRACE * 1000)
+        self._start()
+        for mailbox in self._open_mailboxes():
+            if mailbox._session is not self._session:
+                with contextlib.suppress(Stopped):  # It was closed meanwhile, or the node is down again.
+                    mailbox._open()
+                    mailbox._subscribe()
+
+    def _forward_log(self) -> None:
+        with contextlib.suppress(BlockingIOError):
+            for _ in range(LOG_BATCH):
+                if fields := json.loads(self._log.recv(LOG_LINE_SIZE).decode(errors="replace"), object_pairs_hook=list):
+                    self._forward_record(fields)
+        if dropped := self._native.take_log_dropped():
+            log.warning("log.dropped records=%d", dropped, extra={"troupe": {"records": str(dropped)}})
+
+    def _forward_record(self, pairs: list[tuple[str, str]]) -> None:
+        head, fields = dict(pairs[:4]), dict(pairs[4:])  # A field may have the name of one of the first four.
+        level = LEVELS[head["level"]]
+        text = " ".join([head["event"], *(f"{key}={value}" for key, value in fields.items())])
+        if level >= logging.WARNING:
+            self._problems.append(text)
+        with contextlib.suppress(Exception):  # The program's log handler must not end the node.
+            log.getChild(head["room"]).log(level, "%s", text, extra={"troupe": fields})
+
+    def _end(self) -> None:
+        self._is_closing = True
+        if hasattr(self, "_native"):
+            self._was_cut_short = not self._native.stop(int(self._stop_timeout * 1000))
+            self._native.destroy()
+            self._forward_log()
+        self._wake.close()
+        self._log.close()
+        running.discard(self)
+        self._ended.set()
+        self._joined.set()
+
+    # ---- closing
+
+    def _begin_close(self, timeout: float, closer: object) -> None:
+        """The stop would wait for the unread messages of subscriptions that nobody is going to read."""
+        if self._is_closing:
+            return
+        for mailbox in self._open_mailboxes():
+            if not mailbox._has_handler and not mailbox._is_read(closer):
+                mailbox.close()
+        self._problems.clear()
+        self._stop_timeout, self._is_closing = timeout, True
+        with contextlib.suppress(OSError):
+            self._wake.send(b"{}")
+
+    def _finish_close(self, timeout: float) -> None:
+        if self._is_inherited or threading.current_thread() in (self._owner, *self._threads.copy()):
+            return
+        end = time.monotonic() + timeout + GRACE
+        if not self._ended.wait(timeout + GRACE) or self._was_cut_short:
+            self._was_cut_short = False
+            self._threads.clear()
+            raise self._explain(Timeout("the close was cut short, so messages or work may be lost"))
+        for thread in self._threads.copy():
+            thread.join(end - time.monotonic())
+
+
+@atexit.register
+def close_all() -> None:
+    for node in running.copy():
+        with contextlib.suppress(Timeout):  # The log has the reason.
+            node._begin_close(CLOSE_TIMEOUT, threading.current_thread())
+            node._finish_close(CLOSE_TIMEOUT)
+
+
+finalized_pid = 0
+
+
+def close_at_exit(node: BaseNode) -> None:
+    """A child of multiprocessing skips atexit, and runs only the finalizers that it has registered itself."""
+    global finalized_pid
+    running.add(node)
+    if "multiprocessing.util" in sys.modules and finalized_pid != os.getpid():
+        finalized_pid = os.getpid()
+        sys.modules["multiprocessing.util"].Finalize(None, close_all, exitpriority=-100)
+
+
+def disown_all() -> None:
+    while running:
+        node = running.pop()
+        node._is_closing = node._is_inherited = True
+        node._native.disown()
+
+
+os.register_at_fork(after_in_child=disown_all)

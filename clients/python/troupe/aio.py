@@ -1,0 +1,440 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""The node for asyncio, with the names of `troupe`.
+
+    async with troupe.aio.Node(seeds="127.0.0.1:7001") as node:
+        async for message in await node.subscribe("orders"):
+            print(message.text)
+
+The loop polls the inboxes' descriptors, so no Python thread lies on a message's path.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import inspect
+import itertools
+import os
+import signal
+import threading
+import weakref
+from collections.abc import Callable, Generator
+from time import monotonic
+from typing import Any, Self
+
+from . import _handlers, _native
+from ._errors import (EFULL, Error, Failed, Invalid, NotFound, Stopped, Timeout, check_name, check_text, check_timeout,
+                      make_error)
+from ._handlers import Handler, Mailbox, Supervisor, check_handler, log
+from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REPLY, REQUEST, TELL, Body, Entry, Headers,
+                       Message, Route, encode, flatten, route_publish)
+from ._node import CLOSE_TIMEOUT, GRACE, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+
+__all__ = ["Actor", "Consumer", "Entry", "Error", "Failed", "Invalid", "Message", "Node", "NotFound", "Ref", "Stopped",
+           "Subscription", "Timeout"]
+
+_TURN = 0.002  # A task that never has to wait lets the others run after so many seconds.
+
+
+async def _resolve(result: Any) -> Any:
+    return await result if inspect.isawaitable(result) else result
+
+
+async def _in_background(function: Callable[[], object]) -> None:
+    await asyncio.wrap_future(in_background(function))
+
+
+def _wake(waiter: asyncio.Future[Any], result: object = None) -> None:
+    if not waiter.done():
+        waiter.set_result(result)
+
+
+class _Readable:
+    """Wakes the tasks that wait for an inbox. They take the message themselves, so a cancellation loses none."""
+
+    def __init__(self, inbox: _native.Handle) -> None:
+        self.fd, self.loop, self.is_polled = inbox.dup(), asyncio.get_running_loop(), False
+        self.waiters: set[asyncio.Future[None]] = set()
+        weakref.finalize(self, os.close, self.fd)
+
+    async def wait(self) -> None:
+        if not self.is_polled:
+            self.loop.add_reader(self.fd, self.wake)
+            self.is_polled = True
+        self.waiters.add(waiter := self.loop.create_future())
+        try:
+            await waiter
+        finally:
+            self.waiters.discard(waiter)
+
+    def wake(self) -> None:
+        if not self.waiters:
+            self.loop.remove_reader(self.fd)
+            self.is_polled = False
+        for waiter in self.waiters:
+            _wake(waiter)
+
+
+class _Answers:
+    """The inbox for all answers of one incarnation, and the tasks that wait for them by tag."""
+
+    def __init__(self, node: Node) -> None:
+        self.node, self.session, self.loop = node, node._session, asyncio.get_running_loop()
+        self.inbox = node._native.open_inbox()
+        self.tags = itertools.count(1)
+        self.waiters: dict[int, asyncio.Future[Message | Stopped | None]] = {}
+        self.fd = self.inbox.dup()
+        self.close_fd = weakref.finalize(self, os.close, self.fd)
+        self.loop.add_reader(self.fd, self.read)
+
+    def read(self) -> None:
+        try:
+            while answer := self.inbox.receive(self.node, 0):
+                if waiter := self.waiters.get(answer._tag):
+                    _wake(waiter, answer)
+        except Stopped as error:
+            self.loop.remove_reader(self.fd)
+            self.close_fd()
+            for waiter in self.waiters.values():
+                _wake(waiter, Stopped(str(error)))
+
+
+class Subscription(Mailbox):
+    """The messages of a topic. Iterating ends when the subscription or its node is closed."""
+
+    _turn_ends = 0.0
+    _polled: _native.Handle | None = None
+    _readable: _Readable
+
+    async def receive(self, timeout: float | None = None) -> Message:
+        """Takes the next message. Raises Timeout, or Stopped after a close. A cancellation loses no message."""
+        if timeout is not None:
+            return await self._receive_within(check_timeout(timeout))
+        if monotonic() > self._turn_ends:
+            await asyncio.sleep(0)
+            self._turn_ends = monotonic() + _TURN
+        while True:
+            session, inbox = self._session, self._inbox
+            try:
+                if (message := inbox.receive(self._node, 0)) is not None:
+                    return message
+                if self._polled is not inbox or self._readable.loop is not asyncio.get_running_loop():
+                    self._readable, self._polled = _Readable(inbox), inbox
+            except Stopped:
+                if not self._reopens(session):
+                    raise
+                await asyncio.sleep(PAUSE)
+                continue
+            await self._readable.wait()
+            self._turn_ends = monotonic() + _TURN
+
+    async def _receive_within(self, timeout: float) -> Message:
+        with contextlib.suppress(TimeoutError):
+            async with asyncio.timeout(timeout):
+                return await self.receive()
+        with contextlib.suppress(Stopped):  # The time may have passed before the first look.
+            if message := self._inbox.receive(self._node, 0):
+                return message
+        raise Timeout(f"no message on {self._topic} within {timeout} s")
+
+    def __aiter__(self) -> Self:
+        self._reader = asyncio.current_task()
+        return self
+
+    def _is_read(self, closer: object) -> bool:
+        return isinstance(self._reader, asyncio.Task) and self._reader is not closer and not self._reader.done()
+
+    async def __anext__(self) -> Message:
+        try:
+            return await self.receive()
+        except Stopped:
+            if self._node._is_inherited:
+                raise
+        if not self._has_handler:
+            self._node._check_failure()
+        raise StopAsyncIteration
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self.close()
+
+    async def _serve(self, handler: Handler) -> None:
+        try:
+            async for message in self:
+                await self._handle(handler, message)
+                del message  # Its view would stay alive during the wait.
+            if isinstance(handler, Supervisor):
+                await _resolve(handler.close())
+        except Exception:
+            log.exception("the actor %s ends", self._name)
+        finally:
+            self.close()
+            self._inbox.end_work()
+
+    async def _handle(self, handler: Handler, message: Message) -> None:
+        try:
+            result = await _resolve(handler(message))
+            if result is not None and message._is_request:
+                await message.reply(result)
+        except (Exception, asyncio.CancelledError) as error:
+            # The handler may have awaited another task that was cancelled, which is only a failure.
+            if isinstance(error, asyncio.CancelledError) and (task := asyncio.current_task()) and task.cancelling():
+                raise
+            self._report(message, error)
+            if isinstance(handler, Supervisor):
+                await _resolve(handler.close())
+                handler.restart()
+
+
+class Consumer(_handlers.Consumer):
+    """As `troupe.Consumer`. A thread fetches the entries, and the handler runs in the loop. Awaiting it is optional."""
+
+    def __init__(self, node: Node, topic: str, name: str, handler: Callable[[Entry], Any]) -> None:
+        self._loop, self._tasks = asyncio.get_running_loop(), node._tasks
+        super().__init__(node, topic, name, handler)
+
+    def __await__(self) -> Generator[None, None, Self]:
+        yield from ()
+        return self
+
+    def _is_over(self) -> bool:
+        return self._loop.is_closed() or super()._is_over()
+
+    def _call(self, entry: Entry) -> bool | None:
+        future = asyncio.run_coroutine_threadsafe(self._call_in_loop(entry), self._loop)
+        while not concurrent.futures.wait([future], GRACE).done:
+            if self._loop.is_closed():
+                return None
+        return future.result()
+
+    async def _call_in_loop(self, entry: Entry) -> bool | None:
+        task = asyncio.current_task()
+        assert task is not None
+        self._tasks.add(task)
+        try:
+            await _resolve(self._handler(entry))
+            return True
+        except asyncio.CancelledError:
+            return None if task.cancelling() else False
+        finally:
+            self._tasks.discard(task)
+
+
+class Ref(BaseRef):
+    """An actor by its `path`, or an entity by its kind and `key`. A task's tells and asks arrive in order."""
+
+    def __init__(self, node: Node, path: str, key: str | None = None) -> None:
+        super().__init__(path, key)
+        self._node = node
+
+    async def tell(self, body: Any = b"", *, headers: Headers = None, type: str | None = None,
+                   timeout: float = 30) -> None:
+        """Sends a message. While the receiver is behind, waits up to `timeout` seconds."""
+        await self._node._send(await self._route(TELL, ENTITY_TELL, timeout), encode(body, headers, type), timeout)
+
+    async def ask(self, body: Any = b"", *, headers: Headers = None, type: str | None = None,
+                  timeout: float = 10) -> Message:
+        """Sends a message, and returns the answer. Raises Timeout, NotFound or Failed."""
+        route = await self._route(ASK, ENTITY_ASK, timeout)
+        try:
+            return (await self._node._ask(route, encode(body, headers, type), timeout))._checked(self.path)
+        except NotFound:
+            self._node._session.refs.pop(self.path, None)
+            raise
+
+    async def _route(self, to_actor: int, to_entity: int, timeout: float) -> Route:
+        if self.key is not None:
+            return to_entity, self.path, None, self.key
+        session = self._node._session
+        if (ref := session.find_ref(self.path)) is None:
+            ref = await self._node._look_up(self.path, check_timeout(timeout))
+        return to_actor, self.path, ref, ""
+
+
+class Actor(Ref):
+    """An actor of this node, from `Node.spawn`."""
+
+    _mailbox: Mailbox
+
+    def close(self) -> None:
+        """Ends the actor after the message that it is handling. Frees its name, and drops its other mail."""
+        self._mailbox.close()
+
+
+class Node(BaseNode):
+    """As `troupe.Node`, for one event loop. `async with` waits until the node is up, and closes it.
+
+    Each handler and actor is a task, and handles one message at a time.
+    """
+
+    def _started(self) -> None:
+        self._tasks: set[asyncio.Task[Any]] = set()
+        self._lookups: weakref.WeakValueDictionary[str, asyncio.Lock] = weakref.WeakValueDictionary()
+        self._answers: _Answers | None = None
+        self._turn_ends = 0.0
+
+    async def __aenter__(self) -> Self:
+        try:
+            await _in_background(self._wait_up)
+            self._native.check()
+        except BaseException:
+            with contextlib.suppress(Timeout):
+                await self.close(0)
+            raise
+        return self
+
+    async def __aexit__(self, error_type: object, *_: object) -> None:
+        try:
+            await self.close()
+        except Timeout:
+            if error_type is None:
+                raise
+
+    async def close(self, timeout: float = CLOSE_TIMEOUT) -> None:
+        """As `troupe.Node.close`. Handlers that have not finished in time are cancelled."""
+        timeout = check_timeout(timeout)
+        self._begin_close(timeout, asyncio.current_task())
+        if self._is_inherited or asyncio.current_task() in self._tasks:
+            return
+        try:
+            await _in_background(lambda: self._finish_close(timeout))
+            if self._tasks:
+                await asyncio.wait(self._tasks, timeout=GRACE)
+        finally:
+            for task in self._tasks:
+                task.cancel()
+
+    async def run(self) -> None:
+        """Waits for SIGTERM, `troupe leave` or a close. Ctrl-C cancels the main task, as is usual in asyncio."""
+        if self._is_inherited:
+            self._native.check()
+        ended = asyncio.wrap_future(in_background(self._ended.wait))
+        with contextlib.ExitStack() as stack:
+            stack.callback(ended.cancel)
+            if threading.current_thread() is threading.main_thread():
+                ended.get_loop().add_signal_handler(signal.SIGTERM, ended.cancel)
+                stack.callback(ended.get_loop().remove_signal_handler, signal.SIGTERM)
+            await asyncio.wait([ended])
+        self._check_failure()
+
+    async def publish(self, topic: str, body: Any = b"", *, headers: Headers = None, type: str | None = None,
+                      groups: bool = False, key: int | None = None, timeout: float = 30) -> None:
+        """As `troupe.Node.publish`. If it is cancelled, it has sent nothing."""
+        is_plain = headers is None and type is None and key is None and not groups
+        if is_plain and monotonic() < self._turn_ends and self._native.publish(topic, body):
+            return
+        route, tag = route_publish(topic, groups, key)
+        await self._send(route, encode(body, headers, type), timeout, tag)
+
+    async def subscribe(self, topic: str, handler: Handler | None = None, *, queue: str | None = None,
+                        group: str | None = None, keep: int = 0) -> Subscription:
+        """As `troupe.Node.subscribe`. The handler is a coroutine function, or a function that does not block."""
+        if handler is not None:
+            check_handler(handler)
+        return await self._serve(Subscription(self, check_name("topic", topic), queue=queue, group=group, keep=keep,
+                                              has_handler=handler is not None), handler)
+
+    async def request(self, topic: str, body: Any = b"", *, headers: Headers = None, type: str | None = None,
+                      timeout: float = 10) -> Message:
+        """Asks the topic's subscribers, and returns the first answer. Raises Timeout, NotFound or Failed."""
+        route = (REQUEST, check_name("topic", topic), None, "")
+        return (await self._ask(route, encode(body, headers, type), timeout))._checked(topic)
+
+    async def spawn(self, name: str, cls: Callable[..., Any], *args: Any, topic: str | None = None) -> Actor:
+        """As `troupe.Node.spawn`. The instance's `receive` and `close` may be coroutine functions."""
+        actor = Actor(self, actor_path(name))
+        supervisor = Supervisor(cls, args)
+        actor._mailbox = await self._serve(Subscription(self, topic, name=name, has_handler=True), supervisor)
+        return actor
+
+    def actor(self, path: str) -> Ref:
+        """Names the actor at /user/NAME or troupe://HOST:PORT/user/NAME. It is looked up when it is used."""
+        return Ref(self, path)
+
+    def entity(self, kind: str, key: str) -> Ref:
+        """Names an entity, wherever it runs."""
+        return Ref(self, kind, check_text("key", key))
+
+    async def call(self, method: str, fields: dict[str, Any] | None = None, *, key: str = "", headers: Headers = None,
+                   timeout: float = 10) -> Any:
+        """Calls CONTRACT.SERVICE.METHOD, and returns the reply's fields, or None. A declared error raises Failed."""
+        service, name = split_method(method, fields, key)
+        session, end = self._session, monotonic() + check_timeout(timeout)
+        if (proxy := session.proxies.get(service)) is None:
+            fetch = asyncio.wrap_future(session.fetch_proxy(service))
+            try:
+                async with asyncio.timeout(timeout):
+                    proxy = await fetch
+            except TimeoutError:
+                raise Timeout(f"no servant of {service} has answered within {timeout} s") from None
+        try:
+            body = (fields or {}, None, flatten(headers))
+            return read_result(proxy, name, await self._ask((CALL, name, proxy, key), body, max(end - monotonic(), 0)))
+        except Error as error:
+            session.note_call_error(service, error)
+            raise
+
+    async def append(self, topic: str, body: Any, *, id: str = "", headers: Headers = None, type: str | None = None,
+                     timeout: float = 10) -> int:
+        """Stores an entry of a durable topic, and returns its number. An `id` that was seen lately stores nothing."""
+        answer = await self._ask(self._session.route_append(topic, id), encode(body, headers, type), timeout)
+        return self._session.read_receipt(topic, answer)
+
+    def consume(self, topic: str, name: str, handler: Callable[[Entry], Any]) -> Consumer:
+        """Works for a durable topic's consumer. If the handler raises, the entry comes again."""
+        return Consumer(self, topic, name, handler)
+
+    async def _serve(self, subscription: Subscription, handler: Handler | None) -> Subscription:
+        try:
+            await _in_background(subscription._subscribe)
+        except BaseException:
+            subscription.close()
+            raise
+        if handler is not None:
+            self._tasks.add(task := asyncio.create_task(subscription._serve(handler)))
+            task.add_done_callback(self._tasks.discard)
+        return subscription
+
+    async def _look_up(self, path: str, timeout: float) -> bytes:
+        """Tasks that come together share one lookup, because a node has only so many open."""
+        session = self._session
+        try:
+            async with asyncio.timeout(timeout), self._lookups.setdefault(path, asyncio.Lock()):
+                return session.find_ref(path) or session.add_ref(
+                    path, await self._ask((LOOKUP, path, None, ""), EMPTY, timeout))
+        except TimeoutError:
+            raise Timeout(f"{path} was not found within {timeout} s") from None
+
+    async def _send(self, route: Route, body: Body, timeout: float, tag: int = 0,
+                    answers: _native.Handle | None = None) -> None:
+        left = timeout = check_timeout(timeout)
+        began = monotonic()
+        if began > self._turn_ends and answers is None and route[0] != REPLY:
+            await asyncio.sleep(0)
+            self._turn_ends = monotonic() + _TURN
+        while not self._native.send(route, body, 0, tag, answers, int(left * 1000) or 1):
+            waited = monotonic() - began
+            if (left := timeout - waited) <= 0:
+                raise make_error(EFULL, f"no room to send to {route[1] or 'the asker'} within {timeout} s")
+            await asyncio.sleep(min(0.001 + waited / 4, PAUSE))
+
+    async def _ask(self, route: Route, body: Body, timeout: float) -> Message:
+        answers, loop = self._answers, asyncio.get_running_loop()
+        if answers is None or answers.session is not self._session or answers.loop is not loop:
+            answers = self._answers = _Answers(self)
+        await self._send(route, body, timeout, tag := next(answers.tags), answers.inbox)
+        waiter = answers.waiters[tag] = loop.create_future()
+        timer = loop.call_later(timeout + GRACE, _wake, waiter)
+        try:
+            answer = await waiter
+        finally:
+            timer.cancel()
+            del answers.waiters[tag]
+        if isinstance(answer, Message):
+            return answer
+        raise answer or Timeout(f"no answer from {route[1]} within {timeout} s")

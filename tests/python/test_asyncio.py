@@ -1,0 +1,115 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""troupe.aio: the same calls, cancellation and fairness."""
+
+import asyncio
+import itertools
+import resource
+import time
+
+from harness import COUNTER, PATIENCE, SEED, Count, case, descriptors, main, raises, script, troupe
+
+
+class AsyncCount(Count):
+    async def receive(self, message):
+        if message.text == "cancelled":
+            raise asyncio.CancelledError
+        return super().receive(message)
+
+
+@case
+async def each_call_works_in_a_loop():
+    async with troupe.aio.Node(seeds=SEED) as node:
+        actor, entity = await node.spawn("n", AsyncCount, topic="count"), node.entity("cart", "ann")
+        await actor.tell()
+        assert [(await actor.ask()).json(), (await node.request("count")).json()] == [2, 3]
+        for word in "boom", "cancelled":
+            with raises(troupe.Failed):
+                await actor.ask(word)
+            assert (await actor.ask()).json() == 1
+        await entity.tell("add")
+        assert (await entity.ask("get")).json() == 1
+        replies = await asyncio.gather(*(node.call("bank.teller.deposit", {"cents": 1}) for _ in range(500)))
+        assert sorted(reply["cents"] for reply in replies) == list(range(1, 501))
+        assert await node.append("d", "tea") == 1
+        entries = asyncio.Queue()
+        await node.consume("d", "c", entries.put)
+        assert (await entries.get()).text == "tea"
+        subscription = await node.subscribe("t")
+        with raises(troupe.Timeout):
+            await subscription.receive(0.01)
+        await node.publish("t", [1], headers={"a": "b"})
+        assert (await subscription.receive(PATIENCE)).headers == {"a": "b"}
+        waiting = [asyncio.create_task(call) for call in (subscription.receive(), entity.ask("silent"))]
+        await asyncio.sleep(0)
+    for call in *waiting, node.publish("t"), actor.ask(), entity.ask():
+        with raises(troupe.Stopped):
+            await call
+
+
+@case
+async def a_cancellation_loses_nothing():
+    async with troupe.aio.Node(seeds=SEED) as node:
+        subscription, got, cancelled = await node.subscribe("c"), [], 0
+        script("node = troupe.Node(seeds=SEED)\nfor i in range(2000): node.publish('c', i); time.sleep(0.001)")
+        delays = itertools.cycle([0, 0.0001, 0.001])
+        while 1999 not in got[-1:]:
+            try:
+                async with asyncio.timeout(next(delays)):
+                    got.append((await subscription.receive()).json())
+            except TimeoutError:
+                cancelled += bool(got)
+        assert got == list(range(2000)) and cancelled > 0
+        tasks = [asyncio.create_task(node.actor(COUNTER).ask(i, timeout=PATIENCE)) for i in range(4000)]
+        await tasks[1]
+        for task in tasks[::2]:
+            task.cancel()
+        assert [m.json() for m in await asyncio.gather(*tasks[1::2])] == list(range(1, 4000, 2))
+
+
+@case
+async def a_flood_leaves_time_for_other_tasks():
+    async def flood():
+        for _ in range(200000):
+            await node.publish("c", b"x")
+
+    async with troupe.aio.Node() as node:
+        await node.subscribe("c", lambda message: None)
+        task = asyncio.create_task(flood())
+        while not task.done():
+            began = time.thread_time()
+            await asyncio.sleep(0)
+            assert time.thread_time() - began < 0.1
+        await task
+        await node.close(PATIENCE)
+
+
+@case
+async def an_actor_costs_two_descriptors():
+    resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
+    async with troupe.aio.Node() as node:
+        before = descriptors()
+        actors = [await node.spawn(f"a{i}", AsyncCount) for i in range(1000)]
+        assert {m.json() for m in await asyncio.gather(*(actor.ask() for actor in actors))} == {1}
+        assert descriptors() - before <= 2010
+        resource.setrlimit(resource.RLIMIT_NOFILE, (100, 4096))
+        with raises(troupe.Error, "descriptor"):
+            await node.subscribe("one too many")
+
+
+@case
+async def a_close_lets_other_tasks_read_to_the_end():
+    async def read(subscription):
+        return [await asyncio.sleep(0.01, message.json()) async for message in subscription]
+
+    async with troupe.aio.Node() as node:
+        reader = asyncio.create_task(read(await node.subscribe("t")))
+        await asyncio.sleep(0)
+        for i in range(20):
+            await node.publish("t", i)
+    assert await reader == list(range(20))
+
+
+if __name__ == "__main__":
+    main()

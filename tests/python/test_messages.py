@@ -1,0 +1,282 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""The blocking API: topics, actors, entities, contracts and durable topics, and their misuse."""
+
+import json
+import math
+import queue
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+from harness import (BUILD, COUNTER, PATIENCE, SOURCE, Count, Point, case, eventually, free_port, join, main,
+                     need_module, raises, take, troupe)
+
+KINDS = SOURCE / "tests/contracts/kinds.troupe"
+SCALARS = {"truth": True, "u8": 255, "u16": 65535, "u32": 2**32 - 1, "u64": 2**64 - 1, "i8": -128, "i16": -32768,
+           "i32": -2**31, "i64": -2**63, "f32": 0.5, "f64": math.inf, "text": "é\0", "bytes": b"\xff\0",
+           "ref": "#0000000000000001.0000000000000002", "color": "blue", "point": {"x": 1, "y": 2}}
+ALL = {"scalars": SCALARS, "optionals": {"i64": 0, "point": {"x": 0, "y": 0}},
+       "lists": {"truths": [False, True], "numbers": [1, 2], "floats": [], "texts": ["", "a"], "blobs": [b""],
+                 "refs": [], "colors": ["red"], "points": [{"x": 1, "y": 2}]},
+       "maps": {"by_number": {2**63: "a"}, "by_text": {"b": {"x": 3, "y": 4}}, "by_color": {"red": "green"},
+                "by_sign": {-1: 0.1}}}
+
+
+def describe_bank():
+    command = ["troupec", "describe", "--import", KINDS.parent, SOURCE / "tests/python/programs/bank.troupe"]
+    Path("bank.bin").write_bytes(subprocess.check_output(command))
+    return "bank.bin"
+
+
+@case
+def topics_keep_order_headers_and_bodies_of_any_size():
+    with join() as a, join() as b:
+        every, latest = b.subscribe("o.>"), b.subscribe("o.eu", keep=1)
+        for i in range(100):
+            a.publish("o.eu", {"n": i}, headers={"h": "é"})
+        assert [(m.json(), m.headers, m.topic) for m in take(every, 100)] == [
+            ({"n": i}, {"h": "é"}, "o.eu") for i in range(100)]
+        for size, name in (0, "bytes"), (65536, "bytes"), (65537, "blob"), (1 << 20, "blob"), (2**20 + 1, "bulk"):
+            a.publish("o.x", b"x" * size)
+            message = every.receive(PATIENCE)
+            assert (message.data, message.type) == (b"x" * size, "troupe." + name)
+            assert isinstance(message.data, memoryview) == (size > 65536)
+        assert latest.receive(PATIENCE).json() == {"n": 99}
+        b.subscribe("up", lambda m: m.text.upper())
+        assert a.request("up", "x").text == "X"
+        with raises(troupe.NotFound):
+            a.request("nobody")
+        with raises(troupe.Timeout):
+            every.receive(0)
+        assert "numpy" not in sys.modules
+
+
+@case
+def queues_and_groups_share_the_messages():
+    got = queue.Queue()
+    with join() as a, join() as b:
+        for member in 1, 2:
+            b.subscribe("q", lambda m, member=member: got.put(member), queue="w")
+            b.subscribe("g", lambda m, member=member: got.put(member), group="w")
+        for topic, options, members in ("q", {}, 2), ("g", {"groups": True}, 2), ("g", {"key": 7}, 1):
+            for _ in range(100):
+                a.publish(topic, **options)
+            assert len({got.get(timeout=PATIENCE) for _ in range(100)}) == members
+    assert got.empty()
+
+
+@case
+def actors_and_entities_in_c_get_tells_and_asks_in_order():
+    numpy = need_module("numpy")
+    with join(types=[Point]) as node:
+        for ref in node.actor(COUNTER), node.entity("cart", "ann"):
+            for i in range(1, 51):
+                for _ in range(100):
+                    ref.tell("add", headers={"a": "b"} if i % 2 else None)
+                assert ref.ask("get").json() == i * 100
+            assert ref.ask(Point(1, 2)).struct(Point).y == 2
+            for array in numpy.arange(1 << 19).reshape(512, -1).T, numpy.zeros((0, 3), "f4"), numpy.array(True):
+                back = ref.ask(array).array()
+                assert numpy.array_equal(back, array) and back.dtype == array.dtype
+            assert ref.ask({"n": numpy.int64(3)}).json() == {"n": 3}
+            with raises(troupe.Failed, "out of stock"):
+                ref.ask("refuse")
+            with raises(troupe.Timeout):
+                ref.ask("silent", timeout=0.1)
+        with raises(troupe.NotFound, "counters"):
+            node.actor(COUNTER + "s").tell()
+
+
+@case
+def services_need_no_generated_code():
+    with join() as node:
+        assert node.call("bank.teller.donate", {"cents": 2}) is None
+        assert node.call("bank.teller.deposit", {"cents": 3}) == {"cents": 5}
+        assert node.call("bank.teller.echo", ALL) == ALL
+        with raises(troupe.Failed) as caught:
+            node.call("bank.teller.withdraw", {"cents": 9})
+        assert (caught[0].name, caught[0].fields) == ("bank.no_funds", {"missing": 4})
+        with raises(troupe.Invalid, "no field 'cent'"):
+            node.call("bank.teller.deposit", {"cent": 1})
+        with raises(troupe.NotFound, "rob"):
+            node.call("bank.teller.rob")
+        with raises(troupe.NotFound, "bank.vault"):
+            node.call("bank.vault.open")
+
+
+@case
+def messages_of_a_contract_are_dictionaries():
+    with join(contracts=[describe_bank()]) as node:
+        money = node.subscribe("money")
+        node.actor(COUNTER).tell("money")
+        message = money.receive(PATIENCE)
+        for ref in node.actor(COUNTER), node.entity("cart", "ann"):
+            for headers in {}, {"a": "b"}:
+                answer = ref.ask(ALL, type="bank.all", headers=headers)
+                assert (answer.json(), answer.headers) == (ALL, headers)
+        node.publish("money", {"x": 1}, type="kinds.point")
+        assert money.receive(PATIENCE).json() == {"x": 1, "y": -7}
+    assert (message.type, message.json()) == ("bank.money", {"cents": 42})
+
+
+@case
+def a_wrong_field_or_contract_is_named():
+    with troupe.Node(contracts=KINDS) as node:
+        for field, value in [("u8", 256), ("u64", -1), ("i8", 128), ("i64", 2**63), ("u16", 1.5), ("f32", 1e40),
+                             ("text", "x" * 41), ("text", "\ud800"), ("bytes", "a"), ("color", "pink"), ("ref", "x"),
+                             ("truth", 1), ("point", [1]), ("point", {}), ("f64", "1"), ("i32", None), (5, 5)]:
+            with raises(troupe.Invalid, str(field)):
+                node.publish("t", {**SCALARS, field: value}, type="kinds.scalars")
+        tree = {"name": "endless"}
+        tree["children"] = [tree, tree]
+        with raises(troupe.Invalid, "nested too deeply"):
+            node.publish("t", tree, type="kinds.tree")
+        with raises(troupe.Invalid, "contracts="):
+            node.publish("t", {}, type="bank.money")
+    whole = Path(describe_bank()).read_bytes()
+    for name, content in ("empty", b""), ("cut", whole[:-9]), ("long", whole * 2000), ("wrong.troupe", b"contract"):
+        Path(name).write_bytes(content)
+        with raises(troupe.Invalid, name):
+            troupe.Node(contracts=[name])
+
+
+@case
+def durable_entries_come_again_after_an_exception_and_not_after_a_close():
+    got = queue.Queue()
+    with join(contracts=[KINDS]) as node:
+        assert [node.append("d", i) for i in range(50)] == list(range(1, 51))
+        with node.consume("d", "bill", lambda e: 1 / 0 if e.seq == 7 and not e.failures else got.put(e.json())):
+            assert sorted(got.get(timeout=PATIENCE) for _ in range(50)) == list(range(50))
+        assert [node.append("d", {"x": 1}, type="kinds.point", id="a", headers={"b": "c"}) for _ in "12"] == [51, 51]
+        assert {node.append(f"topic-{i}", "") for i in range(70)} == {1}
+    with join(contracts=[KINDS]) as node:
+        node.consume("d", "bill", got.put)
+        entry = got.get(timeout=PATIENCE)
+    assert (entry.seq, entry.failures, entry.id, entry.headers, entry.json()["x"]) == (51, 0, "a", {"b": "c"}, 1)
+
+
+@case
+def an_exception_reaches_the_asker_and_restarts_the_actor():
+    with join() as a, join() as b:
+        b.spawn("n", Count, 10)
+        ref = a.actor(f"troupe://{b.address}/user/n")
+        for _ in range(11):
+            assert [ref.ask().json() for _ in "12"] == [11, 12]
+            with raises(troupe.Failed, "KeyError('tea')"):
+                ref.ask("boom")
+        eventually(lambda: b.spawn("n", Count))
+        b.subscribe("d", lambda m: 1 / m.json())
+        with raises(troupe.Failed, "ZeroDivisionError"):
+            a.request("d", 0)
+        assert a.request("d", 2).json() == 0.5
+
+
+@case
+def actors_wait_together_and_end_one_by_one():
+    barrier, closed = threading.Barrier(21, timeout=PATIENCE), queue.Queue()
+
+    class Waiter:
+        def receive(self, message):
+            barrier.wait()
+
+        def close(self):
+            closed.put(self)
+
+    with troupe.Node() as node:
+        actors = [node.spawn(f"a {i}", Waiter, topic="go") for i in range(20)]
+        node.publish("go")
+        barrier.wait()
+        with raises(troupe.Invalid, "exists"):
+            node.spawn("a 0", Count)
+        actors[0].close()
+        closed.get(timeout=PATIENCE)
+        with raises(troupe.NotFound):
+            actors[0].tell()
+        assert node.spawn("a 0", Count).ask().json() == 1
+    assert closed.qsize() == 19
+
+
+@case
+def tells_find_an_actor_again_after_a_deploy():
+    address = f"127.0.0.1:{free_port()}"
+    with join() as node:
+        ref = node.actor(f"troupe://{address}/user/n")
+        for _ in "12":
+            with join(bind=address) as server:
+                server.spawn("n", Count)
+                eventually(lambda: ref.tell() is None)
+                assert ref.ask().json() == 2
+
+
+@case
+def a_slow_entity_holds_up_nobody_else():
+    with join() as node:
+        with raises(troupe.Timeout, "no room"):
+            for _ in range(10**7):
+                node.entity("cart", "slow").tell("slow", timeout=0)
+        for ref in node.actor(COUNTER), *(node.entity("cart", str(i)) for i in range(200)):
+            assert ref.ask("hi").text == "hi"
+
+
+@case
+def wrong_arguments_raise():
+    with troupe.Node(bind="127.0.0.1:0") as node:
+        subscription, actor = node.subscribe("t"), node.spawn("a", Count)
+        calls = [node.publish, node.subscribe, node.request, node.actor, node.call, lambda x: node.append(x, ""),
+                 lambda x: node.spawn(x, Count), lambda x: node.entity(x, "k").tell(), actor.ask().struct,
+                 lambda x: node.consume("t", x, print), lambda x: node.publish("t", headers={x: "v"}),
+                 lambda x: node.request("t", timeout=x), lambda x: node.subscribe("t", keep=x), node.close,
+                 lambda x: node.consume("t", "c", x), lambda x: node.spawn("b", x), lambda x: troupe.Node(types=[x]),
+                 lambda x: troupe.Node({x: 1})]
+        for call in calls:
+            for wrong in None, "", "a\0b", "\ud800", "x" * 5000, b"t", -1, math.nan, object():
+                with raises((TypeError, ValueError)):
+                    call(wrong)
+        for call in (lambda: node.publish("t", object()), lambda: node.publish("t", headers={"a": 1}), troupe.Message,
+                     lambda: node.subscribe("t", troupe.aio.Node.close), lambda: node.spawn("b", object)):
+            with raises(TypeError):
+                call()
+        for call in (lambda: node.publish("t", Point()), lambda: actor.tell(headers={"a": "x" * 9000}),
+                     lambda: node.publish("t", bytes(2**28 + 1)), lambda: node.subscribe("a.>.b"),
+                     lambda: node.actor("troupe://").ask(), lambda: actor.ask().struct(Point)):
+            with raises(troupe.Invalid):
+                call()
+        with raises(troupe.Invalid, "node.bind"):
+            troupe.Node({"node.bnd": "x"})
+        with raises(troupe.Error, "in use"):
+            troupe.Node(bind=node.address)
+        with raises(troupe.Error, "cluster"):
+            join({"cluster.name": "other"})
+        with raises(troupe.Timeout, "127.0.0.1"):
+            troupe.Node(seeds=f"127.0.0.1:{free_port()}", timeout=0.1)
+        with raises(troupe.Timeout):
+            subscription.receive(0)
+    for call in (subscription.receive, actor.ask, actor.tell, node.entity("a", "b").ask, lambda: node.publish("t"),
+                 lambda: node.subscribe("t"), lambda: node.call("a.b.c"), lambda: node.append("t", ""),
+                 lambda: node.consume("t", "c", print)):
+        with raises(troupe.Stopped, "closed"):
+            call()
+
+
+@case
+def the_examples_workers_share_the_frames():
+    need_module("numpy")
+    address = f"127.0.0.1:{free_port()}"
+    camera = subprocess.Popen([BUILD / "tests/troupe-camera", f"--node.bind={address}", "--link.shared_memory=true",
+                               "--admin.socket=none"], stdout=subprocess.PIPE, text=True)
+    workers = [subprocess.Popen([sys.executable, SOURCE / "examples/python/worker.py", address]) for _ in "12"]
+    unseen = {worker.pid for worker in workers}
+    while unseen:
+        frame, _, text = camera.stdout.readline().partition(":")
+        assert frame == f"frame {json.loads(text)['row']}"
+        unseen.discard(json.loads(text)["worker"])
+    for process in *workers, camera:
+        process.terminate()
+        assert process.wait() == 0
+
+
+if __name__ == "__main__":
+    main()

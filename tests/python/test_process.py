@@ -1,0 +1,277 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""A node in a process: signals, exits, forks, pauses, and other libraries."""
+
+import asyncio
+import contextlib
+import ctypes
+import http.client
+import logging
+import multiprocessing
+import os
+import queue
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+from harness import (COUNTER, PATIENCE, SEED, case, eventually, free_port, join, main, need_module, raises, script,
+                     take, troupe)
+
+
+def interrupt(wait):
+    """Each of these waits would take 5 s or more. The bound leaves room for a busy machine."""
+    threading.Timer(0.3, os.kill, (os.getpid(), signal.SIGINT)).start()
+    began = time.monotonic()
+    with raises(KeyboardInterrupt):
+        wait()
+    assert time.monotonic() - began < 2.5
+
+
+@case
+def ctrl_c_ends_every_wait():
+    def flood():
+        while True:
+            node.publish("full", bytes(60000))
+
+    async def receive():
+        async with troupe.aio.Node() as own:
+            await (await own.subscribe("x")).receive()
+
+    with join() as node, socket.create_server(("127.0.0.1", 0)) as mute:
+        with node.subscribe("x") as silent, node.subscribe("full"):
+            for wait in (silent.receive, lambda: node.request("x"), lambda: node.actor(COUNTER).ask("silent"),
+                         lambda: node.entity("cart", "a").ask("silent"), flood, lambda: asyncio.run(receive()),
+                         lambda: troupe.Node(seeds=f"127.0.0.1:{mute.getsockname()[1]}")):
+                interrupt(wait)
+        for wait in lambda: node.call("bank.teller.echo"), lambda: node.subscribe("y"), lambda: node.append("d", ""):
+            os.kill(int(os.environ["PEER_PID"]), signal.SIGSTOP)
+            interrupt(wait)
+            os.kill(int(os.environ["PEER_PID"]), signal.SIGCONT)
+            assert node.actor(COUNTER).ask("hi").text == "hi"
+        release = threading.Event()
+        node.subscribe("stuck", lambda m: release.wait())
+        node.publish("stuck")
+        interrupt(node.close)
+        release.set()
+
+
+@case
+def a_close_that_is_cut_short_raises():
+    node, has_begun = troupe.Node(), threading.Event()
+    node.subscribe("stuck", lambda m: (has_begun.set(), threading.Event().wait()))
+    node.publish("stuck")
+    has_begun.wait()
+    with raises(troupe.Timeout, "cut short"):
+        node.close(0.2)
+
+
+@case
+def a_handler_of_a_message_or_a_signal_may_close_the_node():
+    with troupe.Node() as node:
+        node.subscribe("quit", lambda m: node.close())
+        node.publish("quit")
+        node.run()
+    with troupe.Node() as node:
+        subscription = node.subscribe("t")
+        signal.signal(signal.SIGALRM, lambda *_: node.close())
+        signal.setitimer(signal.ITIMER_REAL, 0.1)
+        assert list(subscription) == [] and node.state == "stopped"
+
+
+@case
+def an_exit_without_a_close_delivers_everything():
+    with join() as node:
+        subscription = node.subscribe("e")
+        for end, code in (("", 0), ("1 / 0", 1), ("raise SystemExit(3)", 3), ("del node; import gc; gc.collect()", 0),
+                          ("threading.Thread(target=list, args=[node.subscribe('z')], daemon=True).start()", 0)):
+            process = script("node = troupe.Node(seeds=SEED); node.subscribe('h', print)\n"
+                             "for i in range(1000): node.publish('e', i)\n" + end)
+            assert process.wait() == code and take(subscription, 1000)[-1].json() == 999
+
+
+@case
+def sigterm_lets_the_handlers_finish():
+    blocking = """
+        node = troupe.Node(seeds=SEED)
+        node.subscribe("job", lambda m: (time.sleep(0.05), node.publish("done")))
+        print()
+        node.run()"""
+    in_loop = """
+        async def main():
+            async def work(message):
+                await asyncio.sleep(0.05)
+                await node.publish("done")
+            async with troupe.aio.Node(seeds=SEED) as node:
+                await node.subscribe("job", work)
+                print()
+                await node.run()
+        asyncio.run(main())"""
+    with join() as node:
+        done = node.subscribe("done")
+        for code in blocking, in_loop:
+            process = script(code, waits=True)
+            for _ in range(20):
+                node.publish("job")
+            take(done, 2)
+            process.terminate()
+            assert process.wait() == 0 and take(done, 18)
+
+
+def publish_pid():
+    join().publish("m", os.getpid())
+
+
+@case
+def a_forked_child_needs_a_node_of_its_own():
+    with join() as node:
+        subscription, ref = node.subscribe("m"), node.actor(COUNTER)
+        view = ref.ask(bytes(100000))
+        node.append("d", node.call("bank.teller.echo"))
+        if (pid := os.fork()) == 0:
+            for use in (lambda: node.publish("m"), lambda: list(subscription), ref.ask, view.reply, node.run,
+                        lambda: node.append("d", ""), lambda: node.call("bank.teller.echo")):
+                with raises(troupe.Stopped, "fork"):
+                    use()
+            subscription.close()
+            sys.exit(0)
+        assert os.waitpid(pid, 0)[1] == 0
+        for how in "fork", "spawn", "forkserver":
+            process = multiprocessing.get_context(how).Process(target=publish_pid)
+            process.start()
+            process.join()
+            assert subscription.receive(PATIENCE).json() == process.pid and process.exitcode == 0
+
+
+@case
+def a_gil_that_is_held_for_15_s_costs_neither_mail_nor_membership():
+    with join() as node:
+        subscription, address = node.subscribe("g"), node.address
+        script("node = troupe.Node(seeds=SEED); print()\nfor i in range(1000): node.publish('g', i); time.sleep(0.01)",
+               waits=True)
+        ctypes.PyDLL(None).sleep(15)
+        assert take(subscription, 1000) and (node.state, node.address) == ("up", address)
+
+
+@case
+def the_log_reaches_logging_and_counts_what_it_drops():
+    records, release = queue.Queue(), threading.Event()
+    handler = logging.Handler()
+    handler.emit = lambda record: (release.wait(), records.put(record))
+    with join({"log.level": "debug"}) as node:
+        logging.basicConfig(handlers=[handler], level=logging.DEBUG)
+        node._wake.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1)
+        assert script("for _ in range(5): troupe.Node(seeds=SEED).close()").wait() == 0
+        release.set()
+        assert records.get(timeout=PATIENCE).name.startswith("troupe.")
+        while not (record := records.get(timeout=PATIENCE)).getMessage().startswith("log.dropped"):
+            pass
+        assert int(record.troupe["records"]) > 0
+
+
+@case
+def a_node_that_was_downed_rejoins_with_its_subscriptions_and_actors():
+    processes = [script(code, waits=True) for code in ("""
+        class Count:
+            count = 0
+            def receive(self, message):
+                self.count += 1
+                node.append("d", node.call("bank.teller.echo"))
+                return [node.address, self.count]
+        node = troupe.Node(seeds=SEED)
+        node.spawn("count", Count, topic="p")
+        print()
+        node.run()""", """
+        async def main():
+            async with troupe.aio.Node(seeds=SEED) as node:
+                subscription = await node.subscribe("q")
+                print()
+                async for message in subscription:
+                    await message.reply((await node.entity("cart", "a").ask(node.address)).text)
+        asyncio.run(main())""", "node = troupe.Node({'node.rejoin': False}, seeds=SEED); print(); node.run()")]
+
+    def is_gone(address):
+        with raises(troupe.Error) as caught:
+            node.actor(f"troupe://{address}/user/none").ask(timeout=0.2)
+        return "no such node" in str(caught[0])
+
+    with join() as node:
+        addresses = [node.request("p").json()[0], node.request("q").text]
+        for process in reversed(processes):
+            process.send_signal(signal.SIGSTOP)
+        eventually(lambda: all(map(is_gone, addresses)))
+        for process in processes[:2]:
+            process.send_signal(signal.SIGCONT)
+        assert eventually(lambda: node.request("p")).json()[1] == 2 and eventually(lambda: node.request("q"))
+        processes[2].send_signal(signal.SIGCONT)
+        assert processes[2].wait(PATIENCE) == 1
+
+
+@case
+def killed_scripts_do_not_harm_a_lone_server():
+    address = f"127.0.0.1:{free_port()}"
+    with join() as node:
+        node.subscribe("w", lambda m: 1, queue="q")
+        node.actor(COUNTER).tell("add")
+        for process in [script(code, waits=True) for code in (
+                "node = troupe.Node(seeds=SEED); node.subscribe('w', lambda m: 2, queue='q'); print(); node.run()",
+                f"node = troupe.Node({{'cluster.guest': True}}, bind='{address}', seeds=SEED)\n"
+                "import concurrent.futures as f; pool = f.ProcessPoolExecutor(2); print(pool.submit(int).result())\n"
+                "node.run()")]:
+            process.kill()
+        eventually(lambda: all(node.request("w", timeout=0.5).json() == 1 for _ in range(20)))
+        with join(timeout=PATIENCE) as late:
+            assert late.actor(COUNTER).ask("get").json() == 1
+
+
+@case
+def the_package_works_beside_other_users_of_its_libraries():
+    need_module("zmq")
+    for order in "zmq, ssl, sqlite3, troupe", "troupe, ssl, sqlite3, zmq":
+        subprocess.run([sys.executable, "-c", f"""import {order}
+a, b = zmq.Context().socket(zmq.PAIR), zmq.Context().socket(zmq.PAIR)
+b.connect("tcp://127.0.0.1:%d" % a.bind_to_random_port("tcp://127.0.0.1"))
+b.send(b"x"), a.recv(), ssl.create_default_context()
+public, secret = zmq.curve_keypair()
+options = {{"security.secret_key": secret.decode(), "security.allowed_keys": public.decode(), "link.direct": True}}
+server = troupe.Node(options, bind="127.0.0.1:0")
+server.subscribe("x", lambda m: 1)
+assert troupe.Node(options, seeds=server.address).request("x").json() == 1"""], check=True)
+
+
+@case
+def gunicorns_workers_have_nodes_of_their_own():
+    def get():
+        with contextlib.closing(http.client.HTTPConnection(*listener.getsockname(), timeout=PATIENCE)) as connection:
+            connection.request("GET", "/")
+            return connection.getresponse().read().decode()
+
+    need_module("gunicorn")
+    Path("web.py").write_text(f"""import os, troupe
+node = troupe.Node(seeds={SEED!r})
+def app(environment, start):
+    start("200 OK", [])
+    try:
+        return [node.actor({COUNTER!r}).ask(os.getpid()).data]
+    except troupe.Stopped as error:
+        return [str(error).encode()]""")
+    for flags in [], ["--preload"]:
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            server = subprocess.Popen([sys.executable, "-m", "gunicorn", f"-bfd://{listener.fileno()}", *flags,
+                                       "web:app"], pass_fds=[listener.fileno()], env={**os.environ, "HOME": "."})
+            if flags:
+                assert "fork" in get()
+            else:
+                first = int(get())
+                server.send_signal(signal.SIGHUP)
+                eventually(lambda: int(get()) != first)
+            server.terminate()
+            assert server.wait() == 0
+
+
+if __name__ == "__main__":
+    main()
