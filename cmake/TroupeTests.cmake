@@ -77,7 +77,7 @@ set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples
                     "docs.sessions")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|guide|jetstream)"
-                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "trace.node" "python[.].*")
+                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "docs.three_hosts" "trace.node" "python[.].*")
 
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)
@@ -239,6 +239,7 @@ set(contracts "${PROJECT_SOURCE_DIR}/tests/contracts")
 foreach(name messages frames told)
     troupe_contract(test_contracts_${name} "${contracts}/kinds.troupe")
 endforeach()
+troupe_contract(test_contracts_joined "${contracts}/market.troupe")
 troupe_contract(test_contracts_services "${contracts}/bank.troupe" "${contracts}/market.troupe")
 
 # The engines are tested with the library's allocator, which can be made to fail.

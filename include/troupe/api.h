@@ -37,4 +37,31 @@
 #define TROUPE_END_DECLS
 #endif
 
+/* Options in place: points to a troupe_NAME_options_t with these fields, and with defaults for the others. The options
+ * live until the end of the enclosing block. Only for C. Since 0.6.
+ *
+ *     err = troupe_node_spawn(node, &billing, TROUPE_WITH(spawn, .name = "billing"), NULL); */
+#define TROUPE_WITH(name, ...)                                                                     \
+    (&(const troupe_##name##_options_t){TROUPE_DETAIL_PICK(TROUPE_DETAIL_NESTED_##name,            \
+                                                           TROUPE_DETAIL_SIZE,                     \
+                                                           ~)(troupe_##name##_options_t),          \
+                                        __VA_ARGS__})
+
+/* Names that begin with TROUPE_DETAIL or troupe_detail are internal. These set the sizes of options within options. */
+/* clang-format off */
+#define TROUPE_DETAIL_PICK(...) TROUPE_DETAIL_SECOND(__VA_ARGS__)
+#define TROUPE_DETAIL_SECOND(first, second, ...) second
+#define TROUPE_DETAIL_SIZE(type) .size = sizeof(type)
+#define TROUPE_DETAIL_FRAMING(type) .size = sizeof(type), .framing.size = sizeof(troupe_framing_t)
+#define TROUPE_DETAIL_SESSION(type) .size = sizeof(type), \
+    .session.size = sizeof(troupe_session_options_t), .session.framing.size = sizeof(troupe_framing_t)
+#define TROUPE_DETAIL_LISTENER(type) .size = sizeof(type), .listener.size = sizeof(troupe_listener_options_t), \
+    .listener.session.size = sizeof(troupe_session_options_t), .listener.session.framing.size = sizeof(troupe_framing_t)
+#define TROUPE_DETAIL_NESTED_audience ~, TROUPE_DETAIL_FRAMING
+#define TROUPE_DETAIL_NESTED_session ~, TROUPE_DETAIL_FRAMING
+#define TROUPE_DETAIL_NESTED_connect ~, TROUPE_DETAIL_SESSION
+#define TROUPE_DETAIL_NESTED_listener ~, TROUPE_DETAIL_SESSION
+#define TROUPE_DETAIL_NESTED_endpoint ~, TROUPE_DETAIL_LISTENER
+/* clang-format on */
+
 #endif

@@ -68,4 +68,13 @@ TROUPE_API const char *troupe_err_text(troupe_err_t err);
 
 TROUPE_END_DECLS
 
+/* Makes the call. If it fails, returns its error from the calling function, and releases nothing. Since 0.6. */
+#define TROUPE_TRY(...)                                                                            \
+    do {                                                                                           \
+        const troupe_err_t troupe_detail_err = (__VA_ARGS__);                                      \
+        if (troupe_detail_err != TROUPE_OK) {                                                      \
+            return troupe_detail_err;                                                              \
+        }                                                                                          \
+    } while (0)
+
 #endif

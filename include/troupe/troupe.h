@@ -37,11 +37,13 @@
 #include <troupe/hub_request.h>
 #include <troupe/inbox.h>
 #include <troupe/intercept.h>
+#include <troupe/join.h>
 #include <troupe/layout.h>
 #include <troupe/lease.h>
 #include <troupe/log.h>
 #include <troupe/lookup.h>
 #include <troupe/main.h>
+#include <troupe/messages.h>
 #include <troupe/meter.h>
 #include <troupe/monitor.h>
 #include <troupe/node.h>

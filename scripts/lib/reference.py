@@ -18,9 +18,9 @@ FOLDER = ROOT / "docs/reference/api"
 NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write. -->"
 
 SUBJECTS = {
-    "Nodes": "node node_options config settings main cluster lookup",
+    "Nodes": "join node node_options config settings main cluster lookup",
     "Actors": "actor ref type object packed ask abort timer offload router",
-    "Topics": "pubsub publish history",
+    "Topics": "messages pubsub publish history",
     "Threads": "inbox topics async",
     "Entities": "entity durable lease store",
     "Services": "call service endpoint intercept services",
@@ -39,7 +39,9 @@ INTRODUCTION = """\
 - A function that can fail returns `troupe_err_t`. Errors below 100 are *conditions*, which the function lists (without
   their `TROUPE_`) and its caller handles. Errors from 100 on are *faults*, which the caller passes on.
 - Outputs come last, and are named `ret_...`. Unless a function says otherwise, they are written only on success.
-- Options are structs whose first field is their size. Start from their `_INIT` macro. Zero means the default.
+- Options are structs whose first field is their size. Zero means the default. Write them in place with `TROUPE_WITH`,
+  or start from their `_INIT` macro.
+- Names that begin with `troupe_detail` or `TROUPE_DETAIL` are internal.
 - A `T **` argument gives the object away. The pointer is set to NULL once the function has taken or freed the object.
 - Call a function that takes `troupe_actor_t *self` only in that actor's callbacks. Unless it says otherwise, a function
   that takes a `troupe_node_t *` may be called on any thread."""
@@ -109,6 +111,8 @@ def section(header: str, functions: dict[str, str]) -> Iterator[str]:
     text = FRAME.sub("", (HEADERS / f"{header}.h").read_text().partition("*/\n")[2])
     yield f"## {header}.h"
     for comment, code in ENTRY.findall(text):
+        if "".join(FUNCTION.findall(code) or MACRO.findall(code)).lower().startswith("troupe_detail"):
+            continue
         if code.strip():
             names = FUNCTION.findall(code) or TYPE.findall(code) or MACRO.findall(code)[:1]
             functions.update(dict.fromkeys(FUNCTION.findall(code), "-".join(names)))

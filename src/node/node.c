@@ -221,7 +221,7 @@ troupe_err_t troupe_node_recreate_from_config(const troupe_config_t *config, tro
 
 /* ---- start -------------------------------------------------------------------------------------- */
 
-static bool node_is_dispatcher(const trp_node_t *node)
+bool trp_node_is_dispatcher(const trp_node_t *node)
 {
     pid_t self = gettid();
     for (uint32_t i = 0; i < node->base.runtime->len; i++) {
@@ -312,6 +312,10 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
     }
     TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.start", "uid=%016llx cluster=%s",
             (unsigned long long)node->uid, node->settings.values.node.cluster_name);
+    if (trp_settings_trust_no_key(&node->settings)) {
+        TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.trusts_no_key", "problem=%s",
+                TRP_SETTINGS_TRUST_NO_KEY);
+    }
     if (node->settings.inherited_folder == NULL) {
         trp_paths_follow(&node->settings.arena, &node->settings.folder);
     }
@@ -351,7 +355,7 @@ troupe_err_t troupe_node_stop(troupe_node_t *public_node, uint32_t timeout_ms)
         return TROUPE_EINVAL;
     }
     trp_node_t *node = trp_node_of(public_node);
-    if (node_is_dispatcher(node)) {
+    if (trp_node_is_dispatcher(node)) {
         return TROUPE_ETHREAD;
     }
     if (!node_begin_stop(node)) {

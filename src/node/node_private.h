@@ -30,6 +30,13 @@ typedef struct trp_admin trp_admin_t;
 typedef struct trp_monitor trp_monitor_t;
 typedef struct trp_node_cluster trp_node_cluster_t;
 
+/* Which of the numbered sockets of admin/admin.h a node takes. */
+typedef enum trp_admin_choice {
+    TRP_ADMIN_EXACT = 0,
+    TRP_ADMIN_FIRST_FREE,
+    TRP_ADMIN_OPTIONAL, /* The first free one from PATH.2 on, or none if that fails. */
+} trp_admin_choice_t;
+
 typedef struct trp_node {
     struct troupe_node base; /* Must be first, because the public pointer points to it. */
     trp_settings_t settings;
@@ -71,9 +78,13 @@ typedef struct trp_node {
     /* troupe_main runs the node. It stops a leaving node, and cannot know when the program's threads are done with
      * it. */
     bool is_of_main;
-    _Atomic bool awaits_setup; /* The `setup` of troupe_main has yet to return. */
-    _Atomic uint64_t declared; /* Unfinished work of troupe_node_work_begin. */
+    trp_admin_choice_t admin_choice; /* Set before the start. */
+    _Atomic bool awaits_setup;       /* The `setup` of troupe_main has yet to return. */
+    _Atomic uint64_t declared;       /* Unfinished work of troupe_node_work_begin. */
 } trp_node_t;
+
+/* Whether the calling thread is one of the node's dispatchers. */
+bool trp_node_is_dispatcher(const trp_node_t *node);
 
 static inline trp_node_t *trp_node_of(troupe_node_t *node)
 {

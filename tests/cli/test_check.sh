@@ -23,6 +23,14 @@ for path in "$WORK/text.db" "$WORK/missing/a.db" "$WORK"; do
     refused "store.url: " "--store.url=$path"
 done
 
+run 0 "$TROUPE" keygen --out "$WORK/key"
+key=--security.secret_key_file=$WORK/key
+refused "trusts no key" "$key" --node.bind=127.0.0.1:7002 --cluster.seeds=127.0.0.1:7001
+refused "trusts no key" "$key" --node.bind=192.0.2.77:7001 --security.allowed_keys_file=/dev/null
+run 0 "$TROUPE" node --check "$key" --node.bind=127.0.0.1:7001
+has ERR "warning: the node trusts no key"
+run 0 "$TROUPE" node --check "$key" --node.bind=192.0.2.77:7001 "--security.allowed_keys_file=$WORK/key.pub"
+
 guest=(--cluster.guest=true --cluster.seeds=127.0.0.1:7001)
 refused "cluster.guest: a guest founds no cluster" --cluster.guest=true --node.bind=127.0.0.1:0
 refused "cluster.guest: a guest cannot be a seed" "${guest[@]}" --node.bind=127.0.0.1:7001

@@ -25,6 +25,7 @@ const tool_flag_t tool_common_flags[] = {
 
 const tool_flag_t tool_remote_flags[] = {
     {TOOL_FLAG_TEXT, "socket", "PATH", "admin socket of the node"},
+    {TOOL_FLAG_TEXT, "via", "NODE", "a node of `troupe ps`, by pid, program, name or address"},
     {TOOL_FLAG_MS, "timeout", "MS", "wait at most so long (5000)"},
     {TOOL_FLAG_END, "", "", ""},
 };
@@ -119,6 +120,8 @@ static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const 
         args->is_json = true;
     } else if (strcmp(flag->name, "socket") == 0) {
         args->socket = value;
+    } else if (strcmp(flag->name, "via") == 0) {
+        args->via = value;
     } else if (strcmp(flag->name, "timeout") == 0) {
         args->is_timed = true;
         return args_number(flag, value, &args->timeout_ms) && args->timeout_ms > 0;
@@ -240,6 +243,10 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
         } else {
             is_good = args_take_item(ret_args, argv[i], i);
         }
+    }
+    if (is_good && ret_args->socket != NULL && ret_args->via != NULL) {
+        tool_complain("%s: give either --socket or --via", command->name);
+        is_good = false;
     }
     if (is_good && ret_args->len < command->len_min) {
         tool_complain("%s: wants %s; see `troupe %s --help`", command->name, command->items,

@@ -17,6 +17,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/text.h"
+#include "local_nodes.h"
 #include "node/admin/admin_frame.h"
 #include "node/program/program_config.h"
 
@@ -55,6 +56,11 @@ void tool_client_complain(const tool_client_t *client)
         tool_complain("the node's answer is no JSON");
     } else if (errno == EMSGSIZE) {
         tool_complain("the request is larger than %u bytes", TRP_ADMIN_REQUEST_SIZE_MAX);
+    } else if (errno == ESRCH) {
+        tool_complain("no node here matches --via %s; `troupe ps` lists them", client->args->via);
+    } else if (errno == ENOTUNIQ) {
+        tool_complain(
+            "it is unclear which node is meant; choose one of `troupe ps` with --via PID");
     } else if (client_address(client->args, &address)) {
         tool_complain("no node answers at %s (%s); is it running? another one: --socket PATH",
                       address.sun_path, trp_text_of_errno(cause));
@@ -86,18 +92,12 @@ static bool client_connect(int fd, const struct sockaddr_un *address, uint32_t t
            connect(fd, (const struct sockaddr *)address, sizeof(*address)) == 0;
 }
 
-tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
+static tool_exit_t client_open_at(tool_client_t *client, const struct sockaddr_un *address)
 {
-    struct sockaddr_un address;
     trp_buf_init(&client->in, TRP_ADMIN_REPLY_SIZE_MAX);
-    client->fd = -1;
-    client->args = args;
-    if (!client_address(args, &address)) {
-        errno = ENAMETOOLONG;
-        return TOOL_UNREACHABLE;
-    }
     client->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    bool is_open = client->fd >= 0 && client_connect(client->fd, &address, args->timeout_ms) &&
+    bool is_open = client->fd >= 0 &&
+                   client_connect(client->fd, address, client->args->timeout_ms) &&
                    client_peer_is_trusted(client);
     if (!is_open) {
         int saved = errno;
@@ -106,6 +106,38 @@ tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
         return saved == EAGAIN ? TOOL_TIMEOUT : TOOL_UNREACHABLE;
     }
     return TOOL_OK;
+}
+
+/* Opens the node of --via, or else the only one. A repeated `leave` must not go on to the next node. */
+static tool_exit_t client_open_found(tool_client_t *client, int cause)
+{
+    const tool_args_t *args = client->args;
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    const size_t len = tool_local_nodes_find(args->via, address.sun_path, sizeof(address.sun_path));
+    if (len == 1 && (args->via != NULL || strcmp(args->command->name, "leave") != 0)) {
+        return client_open_at(client, &address);
+    }
+    errno = len > 0 ? ENOTUNIQ : cause;
+    return TOOL_UNREACHABLE;
+}
+
+tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
+{
+    struct sockaddr_un address;
+    trp_buf_init(&client->in, TRP_ADMIN_REPLY_SIZE_MAX);
+    client->fd = -1;
+    client->args = args;
+    if (args->via != NULL) {
+        return client_open_found(client, ESRCH);
+    }
+    if (!client_address(args, &address)) {
+        errno = ENAMETOOLONG;
+        return TOOL_UNREACHABLE;
+    }
+    const char *given = getenv("TROUPE_ADMIN_SOCKET"); /* NOLINT(concurrency-mt-unsafe) */
+    const bool is_named = args->socket != NULL || (given != NULL && given[0] != '\0');
+    const tool_exit_t code = client_open_at(client, &address);
+    return code == TOOL_UNREACHABLE && !is_named ? client_open_found(client, errno) : code;
 }
 
 void tool_client_close(tool_client_t *client)

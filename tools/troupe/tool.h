@@ -52,6 +52,7 @@ typedef struct tool_args {
     size_t len;
     bool is_json;
     const char *socket; /* NULL: the default. */
+    const char *via;    /* Chooses among the default sockets; may be NULL. */
     uint32_t timeout_ms;
     bool is_timed; /* --timeout was given. */
     /* Values of a flag that may be given often; of `troupe node` flags with a dot in them, "key=value". */
@@ -82,6 +83,7 @@ extern const tool_flag_t tool_remote_flags[];
 #define TOOL_REMOTE_HELP                                                                           \
     "Without --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"            \
     "/tmp/troupe-UID/troupe.sock. If that is missing: /run/troupe/troupe.sock.\n"                  \
+    "If you run several nodes on this host, `troupe ps` lists them, and --via chooses one.\n"      \
     "Exit codes: 0 done, 1 failed, 2 wrong arguments, 3 no node answers, 4 timed out.\n"
 
 /* Reads the arguments after the command's name. False, with words on standard error, when they are
@@ -113,6 +115,7 @@ tool_exit_t tool_run_config(const tool_args_t *args);
 tool_exit_t tool_run_keygen(const tool_args_t *args);
 tool_exit_t tool_run_bench(const tool_args_t *args);
 tool_exit_t tool_run_version(const tool_args_t *args);
+tool_exit_t tool_run_ps(const tool_args_t *args);
 tool_exit_t tool_run_info(const tool_args_t *args);
 tool_exit_t tool_run_ping(const tool_args_t *args);
 tool_exit_t tool_run_ready(const tool_args_t *args);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include <troupe/events.h>
+#include <troupe/messages.h>
 #include <troupe/packed.h>
 #include <troupe/typed.h>
 
@@ -22,6 +23,12 @@ typedef struct type_record {
     bool
         is_replaceable; /* Under the mutex. All who have registered these bytes can read the struct too. */
 } type_record_t;
+
+typedef struct trp_type_resolved {
+    struct trp_type_resolved *next;
+    troupe_type_fn fn;
+    troupe_type_t type;
+} type_resolved_t;
 
 static type_record_t *type_record(trp_types_t *types, uint16_t id)
 {
@@ -84,6 +91,12 @@ void trp_types_fini(trp_types_t *types)
             trp_table_remove(&types->by_name, &types->types[i]->entry);
         }
         type_free(types->types[i]);
+    }
+    for (size_t i = 0; i < TRP_TYPES_CHAINS_LEN; i++) {
+        for (type_resolved_t *at = types->resolved[i], *next = NULL; at != NULL; at = next) {
+            next = at->next;
+            trp_free(at);
+        }
     }
     trp_table_fini(&types->by_name);
     (void)pthread_mutex_destroy(&types->mutex);
@@ -214,8 +227,8 @@ static troupe_err_t types_add(trp_types_t *types, trp_type_t *type, type_record_
     if (type->encode == NULL) {
         types->rules[id].size_min = (uint32_t)type->fixed_size;
         types->rules[id].len = (uint32_t)(type->size_max - type->fixed_size) + 1;
-    } else {
-        atomic_store(&types->has_objects, true);
+    } else if (!type->is_generated) {
+        atomic_store(&types->has_own_codec, true);
     }
     /* Release: pairs with the acquire in trp_types_at. */
     atomic_store_explicit(&types->len, id + 1, memory_order_release);
@@ -350,6 +363,35 @@ troupe_err_t troupe_type_find(troupe_node_t *node, const char *name, troupe_type
         return TROUPE_EINVAL;
     }
     return trp_types_find(&trp_node_runtime(node)->types, name, strlen(name), ret_type);
+}
+
+troupe_type_t troupe_type_resolve(troupe_node_t *node, troupe_type_fn fn)
+{
+    if (node == NULL || fn == NULL) {
+        return (troupe_type_t){0};
+    }
+    trp_types_t *types = &trp_node_runtime(node)->types;
+    _Atomic(type_resolved_t *) *chain = &types->resolved[(uintptr_t)fn % TRP_TYPES_CHAINS_LEN];
+    /* Acquire: pairs with the release below. */
+    for (const type_resolved_t *at = atomic_load_explicit(chain, memory_order_acquire); at != NULL;
+         at = at->next) {
+        if (at->fn == fn) {
+            return at->type;
+        }
+    }
+    troupe_type_t type = {0};
+    if (fn(node, &type) != TROUPE_OK) {
+        return (troupe_type_t){0};
+    }
+    /* Threads that race here add equal entries. Without memory, the next call registers again. */
+    type_resolved_t *entry = trp_alloc(sizeof(*entry));
+    if (entry != NULL) {
+        pthread_mutex_lock(&types->mutex);
+        *entry = (type_resolved_t){atomic_load_explicit(chain, memory_order_relaxed), fn, type};
+        atomic_store_explicit(chain, entry, memory_order_release);
+        pthread_mutex_unlock(&types->mutex);
+    }
+    return type;
 }
 
 const char *troupe_type_name(troupe_node_t *node, troupe_type_t type)

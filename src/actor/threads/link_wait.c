@@ -57,12 +57,12 @@ void trp_link_wait_arm(trp_link_wait_t *wait)
     atomic_thread_fence(memory_order_seq_cst); /* Pairs with the fence in trp_waker_wake. */
 }
 
-/* Objects are decoded on their receiver's own thread, as type.h promises. */
+/* A program's own codec runs on the receiver's thread, as type.h promises. */
 void trp_link_wait_read(trp_runtime_t *runtime, uint64_t actor)
 {
     TRP_DEFER_CANCEL();
     trp_link_wait_t *wait = &trp_runtime_core(runtime)->link_wait;
-    trp_dispatcher_t *d = atomic_load(&runtime->types.has_objects)
+    trp_dispatcher_t *d = atomic_load(&runtime->types.has_own_codec)
                               ? NULL
                               : trp_dispatcher_borrow(runtime, trp_id_dispatcher(actor));
     pthread_mutex_lock(&wait->mutex);

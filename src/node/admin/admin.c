@@ -177,6 +177,13 @@ static void *admin_main(void *user)
 
 /* ---- the socket ------------------------------------------------------------------------------------ */
 
+static void admin_close_fd(int fd)
+{
+    if (fd >= 0) {
+        close(fd);
+    }
+}
+
 /* Locks the socket's path. Any socket that is then found there is stale. */
 static troupe_err_t admin_lock(trp_admin_t *admin)
 {
@@ -226,17 +233,31 @@ static troupe_err_t admin_bind(trp_admin_t *admin)
     return TROUPE_OK;
 }
 
+bool trp_admin_path(const char *first, uint32_t number, char *ret_path, size_t capacity)
+{
+    const int size = number > 1 ? snprintf(ret_path, capacity, "%s.%u", first, number)
+                                : snprintf(ret_path, capacity, "%s", first);
+    return (size_t)size < capacity;
+}
+
 static troupe_err_t admin_open_socket(trp_admin_t *admin)
 {
-    const char *path = admin->node->settings.values.node.admin_socket;
+    const trp_node_t *node = admin->node;
+    const uint32_t first = node->admin_choice == TRP_ADMIN_OPTIONAL ? 2 : 1;
+    const uint32_t last = node->admin_choice == TRP_ADMIN_EXACT ? 1 : TRP_ADMIN_SOCKETS_MAX;
+    troupe_err_t err = TROUPE_EADDRINUSE;
     admin->address.sun_family = AF_UNIX;
-    size_t size = strlen(path);
-    if (size >= sizeof(admin->address.sun_path)) {
-        return TROUPE_ECONFIG;
+    for (uint32_t number = first; number <= last && err == TROUPE_EADDRINUSE; number++) {
+        char path[sizeof(admin->address.sun_path)];
+        if (!trp_admin_path(node->settings.values.node.admin_socket, number, path, sizeof(path))) {
+            errno = ENAMETOOLONG;
+            return TROUPE_ECONFIG;
+        }
+        trp_file_path_absolute(admin->address.sun_path, sizeof(admin->address.sun_path),
+                               node->settings.inherited_folder, path);
+        admin_close_fd(admin->lock_fd);
+        err = admin_lock(admin);
     }
-    trp_file_path_absolute(admin->address.sun_path, sizeof(admin->address.sun_path),
-                           admin->node->settings.inherited_folder, path);
-    troupe_err_t err = admin_lock(admin);
     if (err == TROUPE_OK) {
         err = admin_clear(admin);
     }
@@ -279,11 +300,13 @@ troupe_err_t trp_admin_open(trp_node_t *node, trp_admin_t **ret_admin)
     admin->gone_fd = -1;
     troupe_err_t err = admin_start(admin);
     if (err != TROUPE_OK) {
-        TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "admin.not_open",
-                "path=%s error=%s system=%s", node->settings.values.node.admin_socket,
-                troupe_err_name(err), trp_text_of_errno(errno));
+        const bool is_optional = node->admin_choice == TRP_ADMIN_OPTIONAL;
+        TRP_LOG(&node->log, TROUPE_LOG_NODE, is_optional ? TROUPE_LOG_WARN : TROUPE_LOG_ERROR,
+                "admin.not_open", "path=%s error=%s system=%s",
+                node->settings.values.node.admin_socket, troupe_err_name(err),
+                trp_text_of_errno(errno));
         trp_admin_close(&admin);
-        return err;
+        return is_optional ? TROUPE_OK : err;
     }
     *ret_admin = admin;
     return TROUPE_OK;
@@ -297,13 +320,6 @@ static void admin_stop_threads(trp_admin_t *admin)
     }
     for (uint32_t i = 0; admin->slots != NULL && i < admin->slots_len; i++) {
         admin_slot_join(&admin->slots[i]);
-    }
-}
-
-static void admin_close_fd(int fd)
-{
-    if (fd >= 0) {
-        close(fd);
     }
 }
 

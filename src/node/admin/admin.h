@@ -12,10 +12,20 @@
 #ifndef TROUPE_NODE_ADMIN_ADMIN_H
 #define TROUPE_NODE_ADMIN_ADMIN_H
 
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
 #include <troupe/error.h>
 
 typedef struct trp_admin trp_admin_t;
 typedef struct trp_node trp_node_t;
+
+/* Nodes that share the default path number their sockets: PATH, PATH.2, PATH.3 and so on. */
+#define TRP_ADMIN_SOCKETS_MAX 1024u
+
+/* Writes the path of a numbered socket. False if it does not fit. */
+bool trp_admin_path(const char *first, uint32_t number, char *ret_path, size_t capacity);
 
 /* After the runtime and the link have started. EADDRINUSE: another node has the socket; ECONFIG: the
  * path is too long, or its folder isn't there or not ours to write to; ESYSTEM; ENOMEM. */

@@ -80,6 +80,15 @@ troupe_err_t trp_settings_check_build(const trp_option_values_t *values, char *r
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
+#define TRP_SETTINGS_TRUST_NO_KEY                                                                  \
+    "the node trusts no key, so it can link to no other node; set security.allowed_keys_file "     \
+    "(with one shared key, to its .pub file)"
+
+static inline bool trp_settings_trust_no_key(const trp_settings_t *settings)
+{
+    return settings->has_links && settings->has_keys && settings->allowed_len == 0;
+}
+
 /* Reads the key files again. Only the keys of `fresh` are valid, and it needs trp_settings_fini even after an error.
  * ECONFIG with a problem; ENOMEM. */
 troupe_err_t trp_settings_reload_keys(const trp_settings_t *settings, trp_settings_t *fresh,

@@ -52,6 +52,18 @@ static bool check_admin_socket(const char *name, const char *path, const char *l
     return error == 0;
 }
 
+/* A node that is alone on loopback may need no peer. */
+static bool check_keys(const char *name, const trp_settings_t *settings)
+{
+    if (!trp_settings_trust_no_key(settings)) {
+        return true;
+    }
+    const bool is_alone = settings->values.node.seeds.len == 0 && !trp_seeds_may_change(settings) &&
+                          trp_node_address_is_loopback(&settings->bind);
+    trp_program_complain(name, "%s" TRP_SETTINGS_TRUST_NO_KEY, is_alone ? "warning: " : "");
+    return is_alone;
+}
+
 static void check_complain(const trp_problems_t *problems, const char *key, const char *text)
 {
     trp_program_complain(*(const char **)problems->context, "%s: %s", key, text);
@@ -93,6 +105,7 @@ trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
     bool is_good = check_log_file(name, log_file);
     is_good = check_admin_socket(name, settings.values.node.admin_socket, log_file) && is_good;
     is_good = trp_ports_check(name, &settings.values.node) && is_good;
+    is_good = check_keys(name, &settings) && is_good;
     trp_ports_warn(name, &settings.values.node);
     TRP_MODULES_FOREACH (module, settings.modules, check_files) {
         is_good =

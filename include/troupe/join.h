@@ -1,0 +1,63 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* One call that makes a program a member of a cluster, with a port and an inbox for its threads.
+ *
+ *     troupe_joined_t *my;
+ *     if (troupe_join(TROUPE_WITH(join, .seeds = "10.0.0.1:7001"), &my) != TROUPE_OK) return 1;
+ *     err = troupe_port_publish(my->port, "news", TROUPE_TYPE_TEXT, "hello", 5, 1000);
+ *     err = troupe_leave(&my);
+ *
+ * Unlike troupe_main, it leaves the process and its signals to the program, and does not rejoin. If the cluster downs
+ * the node, its inbox returns ESTOPPED. Then leave, and join again.
+ *
+ * Thread rule: both functions block, so not in an actor's callback. Since 0.6. */
+
+#ifndef TROUPE_JOIN_H
+#define TROUPE_JOIN_H
+
+#include <troupe/inbox.h>
+#include <troupe/log.h>
+
+TROUPE_BEGIN_DECLS
+
+/* Each field may be NULL. A later source wins: `defaults`, the file, the TROUPE_* variables, `seeds`. */
+typedef struct troupe_join_options {
+    size_t size;             /* sizeof(troupe_join_options_t) */
+    const char *seeds;       /* Addresses as host:port, separated by commas. */
+    const char *config_file; /* NULL: the file that the variable TROUPE_CONFIG names, if any. */
+    const char *defaults;    /* Options as YAML text, such as "cluster.name: shop". */
+    troupe_log_fn log;       /* NULL: troupe_log_to_stderr. */
+    void *log_user;
+} troupe_join_options_t;
+
+#define TROUPE_JOIN_OPTIONS_INIT                                                                   \
+    {                                                                                              \
+        sizeof(troupe_join_options_t), 0, 0, 0, 0, 0                                               \
+    }
+
+/* The library allocates this struct, and owns what it points to. */
+typedef struct troupe_joined {
+    troupe_node_t *node;
+    troupe_port_t *port;
+    troupe_inbox_t *inbox;
+} troupe_joined_t;
+
+/* Starts a node, and waits until it is up. `options` may be NULL. With seeds and without a fixed port, the node is a
+ * guest, unless `cluster.guest` is set. With neither seeds nor `node.bind`, it runs alone. Two defaults differ from
+ * those of `troupe node`: `log.level` is warn, and `node.join_timeout_ms` is 20 s. `log.file` and `log.format` are
+ * ignored.
+ *
+ * EINVAL for the arguments. Any other failure is logged as `node.join_failed`, with its reason. ECONFIG; the errors of
+ * troupe_node_start and troupe_node_wait_up. */
+TROUPE_API troupe_err_t troupe_join(const troupe_join_options_t *options,
+                                    troupe_joined_t **ret_joined);
+
+/* Closes the port and the inbox, stops the node within `node.stop_timeout_ms`, frees all, and nulls the pointer. NULL
+ * is allowed. Returns the result of troupe_node_stop; after ETHREAD, nothing has changed. If other threads use the node,
+ * first call troupe_node_stop, and join them. Close the program's further ports, inboxes and proxies before. */
+TROUPE_API troupe_err_t troupe_leave(troupe_joined_t **joined);
+
+TROUPE_END_DECLS
+
+#endif

@@ -1,0 +1,212 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* troupe_join: the way from a configuration to a node that is up, with the reason of each failure. */
+
+#include <troupe/join.h>
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/cancel.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/sized.h"
+#include "base/text.h"
+#include "cluster/driver.h"
+#include "node/config/config_private.h"
+#include "node/node_cluster.h"
+#include "node/node_private.h"
+#include "node/program/program_config.h"
+
+#define JOIN_TEXT_SIZE 1024u
+
+typedef struct join_state {
+    troupe_joined_t base;
+    uint32_t stop_timeout_ms;
+} join_state_t;
+
+/* Logs each line of the text. The node's own log may not exist yet. */
+static void join_log(const troupe_config_t *config, troupe_log_level_t level, const char *event,
+                     const char *lines)
+{
+    const troupe_node_options_t *node = &config->values.node;
+    while (*lines != '\0' && level >= node->log_level) {
+        char line[JOIN_TEXT_SIZE];
+        const size_t size = strcspn(lines, "\n");
+        trp_text_format(line, sizeof(line), "%.*s", (int)size, lines);
+        const troupe_log_field_t field = {"problem", line};
+        node->log(
+            &(troupe_log_record_t){trp_clock_wall_ms(), level, TROUPE_LOG_NODE, event, &field, 1},
+            node->log_user);
+        lines += size + strspn(lines + size, "\n");
+    }
+}
+
+/* Returns `err`, and logs it if it is an error. */
+static troupe_err_t join_report(const troupe_config_t *config, troupe_err_t err,
+                                const char *problem)
+{
+    if (err != TROUPE_OK) {
+        join_log(config, TROUPE_LOG_ERROR, "node.join_failed",
+                 problem[0] != '\0' ? problem : troupe_err_text(err));
+    }
+    return err;
+}
+
+/* The same for the result of a call on the configuration. */
+static troupe_err_t join_report_config(const troupe_config_t *config, troupe_err_t err)
+{
+    join_log(config, TROUPE_LOG_WARN, "node.options", troupe_config_warnings(config));
+    return join_report(config, err, troupe_config_errors(config));
+}
+
+/* Any source overrides a default. */
+static troupe_err_t join_set_default(troupe_config_t *config, const char *key, const char *value)
+{
+    return join_report_config(config, troupe_config_set(config, TROUPE_CONFIG_DEFAULT, key, value));
+}
+
+static bool join_is_guest(const troupe_node_options_t *node)
+{
+    trp_node_address_t bind = {.port = (uint16_t)node->bind_port};
+    return (node->seeds.len > 0 || node->seeds_file != NULL || node->seeds_dns != NULL) &&
+           (node->bind == NULL || trp_node_address_parse(node->bind, &bind) == TROUPE_OK) &&
+           bind.port == 0;
+}
+
+static troupe_err_t join_configure(troupe_config_t *config, const troupe_join_options_t *options)
+{
+    const char *path = options->config_file;
+    if (path == NULL) {
+        path = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
+    }
+    TROUPE_TRY(join_set_default(config, "log.level", "warn"));
+    TROUPE_TRY(join_set_default(config, "node.join_timeout_ms", "20000"));
+    if (options->defaults != NULL) {
+        TROUPE_TRY(join_report_config(config,
+                                      troupe_config_load_text(config, "defaults", options->defaults,
+                                                              strlen(options->defaults))));
+    }
+    if (path != NULL && path[0] != '\0') {
+        TROUPE_TRY(join_report_config(config, troupe_config_load_file(config, path)));
+    }
+    if (environ != NULL) {
+        TROUPE_TRY(join_report_config(
+            config, troupe_config_load_environment(config, (const char *const *)environ)));
+    }
+    if (options->seeds != NULL) {
+        const trp_config_place_t place = {TROUPE_CONFIG_FLAG, "troupe_join", 0};
+        trp_config_begin(config);
+        TROUPE_TRY(join_report_config(
+            config, trp_config_assign_text(config, &place, trp_config_find(config, "cluster.seeds"),
+                                           options->seeds)));
+    }
+    return join_is_guest(&config->values.node) ? join_set_default(config, "cluster.guest", "true")
+                                               : TROUPE_OK;
+}
+
+static troupe_err_t join_start(troupe_config_t *config, troupe_node_t **node)
+{
+    char text[JOIN_TEXT_SIZE];
+    const bool has_default_socket = config->values.node.admin_socket == NULL &&
+                                    trp_program_socket_default(text, sizeof(text), true);
+    if (has_default_socket) {
+        TROUPE_TRY(join_set_default(config, "admin.socket", text));
+    }
+    TROUPE_TRY(join_report_config(config, troupe_node_create_from_config(config, node)));
+    trp_node_t *own = trp_node_of(*node);
+    own->admin_choice = has_default_socket ? TRP_ADMIN_OPTIONAL : TRP_ADMIN_EXACT;
+    const troupe_err_t err = troupe_node_start(*node);
+    text[0] = '\0';
+    if (own->failed_option != NULL) {
+        trp_text_format(text, sizeof(text), "%s: %s", own->failed_option,
+                        own->start_problem[0] != '\0' ? own->start_problem : troupe_err_text(err));
+    } else if (own->link != NULL && !own->has_link_started) {
+        trp_text_format(text, sizeof(text),
+                        "node.bind: cannot listen on %s (%s); choose a free address of this host",
+                        own->settings.values.node.bind, troupe_err_text(err));
+    }
+    return join_report(config, err, text);
+}
+
+static void join_add_seed(void *context, const trp_cluster_seed_t *seed)
+{
+    char *text = context;
+    const size_t size = strlen(text);
+    if (!seed->is_self) {
+        trp_text_format(text + size, JOIN_TEXT_SIZE - size, "; seed %s: %s", seed->address,
+                        seed->result);
+    }
+}
+
+static troupe_err_t join_wait(const troupe_config_t *config, troupe_node_t *node)
+{
+    const uint32_t timeout_ms = config->values.join_timeout_ms;
+    const troupe_err_t err = troupe_node_wait_up(node, timeout_ms != 0 ? timeout_ms : UINT32_MAX);
+    trp_node_cluster_t *cluster = trp_node_of(node)->cluster;
+    char text[JOIN_TEXT_SIZE];
+    (void)trp_text_copy(text, sizeof(text),
+                        err == TROUPE_ETIMEOUT ? "not up within node.join_timeout_ms"
+                                               : troupe_err_text(err));
+    if (err != TROUPE_OK && cluster != NULL) {
+        (void)trp_cluster_visit_seeds(trp_node_cluster_driver(cluster), join_add_seed, text);
+    }
+    return join_report(config, err, text);
+}
+
+static troupe_err_t join_open(troupe_config_t *config, troupe_joined_t *joined)
+{
+    TROUPE_TRY(join_start(config, &joined->node));
+    TROUPE_TRY(join_wait(config, joined->node));
+    TROUPE_TRY(join_report(config, troupe_port_open(joined->node, &joined->port), ""));
+    return join_report(config, troupe_inbox_open(joined->node, NULL, &joined->inbox), "");
+}
+
+troupe_err_t troupe_join(const troupe_join_options_t *options, troupe_joined_t **ret_joined)
+{
+    TRP_DEFER_CANCEL();
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (options == NULL || ret_joined == NULL) {
+        return TROUPE_EINVAL;
+    }
+    TRP_CLEANUP(troupe_config_destroy) troupe_config_t *config = NULL;
+    TROUPE_TRY(troupe_config_create(&config));
+    troupe_config_set_log(config, options->log != NULL ? options->log : troupe_log_to_stderr,
+                          options->log_user);
+    TROUPE_TRY(join_configure(config, options));
+    join_state_t *state = trp_calloc(1, sizeof(*state));
+    if (state == NULL) {
+        return join_report(config, TROUPE_ENOMEM, "");
+    }
+    troupe_joined_t *joined = &state->base;
+    state->stop_timeout_ms = config->values.stop_timeout_ms;
+    const troupe_err_t err = join_open(config, joined);
+    if (err != TROUPE_OK) {
+        (void)!troupe_leave(&joined);
+        return err;
+    }
+    *ret_joined = joined;
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_leave(troupe_joined_t **joined)
+{
+    TRP_DEFER_CANCEL();
+    if (joined == NULL || *joined == NULL) {
+        return TROUPE_OK;
+    }
+    join_state_t *state = TRP_CONTAINER_OF(*joined, join_state_t, base);
+    if (state->base.node != NULL && trp_node_is_dispatcher(trp_node_of(state->base.node))) {
+        return TROUPE_ETHREAD;
+    }
+    /* The stop would wait for the unread mail of an open inbox. */
+    troupe_port_close(&state->base.port);
+    troupe_inbox_close(&state->base.inbox);
+    const troupe_err_t err = troupe_node_stop(state->base.node, state->stop_timeout_ms);
+    troupe_node_destroy(&state->base.node);
+    trp_free(state);
+    *joined = NULL;
+    return err;
+}

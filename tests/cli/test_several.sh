@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# One user runs several nodes without naming an admin socket, and the commands find each of them.
+
+# shellcheck source=tests/cli/common.sh
+source "$(dirname "$0")/common.sh"
+export XDG_RUNTIME_DIR=$WORK
+
+# start NAME
+start() {
+    "$TROUPE" node "--node.name=$1" --node.bind=127.0.0.1:0 --log.level=error &
+    NODES+=($!)
+    run 0 "$TROUPE" ping --up --timeout 20000 --via "$1"
+}
+
+# reaches NAME FLAG...
+reaches() {
+    run 0 "$TROUPE" info --json "${@:2}"
+    has OUT "\"name\":\"$1\""
+}
+
+run 0 "$TROUPE" ps --json
+has OUT "[]"
+start ann && ann=$!
+start bob && bob=$!
+start eve && eve=$!
+run 0 "$TROUPE" ps
+has OUT "$WORK/troupe.sock.3"
+reaches eve --via "$(awk '$3 == "eve" {print $4}' <<<"$OUT")"
+reaches bob --via "$bob"
+reaches ann
+run 3 "$TROUPE" info --via troupe
+has ERR "unclear which node"
+run 3 "$TROUPE" info --via nobody
+has ERR "no node here matches --via nobody"
+run 2 "$TROUPE" info --via ann --socket "$WORK/troupe.sock"
+
+# A paused node and the socket of a killed node hide no other node.
+halt "$ann"
+reaches bob --via bob
+kill -KILL "$ann"
+ended 137 "$ann"
+run 3 "$TROUPE" info
+has ERR "unclear which node"
+run 0 "$TROUPE" leave --via eve
+ended 0 "$eve"
+reaches bob
+run 3 "$TROUPE" leave
+run 3 env "TROUPE_ADMIN_SOCKET=$WORK/troupe.sock" "$TROUPE" info
+start joe
+reaches joe
+
+finish

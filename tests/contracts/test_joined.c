@@ -1,0 +1,235 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Tests of the API for short programs: troupe_join, topics by name, and types that register themselves. */
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include <troupe/troupe.h>
+
+#include "base/text.h"
+#include "market.troupe.h"
+#include "node/node_private.h"
+#include "support/check.h"
+
+#define WAIT_MS 20000
+#define QUIET "admin.socket: none\n"
+#define SERVER QUIET "node.bind: 127.0.0.1:0\n"
+
+typedef struct price {
+    int64_t cents;
+} price_t;
+TROUPE_STRUCT(price, "test.price");
+
+static troupe_joined_t *server;
+static troupe_joined_t *guest;
+static char failure[1024];
+
+static void note_failure(const troupe_log_record_t *record, void *user)
+{
+    if (strcmp(record->event, "node.join_failed") == 0) {
+        (void)trp_text_copy(user, sizeof(failure), record->fields[0].value);
+    }
+}
+
+static troupe_err_t join(const char *seeds, const char *defaults, troupe_joined_t **ret_joined)
+{
+    failure[0] = '\0';
+    return troupe_join(TROUPE_WITH(join, .seeds = seeds, .defaults = defaults, .log = note_failure,
+                                   .log_user = failure),
+                       ret_joined);
+}
+
+static const troupe_node_options_t *in_force(const troupe_joined_t *joined)
+{
+    return &trp_node_of(joined->node)->settings.values.node;
+}
+
+static void seeds_alone_make_a_guest(void)
+{
+    REQUIRE_OK(join(NULL, SERVER, &server));
+    CHECK(!in_force(server)->guest);
+    const char *const defaults[] = {QUIET, SERVER, SERVER "cluster.guest: false"};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(defaults); i++) {
+        REQUIRE_OK(join(troupe_node_address(server->node), defaults[i], &guest));
+        CHECK(in_force(guest)->guest == (i < 2));
+        CHECK_OK(troupe_leave(&guest));
+    }
+    CHECK_OK(troupe_leave(&server));
+    CHECK_OK(troupe_leave(&server));
+}
+
+/* NOLINTBEGIN(concurrency-mt-unsafe): no node runs while the environment changes. */
+static void a_later_source_wins(void)
+{
+    char path[] = "/tmp/troupe-joined-XXXXXX";
+    const int fd = mkstemp(path);
+    REQUIRE(dprintf(fd, "node.name: file\ncluster.name: file\n") > 0 && close(fd) == 0);
+    setenv("TROUPE_CONFIG", path, 1);
+    setenv("TROUPE_NODE_NAME", "variable", 1);
+    REQUIRE_OK(join(NULL, QUIET "cluster.name: program", &server));
+    CHECK_EQ_STR(in_force(server)->name, "variable");
+    CHECK_EQ_STR(in_force(server)->cluster_name, "file");
+    CHECK_OK(troupe_leave(&server));
+    unlink(path);
+    CHECK_ERR(join(NULL, QUIET, &server), TROUPE_ECONFIG);
+    CHECK(strstr(failure, path) != NULL);
+    unsetenv("TROUPE_CONFIG");
+    unsetenv("TROUPE_NODE_NAME");
+}
+
+static void a_join_needs_no_folder_for_its_admin_socket(void)
+{
+    setenv("XDG_RUNTIME_DIR", "/dev/null", 1);
+    REQUIRE_OK(troupe_join(NULL, &server));
+    CHECK_OK(troupe_leave(&server));
+    unsetenv("XDG_RUNTIME_DIR");
+}
+/* NOLINTEND(concurrency-mt-unsafe) */
+
+static void check_fails(const char *seeds, const char *defaults, troupe_err_t err, const char *text)
+{
+    CHECK_ERR(join(seeds, defaults, &guest), err);
+    CHECK(guest == NULL);
+    if (strstr(failure, text) == NULL) {
+        CHECK_EQ_STR(failure, text);
+    }
+}
+
+static void a_failed_join_says_why(void)
+{
+    char taken[128];
+    REQUIRE_OK(join(NULL, SERVER, &server));
+    const char *address = troupe_node_address(server->node);
+    trp_text_format(taken, sizeof(taken), QUIET "node.bind: %s", address);
+    check_fails(NULL, taken, TROUPE_EADDRINUSE, address);
+    check_fails(address, QUIET "cluster.name: shop", TROUPE_ECLUSTER, "yours is shop");
+    check_fails("127.0.0.1:1", QUIET "node.join_timeout_ms: 200", TROUPE_ETIMEOUT,
+                "seed 127.0.0.1:1: ");
+    check_fails("a..invalid:1", QUIET, TROUPE_ECONFIG, "a..invalid:1");
+    check_fails("no port", QUIET, TROUPE_ECONFIG, "cluster.seeds");
+    check_fails(NULL, "cluster.nmae: x", TROUPE_ECONFIG, "cluster.name");
+    CHECK_ERR(troupe_join(NULL, NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_join(&(troupe_join_options_t){0}, &guest), TROUPE_EINVAL);
+    CHECK_OK(troupe_leave(&server));
+}
+
+static troupe_err_t pricer_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                const void *args TRP_UNUSED)
+{
+    CHECK_ERR(troupe_leave(&server), TROUPE_ETHREAD);
+    CHECK_ERR(troupe_topic_subscribe(self, NULL, NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_topic_subscribe(self, "", NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_topic_subscribe(self, "quotes*", NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_topic_publish(self, NULL, NULL, TROUPE_TYPE_TEXT, "", 0), TROUPE_EINVAL);
+    TROUPE_TRY(troupe_topic_subscribe(self, "prices", NULL));
+    TROUPE_TRY(troupe_topic_unsubscribe(self, "prices", NULL));
+    return TROUPE_SUBSCRIBE(self, market_quote, "quotes.*",
+                            TROUPE_WITH(subscribe, .group = "pricers"));
+}
+
+/* Gets neither an acknowledgement nor its own prices. */
+static troupe_err_t pricer_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message)
+{
+    const market_quote_t *quote = TROUPE_BODY_OF(self, market_quote, message);
+    CHECK(quote != NULL && TROUPE_BODY_OF(self, price, message) == NULL);
+    if (quote == NULL) {
+        return TROUPE_ETYPE;
+    }
+    const price_t price = {(int64_t)quote->price};
+    TROUPE_TRY(troupe_topic_publish(self, "prices", NULL, TROUPE_BODY(self, price, &price)));
+    TROUPE_TRY(troupe_topic_publish(self, "prices", TROUPE_WITH(publish, .to = TROUPE_TO_ALL),
+                                    TROUPE_BODY(self, price, &price)));
+    return troupe_reply(self, TROUPE_BODY(self, market_quote, quote));
+}
+
+static void check_price(uint32_t cents)
+{
+    troupe_letter_t *letter = NULL;
+    const market_quote_t sent = {
+        .symbol = troupe_text_from("tea"), .price = cents, .place = MARKET_PLACE_NEW_YORK};
+    REQUIRE_OK(troupe_inbox_request(guest->inbox, "quotes.tea", NULL,
+                                    TROUPE_BODY(guest->node, market_quote, &sent), WAIT_MS, &letter,
+                                    &(size_t){1}));
+    const market_quote_t *quote =
+        TROUPE_BODY_OF(guest->node, market_quote, troupe_letter_message(letter));
+    CHECK(quote != NULL && (uint32_t)quote->price == cents &&
+          memcmp(quote->symbol.data, "tea", 3) == 0);
+    troupe_letter_free(&letter);
+    for (int i = 0; i < 2; i++) {
+        REQUIRE_OK(troupe_inbox_receive(guest->inbox, WAIT_MS, &letter));
+        const price_t *price = TROUPE_BODY_OF(guest->node, price, troupe_letter_message(letter));
+        CHECK(price != NULL && price->cents == cents);
+        troupe_letter_free(&letter);
+    }
+}
+
+/* Over direct lanes, the waiting thread decodes the contract's replies itself. */
+static void typed_messages_cross_nodes_that_number_them_differently(void)
+{
+    static const troupe_behavior_t pricer = {sizeof(pricer), "pricer", .init = pricer_init,
+                                             .receive = pricer_receive};
+    REQUIRE_OK(join(NULL, SERVER "link.direct: true", &server));
+    REQUIRE_OK(troupe_node_spawn(server->node, &pricer, NULL, NULL));
+    REQUIRE_OK(join(troupe_node_address(server->node), QUIET "link.direct: true", &guest));
+    REQUIRE_OK(TROUPE_REGISTER(guest->node, price));
+    REQUIRE_OK(
+        troupe_inbox_subscribe(guest->inbox, "prices", TROUPE_WITH(subscribe, .cluster = true)));
+    for (uint32_t cents = 0; cents < 200; cents++) {
+        check_price(cents);
+    }
+    CHECK(TROUPE_TYPE_OF(guest->node, price).id != TROUPE_TYPE_OF(server->node, price).id);
+    CHECK(!guest->node->runtime->types.has_own_codec);
+    CHECK_OK(troupe_leave(&guest));
+    CHECK_OK(troupe_leave(&server));
+}
+
+static void a_type_whose_name_is_taken_is_not_sent(void)
+{
+    const market_quote_t quote = MARKET_QUOTE_INIT;
+    REQUIRE_OK(join(NULL, QUIET, &server));
+    troupe_node_t *node = server->node;
+    REQUIRE_OK(
+        troupe_type_register(node, TROUPE_WITH(type, .name = "market.quote"), &(troupe_type_t){0}));
+    CHECK_ERR(TROUPE_REGISTER(node, market_quote), TROUPE_EEXIST);
+    CHECK_ERR(
+        troupe_port_publish(server->port, "quotes", TROUPE_BODY(node, market_quote, &quote), 0),
+        TROUPE_ETYPE);
+    CHECK(TROUPE_BODY_OF(node, market_quote, &(troupe_message_t){.body = ""}) == NULL);
+    CHECK(troupe_type_resolve(NULL, price_type).id == 0 && troupe_type_resolve(node, NULL).id == 0);
+    CHECK_OK(troupe_leave(&server));
+}
+
+static void options_in_place_have_all_their_sizes(void)
+{
+    const troupe_endpoint_options_t *endpoint = TROUPE_WITH(endpoint, .listener.name = "a");
+    CHECK(endpoint->size == sizeof(*endpoint) &&
+          endpoint->listener.size == sizeof(endpoint->listener));
+    const troupe_session_options_t *sessions[] = {
+        &endpoint->listener.session,
+        &TROUPE_WITH(listener, .session.framing.kind = TROUPE_FRAMING_LINE)->session,
+        &TROUPE_WITH(connect, .address = "a")->session,
+        TROUPE_WITH(session, .behavior = NULL),
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sessions); i++) {
+        CHECK(sessions[i]->size == sizeof(*sessions[i]) &&
+              sessions[i]->framing.size == sizeof(troupe_framing_t));
+    }
+    CHECK(TROUPE_WITH(audience, .framing.kind = TROUPE_FRAMING_LINE)->framing.size ==
+          sizeof(troupe_framing_t));
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(seeds_alone_make_a_guest),
+    CHECK_CASE(a_later_source_wins),
+    CHECK_CASE(a_join_needs_no_folder_for_its_admin_socket),
+    CHECK_CASE(a_failed_join_says_why),
+    CHECK_CASE(typed_messages_cross_nodes_that_number_them_differently),
+    CHECK_CASE(a_type_whose_name_is_taken_is_not_sent),
+    CHECK_CASE(options_in_place_have_all_their_sizes),
+};
+
+CHECK_MAIN("contracts.joined", cases)
