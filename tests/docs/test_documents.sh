@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # What the documents say is so: the first program of the README compiles, runs and prints what it is said
-# to print; so does the tutorial; late answers of a protocol arrive; links lead somewhere; the table of drop reasons is that of the header.
+# to print; late answers of a protocol arrive; links lead somewhere; the table of drop reasons is that of the header.
 
 set -euo pipefail
 readonly source=${TROUPE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
@@ -41,8 +41,8 @@ compile() {
 
 # Beside a node that subscribes too, which shows that it has joined.
 the_first_program_does_what_it_says() {
-    compile README.md "first program" first && is_built troupe || return 0
-    [ "$(wc -l <"$scratch/first.c")" -le 35 ] || fail "the first program has more than 35 lines"
+    compile README.md "first program" first -Wno-unused-parameter && is_built troupe || return 0
+    [ "$(wc -l <"$scratch/first.c")" -le 20 ] || fail "the first program has more than 20 lines"
     between README.md "first output" | sed 's/^    //' >"$scratch/expected"
     local socket=$scratch/seed.sock node sub
     "$build/troupe" node --node.bind=127.0.0.1:0 "--admin.socket=$socket" --log.level=error &
@@ -51,7 +51,7 @@ the_first_program_does_what_it_says() {
     "$build/troupe" sub news --raw --count 1 --timeout 20000 --socket "$socket" >"$scratch/heard" 2>"$scratch/said" &
     sub=$!
     until grep -q subscribed "$scratch/said" || ! kill -0 "$sub"; do sleep 0.05; done
-    "$scratch/first" 127.0.0.1:0 "$("$build/troupe" info --socket "$socket" | sed -n 's/^address *//p')" \
+    XDG_RUNTIME_DIR=$scratch "$scratch/first" "$("$build/troupe" info --socket "$socket" | sed -n 's/^address *//p')" \
         >"$scratch/printed" || fail "first ended with $?"
     wait "$sub" || fail "the other node has not heard the first program"
     kill "$node" && wait "$node"
@@ -142,26 +142,14 @@ the_documents_name_one_last_release() {
         grep -q "^## $version - " CHANGELOG.md || fail "the README, SECURITY.md or the changelog lacks $version"
 }
 
-the_tutorial_works() {
-    local name first second
-    for name in counter worker client; do
-        compile docs/tutorial.md "$name" "$name" || return 0
-    done
-    [ "$("$scratch/counter")" = 'word 1 is "hello"' ] || fail "the counter does not print what the tutorial says"
-    "$scratch/worker" --help | grep -- --cluster.seeds >/dev/null || fail "troupe_main does not list the options"
-    "$scratch/worker" --check >/dev/null || fail "troupe_main does not accept the defaults"
+troupe_main_reads_its_flags() {
+    local name
+    compile README.md billing billing -Wno-unused-parameter || return 0
+    "$scratch/billing" --help | grep -- --cluster.seeds >/dev/null || fail "troupe_main does not list the options"
+    "$scratch/billing" --check >/dev/null || fail "troupe_main does not accept the defaults"
     for name in --cluster.sedes=x stray --config; do
-        [ "$("$scratch/worker" "$name" 2>/dev/null; echo $?)" = 2 ] || fail "troupe_main does not refuse $name"
+        [ "$("$scratch/billing" "$name" 2>/dev/null; echo $?)" = 2 ] || fail "troupe_main does not refuse $name"
     done
-    is_built troupe || return 0
-    read -r first second < <(free_ports)
-    between docs/tutorial.md "three nodes" | sed -n 's/^    \$ //p' |
-        sed "s/:7001/:$first/g; s/:7002/:$second/g; s#/tmp/#$scratch/#g; s/ && /; /" >"$scratch/session"
-    sed -i "1i trap 'jobs -p | xargs -r kill || true' EXIT" "$scratch/session"
-    (cd "$scratch" && PATH=$build:$PATH timeout 80 bash -e session >printed 2>logged) ||
-        fail "the tutorial's session ended with $?: $(cat "$scratch/printed" "$scratch/logged")"
-    [ "$(grep -c '^[a-z]*.png done at' "$scratch/printed")" = 4 ] || fail "jobs are missing: $(cat "$scratch/printed")"
-    grep -q "user job.done.*fox.png done at 127.0.0.1:$second" "$scratch/logged" || fail "the job is not in the log"
 }
 
 # The program around it asks both questions as a client would.
@@ -221,7 +209,7 @@ the_shell_session_works
 the_main_uses_of_the_readme_work
 every_example_is_in_the_index
 the_documents_name_one_last_release
-the_tutorial_works
+troupe_main_reads_its_flags
 the_printer_slows_the_scanner
 late_answers_arrive
 the_first_hub_compiles

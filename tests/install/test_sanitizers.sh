@@ -28,7 +28,7 @@ for sanitizer in address thread; do
     run 0 "${fixed[@]}" ./first
     has OUT hello
     run 1 "${fixed[@]}" ./first no-address
-    has ERR "troupe_node_create(&options, &node): "
+    has ERR "cluster.seeds: "
     lacks ERR Sanitizer
     run 0 "${fixed[@]}" ./sanitized "$sanitizer.db"
 done
