@@ -3,6 +3,7 @@
 
 #include "pubsub/blocked_jobs.h"
 
+#include "actor/api/channel_set.h"
 #include "actor/api/flow.h"
 #include "base/memory.h"
 
@@ -14,7 +15,8 @@
 typedef struct jobs_backlog {
     trp_node_link_t link;
     trp_alarm_t poll;
-    size_t size; /* Routed during this callback. */
+    size_t size;   /* Routed since the dispatcher had last caught up. */
+    uint32_t last; /* The channel's position before the last job. */
     trp_blocked_limits_t limits;
 } jobs_backlog_t;
 
@@ -37,7 +39,10 @@ static void jobs_free(trp_dispatcher_t *d, jobs_backlog_t *backlog)
 static void jobs_on_poll(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     jobs_backlog_t *backlog = TRP_CONTAINER_OF(alarm, jobs_backlog_t, poll);
-    if (!trp_is_blocked(d->runtime, backlog->limits.index)) {
+    const uint32_t index = backlog->limits.index;
+    /* Between two long callbacks, a dispatcher takes only a part of its channel. */
+    if (!trp_is_blocked(d->runtime, index) &&
+        trp_channel_set_has_passed(trp_dispatcher_channel_set(d), index, backlog->last)) {
         jobs_free(d, backlog);
         return;
     }
@@ -70,10 +75,14 @@ void trp_blocked_jobs_add(trp_pubsub_shard_t *shard, const trp_route_cache_topic
                           const trp_target_member_t *member, const trp_routing_words_t *words,
                           size_t size)
 {
-    jobs_backlog_t *backlog = jobs_get(shard, member->cache);
-    if (backlog == NULL || words->never_wait) {
+    if (words->never_wait || member->cache == shard->d->index) {
         return;
     }
+    jobs_backlog_t *backlog = jobs_get(shard, member->cache);
+    if (backlog == NULL) {
+        return;
+    }
+    backlog->last = trp_channel_set_last(trp_dispatcher_channel_set(shard->d), member->cache);
     backlog->size += sizeof(trp_message_t) + sizeof(*words) + size;
     if (!jobs_are_many(backlog) || !trp_link_takes_credit(shard->d, words->origin)) {
         return;

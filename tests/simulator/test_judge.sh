@@ -20,5 +20,4 @@ judge '^absent-pool/threads/1/large/64M/none'
 judge '^forgotten-subscriber/actors/3/small/64M/cut' '^worker-pool/actors/3/small/64M/none'
 # Each of these fails with release 0.5.0.
 judge '^(blocked-(subscriber|receiver)/actors|rate-limiter/threads)/3/small/1G/none' '^ticker/threads/1/small/1G/stop'
-# Seed 1 meets the known fault of batch-reader/threads/3/small/64M/cut, which the nightly run still reports.
-judge --every 59 --seed 2
+judge --every 59

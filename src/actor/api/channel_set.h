@@ -39,6 +39,8 @@ bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
 uint32_t trp_channel_set_last(const trp_channel_set_t *channel_set, uint32_t target_index);
 bool trp_channel_set_has_passed(const trp_channel_set_t *channel_set, uint32_t target_index,
                                 uint32_t position);
+/* A dispatcher's own set. On that dispatcher. */
+const trp_channel_set_t *trp_dispatcher_channel_set(const trp_dispatcher_t *d);
 /* Hands a message to its dispatcher, ahead of those that wait in channels. Any thread. */
 void trp_runtime_inject(trp_runtime_t *runtime, trp_message_t *message);
 /* Publishes pending messages and wakes the receivers. Returns true if a message or sender still waits for space. */

@@ -63,3 +63,8 @@ bool trp_blocked_has_asks(const trp_runtime_t *runtime, uint32_t index)
     return __atomic_load_n(&blocked_core(runtime->dispatchers[index])->asks.len, __ATOMIC_RELAXED) >
            0;
 }
+
+const trp_channel_set_t *trp_dispatcher_channel_set(const trp_dispatcher_t *d)
+{
+    return &trp_core(d)->channel_set;
+}

@@ -294,8 +294,10 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
         return;
     }
     trp_limit_update_share(d, congestion);
-    if (trp_congestion_is_inbox(cell) &&
-        trp_controller_has_reached(&congestion->controller, backlog, 1)) {
+    /* In a small memory, a slow actor reaches its limit in bytes long before its dispatcher is behind. */
+    if (trp_congestion_is_inbox(cell)
+            ? trp_controller_has_reached(&congestion->controller, backlog, 1)
+            : backlog.size >= congestion->controller.size_max) {
         trp_congestion_set_congested(d, congestion, true);
     } else if (backlog.len == 0 && congestion->owed_key == 0 &&
                trp_sources_is_empty(&congestion->sources)) {

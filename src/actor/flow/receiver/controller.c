@@ -90,7 +90,7 @@ static uint64_t controller_credits(trp_controller_t *controller,
     const trp_backlog_t backlog = sample->backlog;
     const uint64_t before =
         controller->sample.len + (sample->is_half_full ? 0 : controller->arrived);
-    const uint64_t freed = taken == 0 && !sample->is_half_full ? sample->freed : 0;
+    const uint64_t freed = taken == 0 ? sample->freed : 0;
     uint64_t space = 0;
     taken = trp_min(taken, before - trp_min(before, backlog.len));
     if (!trp_controller_has_reached(controller, backlog, 1)) {
