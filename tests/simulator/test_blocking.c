@@ -26,6 +26,9 @@ typedef struct feed {
     uint32_t link_stall_ms;
     uint32_t flow_stall_ms;
     uint32_t memory_mib;
+    uint32_t queue_mib;
+    uint32_t step_ms;
+    bool is_only_sender_set; /* The blocked node keeps the default stall times and queue. */
     bool is_by_actor;
     bool is_priority;
     bool never_wait;
@@ -164,8 +167,11 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
     static const char *const groups[] = {"blocking=1", "healthy=1"};
     stage_configure(index, options, user);
     options->groups = (troupe_string_list_t){groups, TRP_ARRAY_LEN(groups)};
-    options->flow_stall_ms = scene.feed.flow_stall_ms;
-    options->link_stall_ms = scene.feed.link_stall_ms;
+    if (index == PEER || !scene.feed.is_only_sender_set) {
+        options->flow_stall_ms = scene.feed.flow_stall_ms;
+        options->link_stall_ms = scene.feed.link_stall_ms;
+        options->link_queue_size_max = scene.feed.queue_mib * MIB;
+    }
     options->slow_receive_ms = 60000; /* It must only affect the log. */
     options->pubsub_names_max = 8192;
 }
@@ -418,7 +424,7 @@ static void feed_count(troupe_err_t err)
 static troupe_err_t feeder_init(troupe_actor_t *self, void *state TRP_UNUSED,
                                 const void *args TRP_UNUSED)
 {
-    return troupe_timer_every(self, 0, STEP_MS, TROUPE_TYPE_TEXT, "", 0);
+    return troupe_timer_every(self, 0, scene.feed.step_ms, TROUPE_TYPE_TEXT, "", 0);
 }
 
 static troupe_err_t feeder_receive(troupe_actor_t *self, void *state TRP_UNUSED,
@@ -451,7 +457,7 @@ static void feeder_thread(troupe_node_t *node, void *user TRP_UNUSED)
     troupe_proxy_t *proxy = NULL;
     CHECK_OK(troupe_port_open(node, &port));
     CHECK_OK(troupe_proxy_open(node, &service, &proxy));
-    for (; scene.is_feeding; stage_sleep(STEP_MS)) {
+    for (; scene.is_feeding; stage_sleep(scene.feed.step_ms)) {
         if (scene.feed.way == CALLS) {
             feed_count(archive_reader_store(proxy, &(archive_file_t){.data = {zeros, size}}, NULL));
         } else if (scene.feed.way == TELLS) {
@@ -482,6 +488,7 @@ static void feed_begin(feed_t feed)
     static const troupe_behavior_t cart = {sizeof(cart), .receive = blocker_receive};
     const troupe_topic_options_t options = {sizeof(options), .priority = feed.is_priority};
     feed.size = trp_or(feed.size, 60000);
+    feed.step_ms = trp_or(feed.step_ms, STEP_MS);
     begin(HERE, feed);
     serve(HERE);
     offer_entities(&cart);
@@ -569,6 +576,46 @@ static void until_the_stall_nobody_loses_anything(void)
     for (size_t i = 0; i < TRP_ARRAY_LEN(feeds); i++) {
         feed_begin(feeds[i]);
         CHECK_LE_U64(scene.fed * scene.feed.size, 32 * MIB);
+        CHECK_EQ_U64(feed_end(500), 0);
+    }
+}
+
+static void the_options_of_the_sender_protect_its_messages(void)
+{
+    static const feed_t feeds[] = {
+        {PUBLISHES, .for_ms = 30000, .link_stall_ms = DAY_MS, .is_only_sender_set = true},
+        {PUBLISHES, .for_ms = 30000, .flow_stall_ms = DAY_MS, .is_only_sender_set = true},
+        {PUBLISHES, .for_ms = 21000, .queue_mib = 48, .is_only_sender_set = true},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(feeds); i++) {
+        feed_begin(feeds[i]);
+        CHECK_EQ_U64(feed_end(500), 0);
+    }
+}
+
+static void after_the_stall_mail_is_kept_while_memory_is_ample(void)
+{
+    for (way_t way = PUBLISHES; way <= TELLS; way++) {
+        feed_begin((feed_t){way, .for_ms = 30000, .memory_mib = 1024, .is_by_actor = true});
+        CHECK_GT_U64(scene.fed * scene.feed.size, 2 * KEPT_SIZE);
+        CHECK_EQ_U64(feed_end(500), 0);
+    }
+}
+
+static void a_fast_feed_for_slow_callbacks_does_not_fill_a_small_memory(void)
+{
+    static const feed_t feeds[] = {
+        {JOBS, 3000, .step_ms = 1, .memory_mib = 32},
+        {JOBS, 40000, .step_ms = 5, .memory_mib = 32},
+        {PUBLISHES, 40000, .step_ms = 5, .memory_mib = 32},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(feeds); i++) {
+        feed_begin(feeds[i]);
+        scene.is_blocking = false;
+        scene.callback_ms = 1500;
+        feed_go_on(60000);
+        scene.callback_ms = 0;
+        feed_go_on(2000);
         CHECK_EQ_U64(feed_end(500), 0);
     }
 }
@@ -673,6 +720,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(new_inboxes_avoid_a_blocked_dispatcher_of_the_default_group),
     CHECK_CASE(after_the_stall_a_feed_goes_on_and_only_its_excess_is_dropped),
     CHECK_CASE(after_the_stall_the_tells_and_calls_of_a_thread_are_refused),
+    CHECK_CASE(the_options_of_the_sender_protect_its_messages),
+    CHECK_CASE(after_the_stall_mail_is_kept_while_memory_is_ample),
+    CHECK_CASE(a_fast_feed_for_slow_callbacks_does_not_fill_a_small_memory),
     CHECK_CASE(slow_callbacks_in_one_activation_are_no_stall),
     CHECK_CASE(until_the_stall_nobody_loses_anything),
     CHECK_CASE(large_bodies_hold_up_their_lane_rather_than_being_dropped),

@@ -117,6 +117,8 @@ _Static_assert(
 #define TRP_LINK_BULK_FAST_MS 50u
 /* CURVE sends nothing of a chunk until it has encrypted all, so large ones pay only if the network is not the limit. */
 #define TRP_LINK_CURVE_BULK_FAST_MS 5u
+/* One thread encrypts chunks and small messages, so chunks stay small for this long after a small message. */
+#define TRP_LINK_SMALL_TRAFFIC_MS 250u
 /* The chunk credit at which an ack is due, and the most bodies that can be completed before that. */
 #define TRP_LINK_BULK_ACK_SIZE (TRP_LINK_BULK_WINDOW / 8u * TRP_LINK_ACK_EIGHTHS)
 #define TRP_LINK_BULK_ENDS_MAX (TRP_LINK_BULK_ACK_SIZE / TRP_LINK_ORDINARY_SIZE_MAX)

@@ -202,6 +202,7 @@ struct trp_link {
     uint64_t
         bulk_mark; /* Queued bytes of large bodies at which senders to a distant peer are parked. */
     uint64_t chunk_ns; /* When a chunk of any peer was last taken. */
+    uint64_t small_ns; /* When a frame of the program's small messages was last sent or taken. */
     trp_bulk_budget_t budget;
     trp_log_limits_t log_limits;
     trp_buf_t scratch; /* For writing handshakes. */

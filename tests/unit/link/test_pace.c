@@ -113,6 +113,47 @@ static void only_a_slow_lap_ends_large_chunks(void)
     trp_peer_unref(&peer);
 }
 
+static troupe_err_t act_send_small(troupe_actor_t *self, probe_t *own TRP_UNUSED,
+                                   void *argument TRP_UNUSED)
+{
+    return troupe_tell(self, (troupe_ref_t){PEER, NOBODY}, type, "", 1);
+}
+
+/* Whether a link with keys would keep its chunks small, so long after this node's last small message. */
+static bool yields_after(uint64_t ms)
+{
+    static trp_link_t keyed = {.has_curve = true};
+    trp_link_t *link = node.end.link;
+    trp_thread_lock_begin(&link->thread_lock);
+    keyed.small_ns = link->small_ns;
+    keyed.now = (link->small_ns != 0 ? link->small_ns : link->now) + trp_clock_from_ms(ms);
+    CHECK(!trp_credit_must_yield(link));
+    trp_thread_lock_end(&link->thread_lock);
+    return trp_credit_must_yield(&keyed);
+}
+
+static void with_keys_chunks_yield_only_to_small_messages(void)
+{
+    static puppet_t puppet;
+    static probe_t probe;
+    scene_open(&node, NODE);
+    type = scene_type(&node, "large", BODY_SIZE);
+    const troupe_ref_t actor = stage_puppet_at(&node.stage, &probe, 0);
+    puppet_open(&puppet, PEER);
+    (void)puppet_meet(&puppet, &node.end, NONCE, &(uint64_t){0});
+    for (int is_small = 0; is_small <= 1; is_small++) {
+        puppet_frame_t frame = {0};
+        CHECK_OK(stage_do(&node.stage, actor, is_small ? act_send_small : act_send, NULL));
+        while (frame.kind != TRP_FRAME_DATA) {
+            REQUIRE(puppet_listen(&puppet, &frame));
+        }
+        CHECK_EQ_U64(yields_after(1), is_small != 0);
+    }
+    CHECK(!yields_after(TRP_LINK_SMALL_TRAFFIC_MS));
+    scene_close(&node);
+    puppet_close(&puppet);
+}
+
 static void curve_needs_a_faster_lap_than_tls(void)
 {
     static trp_link_t link = {.has_curve = true};
@@ -186,6 +227,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_fast_peer_gets_large_chunks),
     CHECK_CASE(an_older_peer_gets_only_small_chunks),
     CHECK_CASE(only_a_slow_lap_ends_large_chunks),
+    CHECK_CASE(with_keys_chunks_yield_only_to_small_messages),
     CHECK_CASE(curve_needs_a_faster_lap_than_tls),
     CHECK_CASE(only_small_frames_of_a_new_peer_get_rare_acks),
     CHECK_CASE(control_frames_get_an_ack_at_a_quarter_of_the_window),

@@ -18,6 +18,7 @@
 #include "base/number.h"
 #include "net/link/direct/lane.h"
 #include "net/link/events.h"
+#include "net/link/peer/credit.h"
 #include "net/link/socket/socket.h"
 
 #define DIRECT_PENDING_MAX 32u        /* Accepted connections that have shown no key. */
@@ -195,10 +196,16 @@ void trp_direct_write(trp_link_t *link, trp_direct_lane_t *lane)
                          frame != stream->unsent || tcp->backlog.size > 0 || tcp->problem != NULL);
 }
 
+/* So much of a chunk is written or read at a time. Small messages wait meanwhile, so beside them it is one TLS record. */
+static size_t direct_piece_size(const trp_link_t *link)
+{
+    return trp_credit_must_yield(link) ? TRP_LINK_CHUNK_SIZE / 4 : TRP_LINK_CHUNK_SIZE;
+}
+
 /* Returns whether the lane is idle. Otherwise the link thread goes on, after it has served the other lanes. */
 static bool direct_write_chunk(trp_link_t *link, trp_direct_lane_t *lane)
 {
-    const bool is_busy = trp_lane_write_chunk(lane);
+    const bool is_busy = trp_lane_write_chunk(lane, direct_piece_size(link));
     trp_lane_charge(link, lane);
     trp_lane_await_space(link, lane, is_busy || lane->tcp.problem != NULL);
     return !lane->awaits_space;
@@ -283,7 +290,7 @@ size_t trp_direct_read(trp_link_t *link, size_t budget, trp_direct_frame_fn on_f
         }
         trp_direct_lane_t *lane = events[i].data.ptr;
         const size_t share =
-            (lane->stream == TRP_LANE_BULK ? TRP_LANE_PIECE_SIZE : budget) / (size_t)len;
+            (lane->stream == TRP_LANE_BULK ? direct_piece_size(link) : budget) / (size_t)len;
         const size_t size = direct_read_lane(link, lane, share, on_frame);
         has_more = has_more || size >= share;
         taken += size;

@@ -42,18 +42,21 @@ static void lane_set_reader(trp_link_t *link, trp_direct_lane_t *lane, uint32_t 
 void trp_lane_share(trp_link_t *link, trp_direct_lane_t *lane)
 {
     trp_shared_read_t *read = &link->shared_read;
-    if (lane->is_shared && lane->reader == read->index) {
+    /* Only the link thread wakes for chunks. A thread that decrypts them is late for its small messages. */
+    const bool is_bulk = lane->stream == TRP_LANE_BULK;
+    const uint32_t index = is_bulk ? TRP_SHARED_READ_NOBODY : read->index;
+    if (lane->is_shared && lane->reader == index) {
         return;
     }
     if (!lane->is_shared) {
         lane_poll(lane, link->direct->ready_fd, EPOLL_CTL_ADD, EPOLLIN, lane);
     }
-    if (!lane->is_shared && read->wait_fd >= 0) {
+    if (!lane->is_shared && !is_bulk && read->wait_fd >= 0) {
         lane_poll(lane, read->wait_fd, EPOLL_CTL_ADD, EPOLLIN | EPOLLET | EPOLLEXCLUSIVE, read);
     }
     lane->is_shared = true;
     lane_poll(lane, link->epoll_fd, EPOLL_CTL_DEL, 0, NULL);
-    lane_set_reader(link, lane, read->index);
+    lane_set_reader(link, lane, index);
     lane_poll(lane, link->epoll_fd, EPOLL_CTL_ADD, EPOLLIN | EPOLLEXCLUSIVE, &link->router_watch);
 }
 
@@ -185,7 +188,7 @@ void trp_lane_begin_chunk(trp_direct_lane_t *lane, const trp_chunk_t *chunk, zmq
     (void)zmq_msg_move(&lane->chunk, bytes);
 }
 
-bool trp_lane_write_chunk(trp_direct_lane_t *lane)
+bool trp_lane_write_chunk(trp_direct_lane_t *lane, size_t size_max)
 {
     if (lane->tcp.backlog.size > 0) {
         trp_tcp_flush(&lane->tcp);
@@ -194,7 +197,7 @@ bool trp_lane_write_chunk(trp_direct_lane_t *lane)
         return true;
     }
     const size_t left = zmq_msg_size(&lane->chunk) - lane->chunk_written;
-    const size_t size = (size_t)trp_min(left, TRP_LANE_PIECE_SIZE);
+    const size_t size = (size_t)trp_min(left, size_max);
     if (size == 0) {
         return false;
     }

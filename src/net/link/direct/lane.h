@@ -14,9 +14,6 @@
 #include "net/link/direct/zmtp.h"
 #include "net/link/state.h"
 
-/* So much of a chunk is written or read at a time, because small messages wait meanwhile. */
-#define TRP_LANE_PIECE_SIZE ((size_t)64 * 1024)
-
 /* The state that all direct lanes of a link share. */
 struct trp_direct {
     int listener;
@@ -74,7 +71,7 @@ void trp_lane_write(trp_direct_lane_t *lane, const uint8_t *data, size_t size);
 /* Writes a chunk's frame, and takes its bytes for trp_lane_write_chunk. */
 void trp_lane_begin_chunk(trp_direct_lane_t *lane, const trp_chunk_t *chunk, zmq_msg_t *bytes);
 /* Writes the next piece of the chunk, unless the socket is full. Returns false if there was nothing left to write. */
-bool trp_lane_write_chunk(trp_direct_lane_t *lane);
+bool trp_lane_write_chunk(trp_direct_lane_t *lane, size_t size_max);
 /* Replaces `message` with the next one. Returns false if there is none for now. */
 bool trp_lane_read(trp_direct_lane_t *lane, zmq_msg_t *message);
 

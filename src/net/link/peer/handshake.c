@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "net/link/dial/dialler.h"
 #include "net/link/events.h"
+#include "net/link/peer/credit.h"
 #include "net/link/peer/session.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
@@ -86,6 +87,8 @@ troupe_err_t trp_handshake_send_hello(trp_link_t *link, trp_outbound_t *conn)
                         (link->direct != NULL ? TRP_LINK_CAP_DIRECT | TRP_LINK_CAP_DIRECT_BULK : 0),
         .member = atomic_load_explicit(&link->member, memory_order_relaxed),
         .is_recheck = conn->dial != NULL && conn->dial->is_recheck,
+        .stall_ms = link->runtime != NULL ? trp_credit_longest_wait_ns(link) / TRP_NS_PER_MS : 0,
+        .queue_size = link->queue_max,
         .cluster = trp_view_from_string(link->cluster),
         .name = trp_view_from_string(link->name),
         .release = trp_view_from_string(troupe_version_text()),
@@ -421,6 +424,8 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
     if (!peer->session.is_up) {
         trp_link_peer_table_describe(&link->registry, peer, hello);
         trp_peer_set_capabilities(peer, hello->capabilities);
+        peer->stall_ms = (uint32_t)trp_min(hello->stall_ms, UINT32_MAX);
+        peer->queue_max = trp_min(hello->queue_size, INT64_MAX);
     }
     trp_session_set_address(link, peer, hello->address);
     if (sender->user_id != NULL) {

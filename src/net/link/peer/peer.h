@@ -250,7 +250,9 @@ struct trp_peer {
     trp_bulk_set_t bulk_in;
     trp_bulk_waiting_t waiting;
     uint64_t blocked_bodies_size; /* Its large bodies for blocked dispatchers. */
-    trp_node_link_t transmit;     /* In the link's list of peers with something to send. */
+    uint64_t queue_max;           /* This and the next are from its HELLO; 0 before release 0.6. */
+    uint32_t stall_ms;
+    trp_node_link_t transmit; /* In the link's list of peers with something to send. */
     trp_timer_t gather_timer, memory_timer;
 };
 

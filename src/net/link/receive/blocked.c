@@ -11,8 +11,8 @@
 #include "net/link/receive/envelope_in.h"
 #include "net/link/wire/run.h"
 
-/* Mail that nothing limits or drops may take this part of the ceiling, for each backlog. */
-#define BLOCKED_CAP_SHARE 8u
+/* After the stall, each backlog may take this part of the ceiling. */
+#define BLOCKED_CEILING_SHARE 8u
 
 typedef struct blocked_backlog {
     trp_node_link_t link;
@@ -62,8 +62,7 @@ static blocked_backlog_t *blocked_get(trp_link_t *link, trp_peer_t *peer, uint32
     backlog->peer = trp_peer_ref(peer);
     backlog->limits = (trp_blocked_limits_t){
         link->runtime, index,
-        .stall_ns = trp_max(trp_clock_from_ms(link->runtime->options.stall_ms),
-                            atomic_load(&link->hold_ns))};
+        .stall_ns = trp_max(trp_credit_longest_wait_ns(link), trp_clock_from_ms(peer->stall_ms))};
     trp_list_push_back(&link->blocked.backlogs, &backlog->link);
     trp_timer_set(link, &link->blocked.poll, 0);
     return backlog;
@@ -101,17 +100,30 @@ static bool blocked_is_high(const trp_link_t *link, const blocked_backlog_t *bac
 }
 
 /* The bytes that both nodes together would keep if the frames held up the link. */
-static uint64_t blocked_kept_size(const trp_link_t *link, const blocked_backlog_t *backlog)
+static uint64_t blocked_link_size(const trp_link_t *link, const blocked_backlog_t *backlog,
+                                  uint64_t queue_max)
 {
-    return link->window + link->queue_max + (backlog->has_control ? TRP_LINK_CONTROL_HELD_MAX : 0);
+    return link->window + queue_max + (backlog->has_control ? TRP_LINK_CONTROL_HELD_MAX : 0);
 }
 
+static uint64_t blocked_share(const trp_link_t *link)
+{
+    return link->runtime->options.ceiling / BLOCKED_CEILING_SHARE;
+}
+
+/* A peer's options do not raise the cap. If its queue is larger, that queue fills, and nothing is dropped here. */
 static uint64_t blocked_cap(const trp_link_t *link, const blocked_backlog_t *backlog)
 {
-    const uint64_t kept = blocked_kept_size(link, backlog);
-    return blocked_is_overdue(link, backlog)
-               ? trp_max(2 * kept, link->runtime->options.ceiling / BLOCKED_CAP_SHARE)
-               : kept + link->window;
+    const uint64_t size = blocked_link_size(link, backlog, link->queue_max);
+    return size +
+           (blocked_is_overdue(link, backlog) ? trp_max(size, blocked_share(link)) : link->window);
+}
+
+static bool blocked_is_full(const trp_link_t *link, const blocked_backlog_t *backlog)
+{
+    return backlog->size >= blocked_link_size(link, backlog, backlog->peer->queue_max) &&
+           (backlog->size >= blocked_share(link) ||
+            trp_budget_used(link->runtime) > trp_budget_mark(link->runtime, TRP_MARK_RELAY));
 }
 
 static void blocked_update(trp_link_t *link, blocked_backlog_t *backlog)
@@ -219,29 +231,37 @@ static void blocked_limit_sources(trp_link_t *link, blocked_backlog_t *backlog,
 
 /* ---- dropping -------------------------------------------------------------------------------- */
 
-/* A stalled link would refuse a thread's tell, and keep more large bodies at their sender than fit here. */
-static bool blocked_may_drop(const blocked_backlog_t *backlog, const trp_envelope_t *envelope,
-                             trp_link_part_t part)
+/* A stalled link would refuse a thread's tell, and keep more large bodies at their sender than fit here. A node that
+ * has not told its options may be set to wait for much longer. */
+static bool blocked_may_drop(const trp_link_t *link, const blocked_backlog_t *backlog,
+                             const trp_envelope_t *envelope, trp_link_part_t part)
 {
     if (part == TRP_LINK_PART_OTHER || (envelope->flags & TRP_ENVELOPE_STANDIN) != 0) {
+        return false;
+    }
+    if (part == TRP_LINK_PART_LOSSY) {
+        return true;
+    }
+    if (backlog->peer->stall_ms == 0 || !blocked_is_full(link, backlog)) {
         return false;
     }
     if (envelope->kind == TRP_ENVELOPE_USER && !trp_id_is_ask(envelope->sender)) {
         const trp_blocked_source_t source = blocked_tells(backlog->peer, envelope->target);
         return trp_blocked_limits_refuse(&backlog->limits, &source);
     }
-    return part == TRP_LINK_PART_LOSSY || backlog->limits.is_stalled;
+    return backlog->limits.is_stalled;
 }
 
 /* One message that must stay keeps the whole frame in memory, so the others stay too. */
 static bool blocked_must_drop(const trp_link_t *link, const blocked_backlog_t *backlog,
                               blocked_walk_t walk)
 {
-    bool must_drop = backlog->size >= blocked_kept_size(link, backlog) &&
+    bool must_drop = backlog->size >= blocked_link_size(link, backlog, link->queue_max) &&
                      backlog->session_id == backlog->peer->session.id;
     while (must_drop && blocked_next(&walk)) {
         const trp_link_part_t part = blocked_part(link, &walk.envelope, backlog->limits.index);
-        must_drop = part == TRP_LINK_PART_NONE || blocked_may_drop(backlog, &walk.envelope, part);
+        must_drop =
+            part == TRP_LINK_PART_NONE || blocked_may_drop(link, backlog, &walk.envelope, part);
     }
     return must_drop;
 }

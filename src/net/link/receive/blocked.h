@@ -4,7 +4,7 @@
 /* Frames that wait for a blocked dispatcher must not keep their peer's window from the other dispatchers. Each pair of
  * a peer and a blocked dispatcher has a backlog:
  *
- *     0 ............ high ...................... kept .................................. the cap
+ *     0 ............ high ...................... full .................................. the cap
  *     frames get     their senders wait,         after the stall, mail is dropped that   frames hold
  *     credit early   until the stall             a stalled link would drop too           the window
  *

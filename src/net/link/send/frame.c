@@ -89,6 +89,7 @@ trp_frame_t *trp_frame_take(trp_frame_pool_t *pool)
     frame->epoch = 0;
     frame->lane = TRP_LANE_ORDINARY;
     frame->has_sequence = false;
+    frame->has_standin = false;
     frame->is_marked = false;
     frame->is_charged = false;
     return frame;

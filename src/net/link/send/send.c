@@ -230,6 +230,7 @@ static troupe_drop_t send_bulk(trp_outbox_t *outbox, trp_out_t *out, const send_
                              .body = body,
                              .id = id,
                              .tail = trp_view_make(tail, tail_size)};
+    out->frame->has_standin = true;
     trp_wire_put_standin(standin, &(trp_standin_t){id, size});
     atomic_fetch_add_explicit(&out->peer->bulk_outstanding, size, memory_order_relaxed);
     trp_work_queue_push(&outbox->link->work_queue, &bulk->item);

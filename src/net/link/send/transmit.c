@@ -67,6 +67,9 @@ static bool transmit_open_lanes(trp_link_t *link)
 
 static void transmit_count(trp_peer_t *peer, const trp_frame_t *frame)
 {
+    if (frame->user_len > 0 && !frame->has_standin) {
+        peer->link->small_ns = peer->link->now;
+    }
     trp_counter_add(&peer->stats.bytes_out, frame->size);
     trp_counter_add(&peer->frames_out, 1);
     trp_counter_add(&peer->messages_out, trp_frame_len(frame));

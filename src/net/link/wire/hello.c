@@ -58,7 +58,7 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
     TRP_ASSERT(hello->section_len <= TRP_LINK_SECTIONS_MAX);
     trp_pack_t writer = {.out = out};
     trp_pack_map(&writer, HELLO_PAIR_KEYS + 10u + (hello->member != 0) + (hello->is_recheck != 0) +
-                              (hello->program.size > 0));
+                              (hello->program.size > 0) + 2u * (hello->stall_ms != 0));
     hello_put_uint(&writer, "v", hello->version);
     hello_put_uint(&writer, "min", hello->version_min);
     hello_put_uint(&writer, "uid", hello->uid);
@@ -76,6 +76,10 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
     }
     if (hello->is_recheck != 0) {
         hello_put_uint(&writer, "recheck", hello->is_recheck);
+    }
+    if (hello->stall_ms != 0) {
+        hello_put_uint(&writer, "stall", hello->stall_ms);
+        hello_put_uint(&writer, "queue", hello->queue_size);
     }
     hello_put_pair_keys(&writer, &hello->pair);
     hello_put_sections(&writer, hello);
@@ -192,6 +196,8 @@ troupe_err_t trp_hello_get(trp_unpack_zone_t *zone, trp_view_t body, trp_hello_t
         {"caps", &hello.capabilities, NULL, 0},
         {"member", &hello.member, NULL, 0},
         {"recheck", &hello.is_recheck, NULL, 0},
+        {"stall", &hello.stall_ms, NULL, 0},
+        {"queue", &hello.queue_size, NULL, 0},
         {"cluster", NULL, &hello.cluster, TRP_LINK_CLUSTER_SIZE_MAX},
         {"name", NULL, &hello.name, TRP_LINK_NAME_SIZE_MAX},
         {"release", NULL, &hello.release, TRP_LINK_NAME_SIZE_MAX},

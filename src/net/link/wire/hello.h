@@ -81,6 +81,9 @@ typedef struct trp_hello {
     uint64_t capabilities;
     uint64_t member;     /* The id of the sender's cluster; 0: it has none. */
     uint64_t is_recheck; /* 1: if a session exists, only report the receiver's uid. */
+    /* How long its senders may wait, and how much it queues for a peer. 0: not given. */
+    uint64_t stall_ms;
+    uint64_t queue_size;
     trp_view_t cluster;
     trp_view_t name;
     trp_view_t release; /* The library version. Release 0.1.0 sends none. */
