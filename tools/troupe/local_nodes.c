@@ -28,7 +28,8 @@ static void local_nodes_add_program(cJSON *row, int pid)
     if (file != NULL) {
         fclose(file);
     }
-    const char *name = basename(text);
+    const char *slash = strrchr(text, '/');
+    const char *name = slash != NULL ? slash + 1 : text;
     tool_request_add(row, "program", name, strlen(name));
 }
 
