@@ -111,7 +111,7 @@ static TRP_ALWAYS_INLINE const char *unpack_take_value(trp_view_t *rest, unpack_
         return "no MessagePack value";
     }
     if (ret_head->payload > rest->size || ret_head->children > rest->size) {
-        return "a value that claims more than there is";
+        return "a value is longer than the remaining data";
     }
     (void)trp_view_take(rest, (size_t)ret_head->payload, &data);
     return NULL;

@@ -137,7 +137,7 @@ static troupe_err_t hub_add_handler(troupe_hub_t *hub, const troupe_hub_handler_
         if (err == TROUPE_EEXIST) {
             TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options",
                     "handler=%s action=%s text=%s", handler->name, handler->actions[i].name,
-                    "it is there twice");
+                    "the name is used twice; rename one");
             return TROUPE_EINVAL;
         }
     }
@@ -342,7 +342,7 @@ static const char *listen_validate(const troupe_session_options_t *session)
     const troupe_websocket_options_t *websocket = TRP_SIZED_READ_OPTIONAL(session->websocket);
     for (size_t i = 0; text == NULL && i < websocket->route_len; i++) {
         if (websocket->routes[i].behavior != NULL) {
-            return "websocket.routes: those of a hub have no behaviors";
+            return "websocket.routes: a hub's routes must not have behaviors";
         }
     }
     return text;

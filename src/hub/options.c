@@ -151,7 +151,7 @@ troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given,
                                       troupe_hub_options_t *ret_options,
                                       troupe_problem_t *ret_problem)
 {
-    const char *text = "size is not that of the options (see TROUPE_HUB_OPTIONS_INIT)";
+    const char *text = "size is wrong; start from TROUPE_HUB_OPTIONS_INIT";
     given = TRP_SIZED_READ(given);
     if (given != NULL) {
         *ret_options = *given;

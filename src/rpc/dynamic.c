@@ -77,8 +77,8 @@ troupe_err_t trp_dynamic_service_ask(trp_dynamic_service_t *service, troupe_node
     if (err == TROUPE_OK) {
         err = dynamic_service_init(service, trp_view_make(buf.data, size), ret_text);
     } else {
-        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "the servant doesn't say what it does: %s",
-                        troupe_err_text(err));
+        trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE,
+                        "the servant's contract cannot be fetched: %s", troupe_err_text(err));
     }
     trp_buf_fini(&buf);
     return err;

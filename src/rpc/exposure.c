@@ -35,7 +35,7 @@ const char *trp_exposure_validate(const trp_exposure_t *exposure)
         len += trp_exposure_has_method(exposure, &exposure->service->methods[i]);
     }
     return exposure->methods != NULL && exposure_count_words(exposure->methods, NULL) != len
-               ? "methods: a name is repeated, or is no method of the service"
+               ? "methods: a name is repeated, or is not a method of the service"
                : NULL;
 }
 

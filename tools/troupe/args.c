@@ -26,7 +26,7 @@ const tool_flag_t tool_common_flags[] = {
 const tool_flag_t tool_remote_flags[] = {
     {TOOL_FLAG_TEXT, "socket", "PATH", "admin socket of the node"},
     {TOOL_FLAG_TEXT, "via", "NODE", "a node of `troupe ps`, by pid, program, name or address"},
-    {TOOL_FLAG_MS, "timeout", "MS", "wait at most so long (5000)"},
+    {TOOL_FLAG_MS, "timeout", "MS", "wait at most this long (5000)"},
     {TOOL_FLAG_END, "", "", ""},
 };
 

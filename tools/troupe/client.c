@@ -53,7 +53,7 @@ void tool_client_complain(const tool_client_t *client)
     } else if (errno == ECONNRESET) {
         tool_complain("the node has closed the connection");
     } else if (errno == EPROTO) {
-        tool_complain("the node's answer is no JSON");
+        tool_complain("the node's answer is not valid JSON");
     } else if (errno == EMSGSIZE) {
         tool_complain("the request is larger than %u bytes", TRP_ADMIN_REQUEST_SIZE_MAX);
     } else if (errno == ESRCH) {

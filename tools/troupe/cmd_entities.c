@@ -114,7 +114,7 @@ static const char *entities_choose(const tool_args_t *args)
         return NULL;
     }
     if (is_delete && args->len < 2) {
-        tool_complain("entities: --delete needs a KEY; that of a singleton is \"\"");
+        tool_complain("entities: --delete needs a KEY; for a singleton, give \"\"");
         return NULL;
     }
     if (is_delete && tool_flag(args, "yes") == NULL) {

@@ -288,7 +288,7 @@ static tool_exit_t query_ping_until_up(const tool_args_t *args, cJSON **ret_answ
         }
         was_there = code == TOOL_OK || (code == TOOL_TIMEOUT && was_there);
         if (was_there && (is_last || code == TOOL_TIMEOUT)) {
-            tool_complain("the node is there, but not up");
+            tool_complain("the node runs, but is not up; `troupe info` says why");
             return TOOL_TIMEOUT;
         }
         if (is_last || (code != TOOL_OK && code != TOOL_UNREACHABLE)) {

@@ -34,8 +34,7 @@ static const tool_flag_t tool_entities_flags[] = {
      "print the states of all keys that begin with KEY, as JSON lines"},
     {TOOL_FLAG_BOOL, "delete", "", "delete the entity of KEY, also if it cannot load"},
     {TOOL_FLAG_BOOL, "yes", "", "confirm --delete"},
-    {TOOL_FLAG_NUMBER, "limit", "N",
-     "at most so many keys or rows; 10000, or all with --states; 0: all"},
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most N keys or rows; 10000, or all with --states; 0: all"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -54,39 +53,39 @@ static const tool_flag_t tool_config_flags[] = {
 
 static const tool_flag_t tool_ping_flags[] = {
     {TOOL_FLAG_BOOL, "up", "", "wait until the node runs and is up"},
-    {TOOL_FLAG_NUMBER, "count", "N", "ping so often (1)"},
+    {TOOL_FLAG_NUMBER, "count", "N", "ping N times (1)"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_ready_flags[] = {
-    {TOOL_FLAG_MS, "wait", "MS", "wait so long for the node to run and be ready"},
+    {TOOL_FLAG_MS, "wait", "MS", "wait this long for the node to run and be ready"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_topics_flags[] = {
-    {TOOL_FLAG_NUMBER, "limit", "N", "at most so many (10,000; 0: all)"},
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most N rows (10,000; 0: all)"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_stats_flags[] = {
-    {TOOL_FLAG_MS, "rates", "MS", "look for so long, and tell what clients' sides do in a second"},
+    {TOOL_FLAG_MS, "rates", "MS", "measure for this long, and show the gateways' rates per second"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_top_flags[] = {
-    {TOOL_FLAG_NUMBER, "count", "N", "end after so many views (a terminal: never; otherwise 1)"},
+    {TOOL_FLAG_NUMBER, "count", "N", "end after N views (a terminal: never; otherwise 1)"},
     {TOOL_FLAG_BOOL, "tree", "", "show the actor tree too"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_sessions_flags[] = {
-    {TOOL_FLAG_NUMBER, "limit", "N", "at most so many, the busiest first (100)"},
-    {TOOL_FLAG_MS, "rates", "MS", "look for so long, and tell what each does in a second"},
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most N rows, the busiest first (100)"},
+    {TOOL_FLAG_MS, "rates", "MS", "measure for this long, and show rates per second"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_tree_flags[] = {
-    {TOOL_FLAG_NUMBER, "limit", "N", "at most so many actors (10,000)"},
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most N actors (10,000)"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -96,7 +95,7 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the message; may be given often"},
     {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
-    {TOOL_FLAG_MS, "wait", "MS", "wait so long for somebody to subscribe"},
+    {TOOL_FLAG_MS, "wait", "MS", "wait this long for a subscriber"},
     {TOOL_FLAG_BOOL, "durable", "", "store it in the durable topic, and print its number"},
     {TOOL_FLAG_TEXT, "id", "ID", "with --durable: store nothing if the topic has this id"},
     {TOOL_FLAG_BOOL, "lines", "", "publish each line of the input as a message"},
@@ -110,7 +109,7 @@ static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_BOOL, "drop", "", "lose messages rather than slow the publishers"},
-    {TOOL_FLAG_NUMBER, "count", "N", "end after so many messages"},
+    {TOOL_FLAG_NUMBER, "count", "N", "end after N messages"},
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
     {TOOL_FLAG_BOOL, "no-newline", "",
      "print bodies only, byte for byte, with nothing between them"},
@@ -122,7 +121,7 @@ static const tool_flag_t tool_durable_flags[] = {
     {TOOL_FLAG_TEXT, "consumer", "NAME", "for seek, resend and delete"},
     {TOOL_FLAG_TEXT, "seq", "N",
      "where read, dead and seek begin, or purge ends; also start or end"},
-    {TOOL_FLAG_NUMBER, "count", "N", "read at most so many"},
+    {TOOL_FLAG_NUMBER, "count", "N", "read at most N entries"},
     {TOOL_FLAG_TEXT, "age", "TIME", "for retain, such as 90s, 12h or 7d; 0: no limit"},
     {TOOL_FLAG_TEXT, "size", "BYTES", "for retain, such as 512MiB; 0: no limit"},
     {TOOL_FLAG_BOOL, "yes", "", "do not ask before data is removed or skipped"},
@@ -133,7 +132,7 @@ static const tool_flag_t tool_request_flags[] = {
     {TOOL_FLAG_TEXT, "type", "NAME", "message type (text)"},
     {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the request; may be given often"},
     {TOOL_FLAG_TEXT, "file", "FILE", "read the body from this file"},
-    {TOOL_FLAG_NUMBER, "count", "N", "wait for so many replies (1; 0: all until --timeout)"},
+    {TOOL_FLAG_NUMBER, "count", "N", "wait for N replies (1; 0: all until --timeout)"},
     {TOOL_FLAG_BOOL, "no-newline", "", "print bodies byte for byte, with nothing between them"},
     {TOOL_FLAG_BOOL, "headers", "", "print a reply's headers before it"},
     {TOOL_FLAG_END, "", "", ""},
@@ -145,7 +144,7 @@ static const tool_flag_t tool_reply_flags[] = {
     {TOOL_FLAG_TEXT, "type", "NAME", "message type of BODY (text)"},
     {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with each reply; may be given often"},
     {TOOL_FLAG_TEXT, "error", "NAME", "fail each request with this error, such as EBUSY"},
-    {TOOL_FLAG_NUMBER, "count", "N", "end after so many messages"},
+    {TOOL_FLAG_NUMBER, "count", "N", "end after N messages"},
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
     {TOOL_FLAG_BOOL, "headers", "", "print a request's headers before it"},
     {TOOL_FLAG_END, "", "", ""},
@@ -162,7 +161,7 @@ static const tool_flag_t tool_keygen_flags[] = {
 };
 
 static const tool_flag_t tool_log_flags[] = {
-    {TOOL_FLAG_TEXT, "room", "NAME", "only this room: link, cluster, pubsub, ..."},
+    {TOOL_FLAG_TEXT, "room", "NAME", "only this module: link, cluster, pubsub, ..."},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -182,7 +181,7 @@ static const tool_flag_t tool_call_flags[] = {
     {TOOL_FLAG_TEXT, "key", "KEY", "the instance that has this key"},
     {TOOL_FLAG_TEXT, "as", "PRINCIPAL", "who calls, for methods with a permission"},
     {TOOL_FLAG_TEXT, "servant", "ACTOR", "this one, not any that serves it"},
-    {TOOL_FLAG_NUMBER, "count", "N", "end a stream after so many replies"},
+    {TOOL_FLAG_NUMBER, "count", "N", "end a stream after N replies"},
     TOOL_PLACE_FLAGS,
     {TOOL_FLAG_END, "", "", ""},
 };
@@ -221,7 +220,8 @@ const tool_command_t tool_commands[] = {
     {"ps", "", "your nodes on this host",
      "Lists the nodes that have no admin.socket of their own.\n", 0, 0, tool_no_flags, true, false,
      tool_run_ps},
-    {"info", "", "what the node is", 0, 0, 0, tool_no_flags, false, false, tool_run_info},
+    {"info", "", "the node's state, address and version", 0, 0, 0, tool_no_flags, false, false,
+     tool_run_info},
     {"members", "", "the members of the cluster, as the node sees them", 0, 0, 0, tool_no_flags,
      false, false, tool_run_members},
     {"links", "", "the node's links to other nodes", 0, 0, 0, tool_no_flags, false, false,
@@ -274,7 +274,7 @@ const tool_command_t tool_commands[] = {
     {"call", "SERVICE.METHOD [MESSAGE]", "call a method of a service", TOOL_CALL_HELP, 1, 2,
      tool_call_flags, false, false, IF_WHOLE(tool_run_call)},
     {"dump", "[SERVICE]", "write calls and answers to the node's log, in plain text",
-     "Of what this node serves, and of what it calls: of SERVICE, or of all.\n", 0, 1,
+     "Covers the calls that this node serves and makes, for SERVICE or for all services.\n", 0, 1,
      tool_dump_flags, false, false, IF_WHOLE(tool_run_dump)},
     {"entities", "[KIND [KEY]]", "the node's kinds of entities and its store; the place of a key",
      "With KIND, shows the shard of KEY and the node that wants it. A singleton needs no KEY.\n", 0,

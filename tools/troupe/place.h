@@ -15,7 +15,7 @@
     {TOOL_FLAG_TEXT, "at", "ADDRESS",                                                              \
      "by an endpoint, troupe+tcp://host:port or troupe+tls://host:port, instead of a node"},       \
         {TOOL_FLAG_TEXT, "ca-file", "FILE",                                                        \
-         "TLS: authorities that the endpoint's certificate may be of; without it the system's"},   \
+         "TLS: the CA certificates to trust; by default the system's"},                            \
         {TOOL_FLAG_TEXT, "certificate-file", "FILE", "TLS: your own certificate"},                 \
         {TOOL_FLAG_TEXT, "key-file", "FILE", "TLS: and its key"},                                  \
         {TOOL_FLAG_TEXT, "crl-file", "FILE", "TLS: certificates that were revoked"},               \

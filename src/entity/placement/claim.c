@@ -107,7 +107,7 @@ static bool claim_yields(troupe_kind_t *kind, uint64_t stranger, uint64_t now)
         trp_log_limit_pass(&claim->log_limit, now, CLAIM_LOG_NS, &suppressed)) {
         TRP_LOG(kind->entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.other_cluster",
                 "kind=%s node=%016llx text=%s", kind->name, (unsigned long long)stranger,
-                "a node that is no member owns shards of this kind; give each cluster its own "
+                "a node outside this cluster owns shards of this kind; give each cluster its own "
                 "database");
     }
     return (stranger != 0 || kind->entities->is_foreign || now < kind->entities->foreign_until) &&

@@ -166,14 +166,14 @@ static const char *read_target(const troupe_text_t values[KEY_LEN], trp_bridge_n
 {
     uint64_t kind = 0;
     if (!trp_hub_json_u64(values[KEY_TARGET], &kind) || kind > TROUPE_HUB_GROUPS) {
-        return "target is no number from 0 to 4";
+        return "target must be a number from 0 to 4";
     }
     target->kind = (troupe_hub_target_kind_t)kind;
     if (!read_groups(values[KEY_GROUPS], names, target)) {
-        return "groups is no list of up to 256 names";
+        return "groups must be a list of up to 256 names";
     }
     if (!read_except(values[KEY_EXCEPT], names, target)) {
-        return "except is no object of names";
+        return "except must be an object of names";
     }
     if (target->kind == TROUPE_HUB_GROUPS && target->group_len == 1 &&
         troupe_text_equal(values[KEY_SINGLE], TRP_HUB_TEXT("true"))) {
@@ -183,7 +183,7 @@ static const char *read_target(const troupe_text_t values[KEY_LEN], trp_bridge_n
     }
     return read_optional(values[KEY_ID], names, &target->id) && trp_hub_target_check(target)
                ? NULL
-               : "targetId or groups are not what the target needs";
+               : "targetId or groups do not fit the target";
 }
 
 const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names,
@@ -198,11 +198,11 @@ const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t 
     troupe_text_t values[KEY_LEN];
     if (!trp_utf8_check(envelope.data, envelope.size) ||
         !trp_hub_json_members(envelope, keys, KEY_LEN, values)) {
-        return "it is no JSON object, or too deep";
+        return "the envelope is not a JSON object, or is nested too deeply";
     }
     names->end = names->buffer;
     *ret_cast = (trp_hub_cast_t){.data = values[KEY_DATA]};
     return read_name(values[KEY_ACTION], names, &ret_cast->action)
                ? read_target(values, names, &ret_cast->to)
-               : "action is no name";
+               : "action is not a valid name";
 }

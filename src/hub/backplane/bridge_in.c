@@ -62,7 +62,8 @@ static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
     if (problem != NULL) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_MALFORMED, problem);
     } else if (!host_is_sync_message(&cast) && !trp_hub_cast_fits(bridge->hub, &cast)) {
-        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "it is larger than message_size_max");
+        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE,
+                  "the message is larger than message_size_max");
     } else {
         host_queue(bridge, &cast);
     }
@@ -76,7 +77,8 @@ static void host_on_received(troupe_backplane_host_t *host, const void *bytes, s
         return;
     }
     if (size > host->envelope_size_max) {
-        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "it is larger than envelope_size_max");
+        host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE,
+                  "the envelope is larger than envelope_size_max");
     } else {
         host_read(bridge, envelope);
     }

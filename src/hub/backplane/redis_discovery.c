@@ -124,7 +124,8 @@ static bool query_on_reply(trp_redis_connection_t *connection, const trp_redis_r
     }
     query->is_answered = reply->kind == query->wanted;
     (void)trp_text_copy(query->text, sizeof(query->text), reply->text);
-    return trp_redis_connection_fail(connection, "it knows no primary of that name");
+    return trp_redis_connection_fail(
+        connection, "the Sentinel knows no primary of that name; check sentinel_master");
 }
 
 static void query_run_at(query_t *query, const trp_redis_server_t *server,
@@ -195,7 +196,8 @@ static bool discovery_follow_sentinels(trp_redis_discovery_t *discovery,
     }
     if (is_good) {
         (void)trp_text_copy(server->name, sizeof(server->name), text);
-        (void)trp_text_copy(text, sizeof(text), "a Sentinel names a primary that is no address");
+        (void)trp_text_copy(text, sizeof(text),
+                            "a Sentinel has given an invalid address for the primary");
         is_good = trp_resolve_parse(server->name, &server->target) == TROUPE_OK &&
                   (!server->wants_tls ||
                    trp_redis_server_set_tls(server, &discovery->tls, text) == TROUPE_OK);

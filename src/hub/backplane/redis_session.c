@@ -68,7 +68,7 @@ static bool watch_start(redis_session_t *session)
         trp_thread_start("troupe-redis", watch_run, session, &watch->thread) == TROUPE_OK;
     return watch->is_running ||
            trp_redis_connection_fail(&session->connections[SESSION_PUBLISHER],
-                                     "there is no thread to follow the primary");
+                                     "the thread that follows the primary cannot be started");
 }
 
 static void watch_stop(redis_watch_t *watch)
@@ -179,8 +179,8 @@ static bool publisher_on_reply(trp_redis_connection_t *connection, const trp_red
         return publisher_on_role(session, reply);
     }
     if (client->unconfirmed == 0) {
-        return trp_redis_connection_fail(connection,
-                                         is_error ? reply->text : "a reply to no command");
+        return trp_redis_connection_fail(
+            connection, is_error ? reply->text : "the server has sent an unexpected reply");
     }
     client->unconfirmed--;
     session->before_role -= session->awaits_role ? 1 : 0;

@@ -254,7 +254,7 @@ static troupe_err_t config_read_document(config_reader_t *reader, const trp_text
     trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin,
                                 config_find_bad_line(file->text)};
     if (place.line > 0) {
-        return trp_config_complain(reader->config, &place, "has bytes that are no UTF-8 text");
+        return trp_config_complain(reader->config, &place, "has bytes that are not valid UTF-8");
     }
     troupe_err_t err = trp_yaml_parse(&reader->arena, file->text, file->size, &root, &problem);
     if (err == TROUPE_ECONFIG) {

@@ -327,14 +327,15 @@ static troupe_err_t option_set_number(const option_job_t *job, const char *value
     const troupe_config_option_t *about = &job->option->about;
     const bool is_size = job->option->kind == TRP_OPTION_SIZE;
     if (is_size && trp_option_parse_size(value, &number) != TROUPE_OK) {
-        return option_fail(job, value, "is no size; give bytes or a unit, such as 64MiB");
+        return option_fail(job, value, "is not a size; give bytes or a unit, such as 64MiB");
     }
     if (!is_size && trp_text_parse_setting(about->key, value, UINT64_MAX, &number) != TROUPE_OK) {
         bool is_time = trp_text_parse_setting(about->key, "1s", UINT64_MAX, &number) == TROUPE_OK;
         return option_fail(
             job, value,
-            is_time ? "is no time; give a whole number, or one with a unit, such as 1500ms or 5s"
-                    : "is no whole number; give digits only");
+            is_time
+                ? "is not a duration; give a whole number, or one with a unit, such as 1500ms or 5s"
+                : "is no whole number; give digits only");
     }
     if (number < about->min || number > about->max) {
         char advice[128];

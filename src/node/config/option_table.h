@@ -52,8 +52,8 @@
       "`troupe node` ends with exit code 5 when every seed refuses it for its cluster name, "      \
       "version or key; otherwise it goes on trying.")                                              \
     X("security.insecure", BOOL, node.insecure, "false", 0, 1, "",                                 \
-      "Allows to listen beyond loopback without keys. Anybody who reaches the port can then take " \
-      "part.")                                                                                     \
+      "Lets the node listen beyond loopback without keys. Anybody who reaches the port can then "  \
+      "join.")                                                                                     \
     X("security.secret_key", SECRET, node.secret_key, "", 0, 0, "",                                \
       "This node's CURVE secret key, 40 characters of Z85. Better kept in "                        \
       "security.secret_key_file.")                                                                 \
@@ -156,8 +156,9 @@
       "The ceiling for message memory, at least 1MiB; above it sends fail. 0: 1GiB, or half of "   \
       "the cgroup's memory limit if that is less.")                                                \
     X("limits.output", SIZE, node.output_size_max, "0", 0, TRP_OPTION_SIZE_MAX, "",                \
-      "Of that, what may wait for all clients of the node's gateways together; 0: half. Beyond "   \
-      "it the client for which the most waits is sent away, or loses the oldest.")                 \
+      "The part of limits.memory for output that waits for the gateways' clients; 0: half. "       \
+      "Beyond it, the client with the largest backlog is disconnected, or loses its oldest "       \
+      "output.")                                                                                   \
     X("flow.stall_ms", U32, node.flow_stall_ms, "10000", 10, TRP_OPTION_MS_MAX, "",                \
       "How long a receiver that makes no progress holds its senders. After that, what its "        \
       "mailbox cannot hold is dropped and counted.")                                               \
@@ -169,7 +170,7 @@
       "dropped and counted. 0: 10 s, or 2 s if the peer has closed its connections or this node "  \
       "is stopping.")                                                                              \
     X("link.window", SIZE, node.link_window, "4MiB", 65536, 1073741824, "",                        \
-      "Bytes that may be under way to one peer before it must have taken some.")                   \
+      "The most bytes in flight to one peer.")                                                     \
     X("link.queue_size", SIZE, node.link_queue_size_max, "16MiB", 65536, 4294967295, "",           \
       "Bytes that may wait for a stalled peer; more is dropped and counted. At least four "        \
       "times `link.window`.")                                                                      \
@@ -189,8 +190,8 @@
       "How long sessions of clients may take to end when the node stops; at most half of the "     \
       "time that the stop has.")                                                                   \
     X("gateway.gather_us", U32, node.gateway_gather_us, "200", 1, 100000, "",                      \
-      "While other actors have something to do, what clients are sent waits for more that leaves " \
-      "with it, at most for so long.")                                                             \
+      "While other actors are busy, output for a client waits at most this long, to be sent in "   \
+      "one batch.")                                                                                \
     X("gateway.trusted_proxies", LIST, node.gateway_trusted_proxies, "", 0, 0, "",                 \
       "Proxies that may name their clients by the PROXY protocol or X-Forwarded-For: addresses, "  \
       "networks such as 10.0.0.0/8, or `unix`.")                                                   \
@@ -200,8 +201,8 @@
 
 #define TRP_OPTION_TABLE_SERVICES(X)                                                               \
     X("endpoint.address", ADDRESS, node.endpoint_address, "", 0, 0, "",                            \
-      "Address where programs that are no nodes call the services that this node knows of, "       \
-      "host:port. Without it there is none.")                                                      \
+      "Address at which programs outside the cluster call its services, host:port. If unset, the " \
+      "node opens no endpoint.")                                                                   \
     X("endpoint.services", LIST, node.endpoint_services, "", 0, 0, "",                             \
       "The only services that its clients see, with all methods and keys. Without it they see "    \
       "all.")                                                                                      \
@@ -253,7 +254,7 @@
 
 #define TRP_OPTION_TABLE_NATS(X)                                                                   \
     X("nats.address", ADDRESS, node.nats_address, "", 0, 0, "",                                    \
-      "IP address and port at which NATS clients connect. Without it there is no such listener.")  \
+      "IP address and port at which NATS clients connect. If unset, the listener is off.")         \
     X("nats.advertise", ADDRESS, node.nats_advertise, "", 0, 0, "",                                \
       "The host:port that other members give their clients for this node. Without it: "            \
       "nats.address, with the node's own host in place of a wildcard.")                            \
@@ -277,7 +278,7 @@
     X("nats.tls_first", BOOL, node.nats_tls_first, "false", 0, 1, "",                              \
       "Clients begin with the TLS handshake, instead of waiting for INFO.")                        \
     X("nats.stall_ms", U32, node.nats_stall_ms, "10000", 100, 30000, "",                           \
-      "A client that is 1 MiB behind and reads nothing for so long is disconnected.")              \
+      "A client that is 1 MiB behind and reads nothing for this long is disconnected.")            \
     X("nats.allow_delete", BOOL, node.nats_allow_delete, "false", 0, 1, "",                        \
       "Without a users file: every client may delete consumers of durable topics.")                \
     X("nats.unbounded_pacing", BOOL, node.nats_unbounded_pacing, "false", 0, 1, "",                \
@@ -287,8 +288,8 @@
 
 #define TRP_OPTION_TABLE_MONITOR(X)                                                                \
     X("monitor.address", ADDRESS, node.monitor_address, "", 0, 0, "",                              \
-      "IP address and port of the HTTP monitor: probes, metrics and the dashboard. Without it "    \
-      "there is none.")                                                                            \
+      "IP address and port of the HTTP monitor: probes, metrics and the dashboard. If unset, the " \
+      "monitor is off.")                                                                           \
     X("monitor.token", SECRET, node.monitor_token, "", 0, 0, "",                                   \
       "Token that clients must show, except for the probes. Better kept in monitor.token_file.")   \
     X("monitor.token_file", PATH, node.monitor_token_file, "", 0, 0, "",                           \
@@ -313,14 +314,14 @@
       "The name under which viewers list the spans. Without it: OTEL_SERVICE_NAME, or the "        \
       "cluster's name.")                                                                           \
     X("trace.sample_one_in", U32, node.trace_sample_one_in, "1", 1, 4294967295, "",                \
-      "Of so many traces that begin on this node, one is exported.")                               \
+      "One in this many traces that begin on this node is exported.")                              \
     X("trace.spans_per_second_max", U32, node.trace_spans_per_second_max, "1000", 1, 100000, "",   \
       "Further spans are dropped and counted, also if a client asks for them.")
 
 #define TRP_OPTION_TABLE_PROGRAM(X)                                                                \
     X("admin.socket", PATH, node.admin_socket, "", 0, 0, "",                                       \
-      "Unix socket for the command line, mode 0600. `troupe node` uses a path of its own when "    \
-      "none is given; `none` switches it off.")                                                    \
+      "Unix socket for the command line, mode 0600. If unset, `troupe node` takes a free default " \
+      "path; `none` turns it off.")                                                                \
     X("admin.clients_max", U32, node.admin_clients_max, "16", 1, 256, "",                          \
       "Connections to the admin socket at a time.")                                                \
     X("log.level", ENUM, node.log_level, "info", 0, 0, "trace|debug|info|warn|error|off",          \

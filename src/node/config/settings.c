@@ -31,7 +31,7 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
     memset(&from, 0, sizeof(from));
     if (!trp_node_options_read(options, &from.node)) {
         return trp_option_problem(ret_problem, TROUPE_EINVAL, "options",
-                                  "the size is none that this version knows");
+                                  "the size is wrong; start from TROUPE_NODE_OPTIONS_INIT");
     }
     settings->values.node = from.node;
     settings->is_before_0_4 = options->size <= offsetof(troupe_node_options_t, nats_crl_file);

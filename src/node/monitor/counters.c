@@ -102,7 +102,7 @@ const trp_field_t trp_topic_counters[] = {
 #define RECORD trp_link_peer_info_t
 const trp_field_t trp_link_counters[] = {
     TRP_MAXIMUM(is_stalled, "is_stalled", "link_stalled",
-                "1 if the peer takes nothing of what waits for it."),
+                "1 if the peer accepts none of its queued messages."),
     TRP_MAXIMUM(rtt_ns, NULL, "link_round_trip_seconds", "Of the last ping."),
     TRP_SUM(messages_out, "messages_out", "link_sent_messages_total", "Messages to the peer."),
     TRP_SUM(bytes_out, "bytes_out", "link_sent_bytes_total", "Bytes to the peer."),

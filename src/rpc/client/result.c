@@ -472,7 +472,7 @@ const char *trp_error_text_of(const troupe_proxy_t *proxy, troupe_err_t error)
     case TROUPE_ENOACTOR:
         return "the servant has ended";
     case TROUPE_ENODE:
-        return "the servant's node is no member of the cluster";
+        return "the servant's node is not a member of the cluster";
     case TROUPE_ESTOPPED:
         return error_text_of_stop(proxy);
     case TROUPE_EUNREACHABLE:
@@ -480,9 +480,9 @@ const char *trp_error_text_of(const troupe_proxy_t *proxy, troupe_err_t error)
     case TROUPE_EFULL:
         return "too many calls wait for the servant, or are in flight";
     case TROUPE_ETIMEOUT:
-        return "the call's time was over before it was answered";
+        return "the call timed out before it was answered";
     case TROUPE_ETOOBIG:
-        return "the request with its headers is larger than may be sent";
+        return "the request and its headers exceed the size limit";
     default:
         return troupe_err_text(error);
     }

@@ -123,7 +123,8 @@ static troupe_err_t connect_read_rest(trp_rpc_connection_t *connection,
         return TROUPE_EUNREACHABLE; /* Another endpoint may be available. */
     }
     if (err != TROUPE_OK) {
-        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "what answers is no endpoint");
+        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
+                      "the server is not a Troupe endpoint; check the address");
     }
     return err;
 }
@@ -143,8 +144,9 @@ static troupe_err_t connect_negotiate(trp_rpc_connection_t *connection, uint64_t
         }
         if (err != TROUPE_OK) {
             trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
-                          err == TROUPE_EPROTOCOL ? "what answers is no endpoint"
-                                                  : "no answer from the endpoint");
+                          err == TROUPE_EPROTOCOL
+                              ? "the server is not a Troupe endpoint; check the address"
+                              : "no answer from the endpoint");
             /* In TLS 1.3, the refusal of a client's certificate comes after the handshake. */
             if (connection->sock.tls_problem != NULL) {
                 trp_text_format(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "TLS: %s",

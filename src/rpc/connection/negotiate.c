@@ -90,7 +90,8 @@ troupe_err_t trp_rpc_connection_check(const trp_rpc_connection_t *connection, tr
     trp_view_t headers;
     trp_view_t body;
     if (trp_answer_get(frame, &answer, &headers, &body) != TROUPE_OK) {
-        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "what answers is no endpoint");
+        trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
+                      "the server is not a Troupe endpoint; check the address");
         return TROUPE_EPROTOCOL;
     }
     if (answer.status != TROUPE_OK) {

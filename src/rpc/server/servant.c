@@ -452,7 +452,7 @@ TRP_FLATTEN troupe_err_t trp_servant_take(troupe_actor_t *self, void *state,
     call_init(&call, self, message);
     if (trp_request_get(trp_view_make(message->body, message->size), &request, &call.headers,
                         &body) != TROUPE_OK) {
-        call_refuse(&call, TROUPE_EPROTOCOL, 0, "what came is no request");
+        call_refuse(&call, TROUPE_EPROTOCOL, 0, "the request is malformed");
         return TROUPE_OK;
     }
     call.id = request.id;

@@ -67,7 +67,8 @@ static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *
     }
     STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(trp_file_path_usable(config->ca_file));
     if (names == NULL) {
-        return trp_tls_file_error(ret_text, "no authority can be read", config->ca_file);
+        return trp_tls_file_error(ret_text, "no CA certificate can be read; give a PEM file",
+                                  config->ca_file);
     }
     SSL_CTX_set_client_CA_list(ssl, names);
     trp_tls_peer_keep_chains(ssl);

@@ -303,7 +303,7 @@ troupe_err_t trp_tls_peer_check_new_lists(const trp_tls_verifier_t *verifier, SS
 #if OPENSSL_VERSION_MAJOR >= 4
     STACK_OF(X509_OBJECT) *objects = X509_STORE_get1_objects(store);
     if (objects == NULL) {
-        return trp_tls_file_error(ret_text, "the lists can't be checked", verifier->crl_file);
+        return trp_tls_file_error(ret_text, "the CRLs cannot be checked", verifier->crl_file);
     }
     troupe_err_t err = lists_check_time(objects, before, verifier->crl_file, ret_text);
     sk_X509_OBJECT_pop_free(objects, X509_OBJECT_free);
@@ -323,7 +323,7 @@ static troupe_err_t lists_read(BIO *file, const char *path, X509_STORE *store, c
     X509_CRL *list = NULL;
     while (err == TROUPE_OK && (list = PEM_read_bio_X509_CRL(file, NULL, NULL, NULL)) != NULL) {
         if (X509_STORE_add_crl(store, list) != 1) {
-            err = trp_tls_file_error(ret_text, "a list can't be used", path);
+            err = trp_tls_file_error(ret_text, "a CRL cannot be used", path);
         }
         X509_CRL_free(list);
         has_some = true;

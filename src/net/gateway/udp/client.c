@@ -21,7 +21,7 @@ static void client_on_refused(trp_datagram_socket_t *udp_socket)
     TRP_LIST_FOREACH_SAFE (at, &udp_socket->open) {
         trp_gateway_session_t *session = TRP_CONTAINER_OF(at, trp_gateway_session_t, link);
         trp_connector_note_failure(trp_connector_of(udp_socket->plan.source), TRP_CONNECT_REFUSED,
-                                   "nobody is at that port");
+                                   "nothing listens at that port");
         trp_datagram_peer_close(trp_datagram_peer_of(session));
         session->end = TROUPE_SESSION_LOST;
         trp_session_state_apply(&session->state, TRP_SESSION_ON_END_INPUT);

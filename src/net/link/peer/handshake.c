@@ -178,9 +178,9 @@ static void handshake_tell_member(trp_link_t *link, const trp_sender_t *sender,
 void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason)
 {
     handshake_refuse(link, routing_id, reason,
-                     reason == TROUPE_ESTOPPED ? "this incarnation is no member any more"
+                     reason == TROUPE_ESTOPPED ? "this incarnation is no longer a member"
                      : reason == TROUPE_EFULL  ? "too many nodes come at once"
-                                               : "the session does not stand any more");
+                                               : "the session has ended");
 }
 
 void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, const char *why)
@@ -229,7 +229,7 @@ static troupe_err_t handshake_check_identity(trp_link_t *link, const trp_hello_t
         return TROUPE_ENODE;
     }
     if (trp_link_peer_table_drop_reason(&link->registry, hello->uid) != TROUPE_DROP_UNKNOWN_NODE) {
-        (void)trp_text_copy(text, size, "this incarnation is no member any more");
+        (void)trp_text_copy(text, size, "this incarnation is no longer a member");
         return TROUPE_ESTOPPED;
     }
     return TROUPE_OK;
@@ -414,7 +414,7 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
         return;
     }
     if (hello->is_recheck != 0 && peer->session.is_up) {
-        handshake_refuse(link, sender->routing_id, TROUPE_EEXIST, "a session stands already");
+        handshake_refuse(link, sender->routing_id, TROUPE_EEXIST, "a session already exists");
         trp_peer_unref(&peer);
         return;
     }
@@ -484,7 +484,7 @@ static void handshake_lost_lane(trp_link_t *link, const trp_inbound_t *control, 
 {
     trp_peer_t *peer = trp_peer_ref(control->peer);
     if (peer->session.is_up && peer->session.id == control->session) {
-        trp_session_end(link, peer, reason, "a lane of the peer can't be taken");
+        trp_session_end(link, peer, reason, "a lane of the peer cannot be accepted");
     } else {
         trp_handshake_dismiss(link, trp_view_make(control->routing_id, control->routing_id_size),
                               TROUPE_EUNREACHABLE);

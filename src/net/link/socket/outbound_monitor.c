@@ -23,7 +23,7 @@ static troupe_err_t outbound_event_error(const trp_link_t *link, const trp_monit
         return TROUPE_EAUTH;
     case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
         if (event->value != ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH) {
-            *ret_text = "the peer is no Troupe node";
+            *ret_text = "the peer is not a Troupe node; check the address";
             return TROUPE_EPROTOCOL;
         }
         *ret_text = link->has_curve ? "the peer uses no keys" : "the peer requires a key";

@@ -191,7 +191,7 @@ const char *trp_socket_problem(troupe_err_t err)
     case TROUPE_ESYSTEM:
         return TRP_SYSTEM_NO_DESCRIPTORS;
     case TROUPE_EINVAL:
-        return "this is no address";
+        return "the address is invalid; give host:port";
     case TROUPE_ECONFIG:
         return "this node has no allowed keys";
     default:

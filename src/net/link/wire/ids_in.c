@@ -93,7 +93,8 @@ static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
     char reason[TRP_VERSION_REASON_SIZE];
     size_t size = own->version != definition->version ? definition->description.size : 0;
     if (size > TRP_LINK_COMPARED_MAX - numbers->compared_size) {
-        ids_in_log_refusal(numbers, own, definition->version, "the peer has too much to compare");
+        ids_in_log_refusal(numbers, own, definition->version,
+                           "the peer has sent too many contracts to compare");
         return TROUPE_EVERSION;
     }
     troupe_err_t err = trp_version_check(own, definition, reason);
@@ -352,7 +353,8 @@ troupe_err_t trp_version_check(const trp_type_t *own, const trp_definition_t *th
     }
     if (troupe_description_hash(theirs->description.data, theirs->description.size) !=
         theirs->version) {
-        (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "its description is of another one");
+        (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE,
+                            "its description belongs to another type or version");
         return TROUPE_EVERSION;
     }
     return version_compare(own->layout, theirs->description, reason);

@@ -389,8 +389,9 @@ troupe_err_t trp_admin_log(trp_admin_session_t *session, const trp_admin_request
                                 "no such level; trace, debug, info, warn, error or off");
     }
     if (request->room != NULL && troupe_log_room_parse(request->room, &room) != TROUPE_OK) {
-        return trp_admin_refuse(session, TROUPE_EINVAL,
-                                "no such room; base, actor, link, cluster, pubsub, node, ...");
+        return trp_admin_refuse(
+            session, TROUPE_EINVAL,
+            "no such module; give base, actor, link, cluster, pubsub, node, ...");
     }
     for (size_t i = 0; i < TROUPE_LOG_ROOM_COUNT; i++) {
         if (request->room == NULL || (size_t)room == i) {

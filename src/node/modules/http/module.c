@@ -308,7 +308,7 @@ static troupe_err_t http_receive(troupe_actor_t *self, void *state, const troupe
     own->has_request = true;
     memcpy(text, message->body, message->size);
     if (trp_http_parse(text, message->size, false, &head) != TROUPE_OK) {
-        http_respond_text(self, "400 Bad Request", "this is no HTTP request");
+        http_respond_text(self, "400 Bad Request", "the request is not valid HTTP");
         return TROUPE_OK;
     }
     own->is_head = head.method == TRP_HTTP_HEAD;

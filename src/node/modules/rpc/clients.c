@@ -186,7 +186,7 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
                                       "troupe+tls://host:port or the word cluster");
     }
     if (trp_client_find(job->clients.items, job->clients.len, name) != NULL) {
-        return clients_complain(job, name, "is there twice");
+        return clients_complain(job, name, "is given twice; remove one");
     }
     job->clients.items[job->clients.len++] = client;
     return TROUPE_OK;
