@@ -48,8 +48,8 @@ typedef struct troupe_joined {
  * those of `troupe node`: `log.level` is warn, and `node.join_timeout_ms` is 20 s. `log.file` and `log.format` are
  * ignored.
  *
- * EINVAL for the arguments. Any other failure is logged as `node.join_failed`, with its reason. ECONFIG; the errors of
- * troupe_node_start and troupe_node_wait_up. */
+ * EINVAL for the arguments; ENOMEM. Any other failure is logged as `node.join_failed`, with its reason. ECONFIG; the
+ * errors of troupe_node_start and troupe_node_wait_up. */
 TROUPE_API troupe_err_t troupe_join(const troupe_join_options_t *options,
                                     troupe_joined_t **ret_joined);
 

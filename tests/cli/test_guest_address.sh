@@ -17,6 +17,16 @@ for seeds in "seeds=127.0.0.1:$port" "seeds=a..invalid:1,localhost:$port" "seeds
     ended 0 "$PID"
 done
 
+# A guest that rejoins while no seed is known keeps its address, and waits.
+start_node again --cluster.guest=true "--cluster.seeds_file=$WORK/seeds"
+address=$("$TROUPE" info --socket "$WORK/again.sock" | sed -n 's/^address *//p')
+mv "$WORK/seeds" "$WORK/away"
+run 0 "$TROUPE" down "$address" --socket "$WORK/server.sock"
+wait_line "$WORK/again.log" node.rejoins
+wait_line "$WORK/again.log" node.seeds_file
+mv "$WORK/away" "$WORK/seeds"
+run 0 "$TROUPE" ping --up --timeout 20000 --socket "$WORK/again.sock"
+
 guest=("$TROUPE" node --cluster.guest=true --admin.socket=none)
 run 1 "${guest[@]}" --cluster.seeds=a..invalid:7001
 has ERR "no seed can be reached (a..invalid:7001: "

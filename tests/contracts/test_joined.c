@@ -9,6 +9,7 @@
 
 #include <troupe/troupe.h>
 
+#include "base/memory.h"
 #include "base/text.h"
 #include "market.troupe.h"
 #include "node/node_private.h"
@@ -114,6 +115,21 @@ static void a_failed_join_says_why(void)
     CHECK_ERR(troupe_join(NULL, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_join(&(troupe_join_options_t){0}, &guest), TROUPE_EINVAL);
     CHECK_OK(troupe_leave(&server));
+}
+
+static void a_join_without_memory_leaks_nothing(void)
+{
+    const int64_t live = trp_memory_live();
+    for (uint64_t i = 0, failures = 1; failures > 0; i++) {
+        trp_memory_fail_once(i);
+        if (join(NULL, QUIET, &server) == TROUPE_OK) {
+            (void)TROUPE_TYPE_OF(server->node, price);
+        }
+        failures = trp_memory_fail_off();
+        CHECK(server != NULL ? TROUPE_TYPE_OF(server->node, price).id != 0 : failures > 0);
+        CHECK_OK(troupe_leave(&server));
+        REQUIRE(trp_memory_live() == live);
+    }
 }
 
 static troupe_err_t pricer_init(troupe_actor_t *self, void *state TRP_UNUSED,
@@ -227,6 +243,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_later_source_wins),
     CHECK_CASE(a_join_needs_no_folder_for_its_admin_socket),
     CHECK_CASE(a_failed_join_says_why),
+    CHECK_CASE(a_join_without_memory_leaks_nothing),
     CHECK_CASE(typed_messages_cross_nodes_that_number_them_differently),
     CHECK_CASE(a_type_whose_name_is_taken_is_not_sent),
     CHECK_CASE(options_in_place_have_all_their_sizes),
