@@ -230,4 +230,11 @@ static inline bool trp_timer_is_set(const trp_timer_t *timer)
     return trp_wheel_is_armed(&timer->timer);
 }
 
+/* Whether small messages would wait for the encryption of chunks. */
+static inline bool trp_link_chunks_must_yield(const trp_link_t *link)
+{
+    return link->has_curve &&
+           link->now < link->small_ns + trp_clock_from_ms(TRP_LINK_SMALL_TRAFFIC_MS);
+}
+
 #endif

@@ -127,9 +127,9 @@ static bool yields_after(uint64_t ms)
     trp_thread_lock_begin(&link->thread_lock);
     keyed.small_ns = link->small_ns;
     keyed.now = (link->small_ns != 0 ? link->small_ns : link->now) + trp_clock_from_ms(ms);
-    CHECK(!trp_credit_must_yield(link));
+    CHECK(!trp_link_chunks_must_yield(link));
     trp_thread_lock_end(&link->thread_lock);
-    return trp_credit_must_yield(&keyed);
+    return trp_link_chunks_must_yield(&keyed);
 }
 
 static void with_keys_chunks_yield_only_to_small_messages(void)

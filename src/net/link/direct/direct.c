@@ -18,7 +18,6 @@
 #include "base/number.h"
 #include "net/link/direct/lane.h"
 #include "net/link/events.h"
-#include "net/link/peer/credit.h"
 #include "net/link/socket/socket.h"
 
 #define DIRECT_PENDING_MAX 32u        /* Accepted connections that have shown no key. */
@@ -199,7 +198,7 @@ void trp_direct_write(trp_link_t *link, trp_direct_lane_t *lane)
 /* So much of a chunk is written or read at a time. Small messages wait meanwhile, so beside them it is one TLS record. */
 static size_t direct_piece_size(const trp_link_t *link)
 {
-    return trp_credit_must_yield(link) ? TRP_LINK_CHUNK_SIZE / 4 : TRP_LINK_CHUNK_SIZE;
+    return trp_link_chunks_must_yield(link) ? TRP_LINK_CHUNK_SIZE / 4 : TRP_LINK_CHUNK_SIZE;
 }
 
 /* Returns whether the lane is idle. Otherwise the link thread goes on, after it has served the other lanes. */
