@@ -36,7 +36,10 @@ option(TROUPE_LTO "Optimize across files" OFF)
 option(TROUPE_QUICK "Optimize little, so that the tests build sooner" OFF)
 option(TROUPE_COVERAGE "Count executed lines" OFF)
 option(TROUPE_FUZZ "Build the fuzzers with libFuzzer (clang)" OFF)
-set(TROUPE_ROOMS "." CACHE STRING "Rooms of src/ to build, for work on a part: base;contract;actor;net/link")
+set(TROUPE_MODULES "." CACHE STRING "Modules of src/ to build, for work on a part: base;contract;actor;net/link")
+if(NOT DEFINED TROUPE_ROOMS OR NOT TROUPE_MODULES STREQUAL ".") # TROUPE_ROOMS is the option's older name.
+    set(TROUPE_ROOMS "${TROUPE_MODULES}")
+endif()
 set(TROUPE_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")

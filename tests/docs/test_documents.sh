@@ -116,14 +116,17 @@ the_printer_slows_the_scanner() {
     local name pids=()
     for name in printer:10000 jammed:500; do
         "$scratch/${name%:*}" --node.bind=127.0.0.1:0 "--admin.socket=$scratch/${name%:*}.sock" --log.level=warn \
-            "--flow.stall_ms=${name#*:}" 2>"$scratch/${name%:*}.log" &
+            --node.stop_timeout_ms=120000 "--flow.stall_ms=${name#*:}" 2>"$scratch/${name%:*}.log" &
         pids+=($!)
     done
     await 30 top_shows_the_printer || fail "top does not show the printer and the scanner: $(cat "$scratch/top")"
+    kill -TERM "${pids[0]}"
     await 60 grep -q '^scanned 8000, backlog [1-6]...$' "$scratch/printer.log" || fail "the scanner is not slowed"
     await 30 grep -q 'warn actor receiver.stalled receiver=/user/printer' "$scratch/jammed.log" || fail "no stall is logged"
-    kill -KILL "${pids[@]}"
-    wait "${pids[@]}" 2>/dev/null || true
+    kill -KILL "${pids[1]}"
+    wait "${pids[1]}" 2>/dev/null || true
+    wait "${pids[0]}" || fail "the stop fails: $(cat "$scratch/printer.log")"
+    grep -q '^scanned 14000' "$scratch/printer.log" || fail "the stop has ended the scanner"
 }
 
 every_example_is_in_the_index() {
