@@ -372,6 +372,26 @@ static void a_second_cluster_on_the_database_owns_nothing(void)
     scene_end();
 }
 
+static void a_crash_around_an_outage_is_not_reported_as_a_second_cluster(void)
+{
+    for (uint32_t round = 0; round < 18; round++) {
+        const uint64_t outage_ms = 4000u << round % 3;
+        scene_prepare(3, true);
+        scene_begin();
+        troupe_sim_sleep(scene.sim, 3000);
+        REQUIRE_OK(troupe_sim_crash(scene.sim, 2));
+        troupe_sim_sleep(scene.sim, (uint64_t)(round / 3) * 1000);
+        for (uint32_t step = 0; step < 2; step++) {
+            REQUIRE_OK(troupe_sim_store_outage(scene.sim, 0, step == 0));
+            REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, step == 0));
+            troupe_sim_sleep(scene.sim, step == 0 ? outage_ms : 20000);
+        }
+        CHECK_NULL(strstr(scene.errors, "kind.other_cluster"));
+        CHECK_EQ_U64(scene_info(0).shards + scene_info(1).shards, TROUPE_KIND_SHARDS);
+        scene_end();
+    }
+}
+
 static void a_second_cluster_takes_no_singleton_whose_owner_has_crashed(void)
 {
     for (uint32_t round = 0; round < 4; round++) {
@@ -817,6 +837,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_epoch_rises_when_a_kind_becomes_durable_and_back),
     CHECK_CASE(a_suspended_owner_stores_and_answers_nothing),
     CHECK_CASE(a_second_cluster_on_the_database_owns_nothing),
+    CHECK_CASE(a_crash_around_an_outage_is_not_reported_as_a_second_cluster),
     CHECK_CASE(a_second_cluster_takes_no_singleton_whose_owner_has_crashed),
     CHECK_CASE(a_downed_node_that_reaches_the_store_frees_its_shards),
     CHECK_CASE(a_node_that_reads_that_it_is_downed_is_not_ready),

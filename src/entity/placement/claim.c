@@ -103,7 +103,10 @@ static bool claim_yields(troupe_kind_t *kind, uint64_t stranger, uint64_t now)
     claim->foreign_since_ns = stranger == 0                  ? 0
                               : claim->foreign_since_ns != 0 ? claim->foreign_since_ns
                                                              : now;
-    if (stranger != 0 && now >= claim->foreign_since_ns + CLAIM_FOREIGN_NS &&
+    /* After an outage of the database, the wait for the writer of a downed member begins again. */
+    const uint64_t since_ns =
+        trp_max(claim->foreign_since_ns, atomic_load(&kind->entities->store.resumed_ns));
+    if (stranger != 0 && now >= since_ns + CLAIM_FOREIGN_NS &&
         trp_log_limit_pass(&claim->log_limit, now, CLAIM_LOG_NS, &suppressed)) {
         TRP_LOG(kind->entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.other_cluster",
                 "kind=%s node=%016llx text=%s", kind->name, (unsigned long long)stranger,
