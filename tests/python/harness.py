@@ -29,7 +29,7 @@ SEED = os.environ.get("PEER_ADDRESS")  # Set in a case's process.
 COUNTER = f"troupe://c@{SEED}/user/counter"
 PATIENCE = 40
 cases = {}
-troupe = __import__("troupe.aio") if SEED else None
+troupe = __import__("troupe") if SEED else None
 
 
 class Point(ctypes.LittleEndianStructure):

@@ -65,6 +65,12 @@ def queues_and_groups_share_the_messages():
             for _ in range(100):
                 a.publish(topic, **options)
             assert len({got.get(timeout=PATIENCE) for _ in range(100)}) == members
+        with join() as leaver:
+            unread = leaver.subscribe("q", queue="w")
+            for _ in range(100):
+                a.publish("q")
+            unread.receive(PATIENCE)
+        assert all(got.get(timeout=PATIENCE) for _ in range(99))
     assert got.empty()
 
 

@@ -18,8 +18,9 @@ from pathlib import Path
 from typing import Any
 
 # The number of messages, and the options that are measured beside the defaults.
-CASES = {"flood": (500000, []), "flood-asyncio": (100000, []), "trip": (5000, ["link.direct"]),
-         "trip-asyncio": (3000, ["link.direct"]), "array": (300, ["link.shared_memory"])}
+CASES: dict[str, tuple[int, list[str]]] = {
+    "flood": (500000, []), "flood-asyncio": (100000, []), "trip": (5000, ["link.direct"]),
+    "trip-asyncio": (3000, ["link.direct"]), "array": (300, ["link.shared_memory"])}
 SETTLE_S = 0.3  # For direct lanes and shared memory to be set up.
 
 
@@ -50,7 +51,8 @@ def measure(python: str, case: str, system: str) -> float:
             print(file=side.stdin, flush=True)
         for side in sides:
             read_line(side)
-        return (processor_time(sides) - began) / CASES[case][0] * 1e6
+        used = processor_time(sides) - began
+    return used / CASES[case][0] * 1e6
 
 
 def compare(python: str, case: str, runs: int) -> list[dict[str, Any]]:

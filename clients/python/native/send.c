@@ -218,6 +218,20 @@ static troupe_err_t send_set_route(py_outgoing_t *out, PyObject *to, const py_ha
     return !PyBytes_Check(to) || py_ref_read(to, &out->to) ? TROUPE_OK : TROUPE_EINVAL;
 }
 
+static PyObject *send_fail(const py_outgoing_t *out, troupe_err_t err)
+{
+    char detail[TROUPE_PROBLEM_SIZE];
+    if (err != TROUPE_ETOOBIG && err != TROUPE_EINVAL) {
+        return err == TROUPE_ESTOPPED ? py_node_fail(out->node) : py_fail(err, out->name);
+    }
+    (void)snprintf(detail, sizeof(detail), "%zu bytes to '%.100s'%s%s", out->message.size,
+                   out->name, out->operation == SEND_APPEND ? "; an entry may have 1 MiB" : "",
+                   out->options.headers_len > 0
+                       ? "; a header's name may have 255 bytes, and all headers 8 KiB"
+                       : "");
+    return py_fail(err, detail);
+}
+
 PyObject *py_send(PyObject *node, PyObject *args)
 {
     py_outgoing_t out = {.node = (py_node_t *)node, .options = TROUPE_ASK_OPTIONS_INIT};
@@ -253,7 +267,7 @@ PyObject *py_send(PyObject *node, PyObject *args)
     if (err == TROUPE_OK || err == TROUPE_EFULL) {
         return PyBool_FromLong(err == TROUPE_OK);
     }
-    return err == TROUPE_ESTOPPED ? py_node_fail(out.node) : py_fail(err, out.name);
+    return send_fail(&out, err);
 }
 
 /* The fast path. It runs no Python code, so it need not enter the node. After False, py_send finds the error. */

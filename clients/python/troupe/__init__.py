@@ -8,6 +8,8 @@
 """
 
 import contextlib as _contextlib
+import importlib as _importlib
+import typing as _typing
 
 # Python's OpenSSL must load first. The library would load the system's, which may be too old for it, as under conda.
 with _contextlib.suppress(ImportError):
@@ -25,3 +27,12 @@ __version__ = _native.version
 
 for _error in Error, Failed, Invalid, NotFound, Stopped, Timeout:
     _error.__module__ = __name__  # For tracebacks.
+
+if _typing.TYPE_CHECKING:
+    from . import aio as aio  # noqa: F401
+else:
+    def __getattr__(name):
+        """Importing asyncio takes time, so `troupe.aio` is imported at its first use."""
+        if name != "aio":
+            raise AttributeError(f"module 'troupe' has no attribute {name!r}")
+        return _importlib.import_module(".aio", __name__)

@@ -16,11 +16,12 @@ from collections.abc import Callable, Iterator
 from time import monotonic, sleep
 from typing import Any, Self
 
-from ._errors import EFULL, Error, NotFound, Stopped, Timeout, check_name, check_text, check_timeout, make_error
+from ._errors import (EFULL, GRACE, Error, NotFound, Stopped, Timeout, check_key, check_name,
+                      check_timeout, make_error)
 from ._handlers import Consumer, Handler, Mailbox, Supervisor, check_handler, log
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REQUEST, TELL, Body, Entry, Headers, Message,
                        Route, encode, flatten, route_publish)
-from ._node import CLOSE_TIMEOUT, GRACE, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
 
 SLICE_MS = 50
 THREAD_SLICE_MS = 60000  # Other threads get no signals.
@@ -55,8 +56,10 @@ class Subscription(Mailbox):
                 if not self._reopens(session):
                     raise
                 sleep(PAUSE)
-            if (wait_ms := slice_ms(end - monotonic())) == 0:
+            # The last look keeps the GIL, since a message may have come while another thread held it.
+            if wait_ms == 0 and monotonic() >= end:
                 raise Timeout(f"no message on {self._topic} within {timeout} s")
+            wait_ms = slice_ms(end - monotonic())
 
     def __iter__(self) -> Iterator[Message]:
         self._reader = threading.current_thread()
@@ -236,7 +239,7 @@ class Node(BaseNode):
 
     def entity(self, kind: str, key: str) -> Ref:
         """Names an entity, wherever it runs."""
-        return Ref(self, kind, check_text("key", key))
+        return Ref(self, kind, check_key("key", key))
 
     def call(self, method: str, fields: dict[str, Any] | None = None, *, key: str = "", headers: Headers = None,
              timeout: float = 10) -> Any:
@@ -281,8 +284,10 @@ class Node(BaseNode):
         except IndexError:
             inbox = self._native.open_inbox()
         self._send(route, body, timeout, 0, inbox)
-        while (answer := inbox.receive(self, SLICE_MS)) is None:
-            if monotonic() > began + timeout + GRACE:
+        wait_ms = SLICE_MS
+        while (answer := inbox.receive(self, wait_ms)) is None:
+            if wait_ms == 0:
                 raise Timeout(f"no answer from {route[1]} within {timeout} s")
+            wait_ms = slice_ms(began + timeout + GRACE - monotonic())
         idle.append(inbox)
         return answer

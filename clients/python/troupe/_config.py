@@ -30,7 +30,8 @@ def configure(native: _native.Node, options: Mapping[str, Any], bind: object, se
             native.set_option(check_name("an option's key", key), option_text(value))
     # A script that is killed must not cost the servers a vote.
     has_seeds = any(map(native.option, ("cluster.seeds", "cluster.seeds_file", "cluster.seeds_dns")))
-    if has_seeds and not any(map(native.option, ("node.bind", "node.bind_port", "cluster.guest"))):
+    has_port = not (native.option("node.bind") or ":0").endswith(":0") or int(native.option("node.bind_port") or 0)
+    if has_seeds and not has_port and native.option("cluster.guest") is None:
         native.set_option("cluster.guest", "true")
 
 

@@ -15,6 +15,8 @@ EREFUSED, ETYPE, EBODY, ESTOPPED, EVERSION, ENOSUBSCRIBER, ECONFIG, EFAILED = 11
 ERAISED, EMETHOD = 29, 30
 
 TIMEOUT_MAX = 86400.0
+GRACE = 1  # The seconds by which the library may be late. Its own timeout comes first, and says more.
+KEY_SIZE_MAX = 255
 
 
 class Error(Exception):
@@ -66,8 +68,10 @@ CLASSES: dict[int, type[Error]] = {
 
 def make_error(code: int, detail: str = "") -> Error:
     text, detail = _native.error_text(code), detail.strip()
+    if code == ECONFIG:
+        detail = detail.removeprefix("command line: ").removeprefix("configuration: ")
     if detail and detail != text:
-        text = detail if code in (ESTOPPED, EFAILED) else f"{text}: {detail}"
+        text = detail if code in (ESTOPPED, EFAILED, EBODY) else f"{text}: {detail}"
     error = CLASSES.get(code, Error)(text)
     error.code = code
     return error
@@ -86,6 +90,12 @@ def check_text(what: str, value: str) -> str:
 def check_name(what: str, value: str) -> str:
     if not check_text(what, value) or "\0" in value:
         raise Invalid(f"{what} must not be empty or contain a zero byte")
+    return value
+
+
+def check_key(what: str, value: str) -> str:
+    if len(check_text(what, value).encode()) > KEY_SIZE_MAX:
+        raise Invalid(f"{what} must have at most {KEY_SIZE_MAX} bytes")
     return value
 
 

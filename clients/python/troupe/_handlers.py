@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Self
 
-from ._errors import Error, Invalid, Stopped, check_integer, check_name, wrong_type
+from ._errors import GRACE, Error, Invalid, Stopped, check_integer, check_key, check_name, wrong_type
 from ._message import EMPTY, REFUSAL, Entry, Message
 
 if TYPE_CHECKING:
@@ -19,8 +19,6 @@ if TYPE_CHECKING:
 
 RESTARTS_MAX = 10
 RESTARTS_PERIOD = 60
-DURABLE_NAME_SIZE_MAX = 255
-CONSUMER_PAUSE = 1  # Seconds after an error of the topic.
 
 Handler = Callable[[Message], Any]
 log = logging.getLogger("troupe")
@@ -78,7 +76,7 @@ class Mailbox:
     def _open(self) -> None:
         session = self._node._session
         self._inbox = self._node._native.open_inbox(self._name, None if self._name else self._topic, self._has_handler)
-        self._session = session
+        self._session, self._stopped_at = session, 0.0
         if self._is_closed:
             self._inbox.close()
 
@@ -91,7 +89,13 @@ class Mailbox:
     def _reopens(self, session: object) -> bool:
         """Whether another inbox follows the one that was opened in `session`, and has stopped."""
         node = self._node
-        return not self._is_closed and not node._is_closing and (node.state != "up" or session is not node._session)
+        if self._is_closed or node._is_closing:
+            return False
+        if node.state != "up" or session is not node._session:
+            return True
+        # Either the inbox was killed, or the node is going down: its inboxes stop before its state changes.
+        self._stopped_at = self._stopped_at or time.monotonic()
+        return time.monotonic() < self._stopped_at + GRACE
 
     def _is_read(self, closer: object) -> bool:
         return self._reader not in (None, closer)
@@ -104,7 +108,7 @@ class Mailbox:
                 self._node._native.send((REFUSAL, text, message._sender, ""), EMPTY, 0)
 
     def close(self) -> None:
-        """Ends the subscription, and drops its unread messages. A handler that is running may finish."""
+        """Ends the subscription. Unread jobs go to other members, and other unread messages are dropped."""
         self._is_closed = True
         self._inbox.close()
 
@@ -120,8 +124,7 @@ class Consumer:
 
     def __init__(self, node: BaseNode, topic: str, name: str, handler: Callable[[Entry], Any]) -> None:
         for what, value in ("topic", topic), ("name", name):
-            if len(check_name(what, value).encode()) > DURABLE_NAME_SIZE_MAX:
-                raise Invalid(f"{what} must have at most {DURABLE_NAME_SIZE_MAX} bytes")
+            check_key(what, check_name(what, value))
         check_handler(handler)
         node._native.check()
         self._node, self._topic, self._name, self._handler = node, topic, name, handler
@@ -138,7 +141,7 @@ class Consumer:
             except Error as error:
                 if not isinstance(error, Stopped):
                     log.error("the consumer %s of %s cannot read: %s", self._name, self._topic, error)
-                self._node._ended.wait(CONSUMER_PAUSE)
+                self._node._ended.wait(GRACE)
 
     def _handle(self, entry: Entry, seq: int, failures: int, id: str) -> bool | None:
         entry.seq, entry.failures, entry.id = seq, failures, id

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from typing import Any, TypeVar
 
 from . import _native
-from ._errors import EBODY, ETYPE, Invalid, check_integer, check_name, check_text, make_error, wrong_type
+from ._errors import EBODY, EFAILED, ETYPE, Invalid, check_integer, check_name, check_text, make_error, wrong_type
 
 # native/send.c has the same numbers.
 (PUBLISH, TO_GROUPS, BY_KEY, TELL, ENTITY_TELL, REPLY, REFUSAL, REQUEST, ASK, ENTITY_ASK, LOOKUP, APPEND,
@@ -94,7 +94,8 @@ class Message(Content):
 
     def _checked(self, target: str) -> Message:
         if self._error:
-            raise make_error(self._error, str(self.data, "utf-8", "replace") or f"no answer from {target}")
+            text = str(self.data, "utf-8", "replace")
+            raise make_error(self._error, text or (f"{target} has failed" if self._error == EFAILED else target))
         return self
 
     def __repr__(self) -> str:

@@ -28,8 +28,8 @@ from urllib.parse import quote
 
 from . import _native
 from ._config import Path, configure, read_contract
-from ._errors import (EBODY, EFULL, ERAISED, ETIMEOUT, EVERSION, Error, Failed, Invalid, NotFound, Stopped, Timeout,
-                      check_name, check_text, check_timeout, make_error, wrong_type)
+from ._errors import (EBODY, EFULL, ERAISED, ETIMEOUT, EVERSION, GRACE, Error, Failed, Invalid, NotFound, Stopped,
+                      Timeout, check_key, check_name, check_timeout, make_error, wrong_type)
 from ._handlers import Mailbox, log
 from ._message import APPEND, Message, Route, describe_struct
 
@@ -37,7 +37,6 @@ T = TypeVar("T")
 
 # All times are seconds.
 PAUSE = 0.02  # Between two looks at a node that rejoins, or for a service.
-GRACE = 1  # The library's own timeout comes first, and says more.
 DISCOVERY = 2  # A new member may need this long to hear of a service.
 CLOSE_TIMEOUT = 10
 PRODUCERS_MAX = 64
@@ -74,7 +73,7 @@ def split_method(method: str, fields: object, key: str) -> tuple[str, str]:
         raise Invalid(f"method must be CONTRACT.SERVICE.METHOD, not {method!r}")
     if fields is not None and not isinstance(fields, dict):
         raise wrong_type("fields", "a dict", fields)
-    check_text("key", key)
+    check_key("key", key)
     return service, name
 
 
@@ -101,6 +100,7 @@ class Session:
         self.idle: list[_native.Handle] = []  # Inboxes for the answers that threads wait for.
         self.refs: dict[str, bytes] = {}
         self.proxies: dict[str, _native.Handle] = {}
+        self.versions: dict[bytes, _native.Handle] = {}  # All proxies, by their descriptions.
         self.fetches: dict[str, Future[_native.Handle]] = {}
         self.producers: dict[str, _native.Handle] = {}
 
@@ -128,12 +128,18 @@ class Session:
             if len(self.producers) >= PRODUCERS_MAX:
                 self.producers = {}
             producer = self.producers[topic] = self.native.open_producer(topic)
-        return APPEND, topic, producer, check_text("id", id)
+        return APPEND, topic, producer, check_key("id", id)
 
     def read_receipt(self, topic: str, answer: Message) -> int:
         if answer._error not in (0, EFULL, ETIMEOUT):  # The producer has given up.
             self.producers.pop(topic, None)
         return int.from_bytes(answer._checked(f"the store of {topic}").data[:8], "little")
+
+    def use_proxy(self, service: str, description: bytes) -> _native.Handle:
+        """A version keeps its proxy, because a service may have a session for that."""
+        proxy = self.versions.get(description) or self.native.open_proxy(description)
+        self.proxies[service] = proxy = self.versions.setdefault(description, proxy)
+        return proxy
 
     def fetch_proxy(self, service: str) -> Future[_native.Handle]:
         """Callers that come together share one fetch."""
@@ -141,7 +147,7 @@ class Session:
             end = time.monotonic() + DISCOVERY
             while True:
                 try:
-                    return self.proxies.setdefault(service, self.native.open_proxy(self.native.describe(service)))
+                    return self.use_proxy(service, self.native.describe(service))
                 except NotFound:
                     if time.monotonic() > end:
                         raise NotFound(f"no member serves {service}") from None
@@ -173,7 +179,7 @@ class BaseNode:
     def __init__(self, options: Mapping[str, Any] | None = None, *, bind: str | None = None,
                  seeds: str | list[str] | None = None, file: Path | None = None, types: Iterable[type] = (),
                  contracts: Path | Iterable[Path] = (), timeout: float = 20) -> None:
-        """Starts a node. With seeds and no `bind`, it joins as a guest. With neither, it has no links.
+        """Starts a node. With seeds and no fixed port, it joins as a guest. Without seeds and `bind`, it is local.
 
         options: keys of the configuration, such as {"link.direct": True}. They override `file` and TROUPE_* variables.
         bind, seeds: short for `node.bind` and `cluster.seeds`.

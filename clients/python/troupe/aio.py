@@ -26,12 +26,12 @@ from time import monotonic
 from typing import Any, Self
 
 from . import _handlers, _native
-from ._errors import (EFULL, Error, Failed, Invalid, NotFound, Stopped, Timeout, check_name, check_text, check_timeout,
-                      make_error)
+from ._errors import (EFULL, GRACE, Error, Failed, Invalid, NotFound, Stopped, Timeout, check_key, check_name,
+                      check_timeout, make_error)
 from ._handlers import Handler, Mailbox, Supervisor, check_handler, log
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REPLY, REQUEST, TELL, Body, Entry, Headers,
                        Message, Route, encode, flatten, route_publish)
-from ._node import CLOSE_TIMEOUT, GRACE, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
 
 __all__ = ["Actor", "Consumer", "Entry", "Error", "Failed", "Invalid", "Message", "Node", "NotFound", "Ref", "Stopped",
            "Subscription", "Timeout"]
@@ -358,7 +358,7 @@ class Node(BaseNode):
 
     def entity(self, kind: str, key: str) -> Ref:
         """Names an entity, wherever it runs."""
-        return Ref(self, kind, check_text("key", key))
+        return Ref(self, kind, check_key("key", key))
 
     async def call(self, method: str, fields: dict[str, Any] | None = None, *, key: str = "", headers: Headers = None,
                    timeout: float = 10) -> Any:
