@@ -11,7 +11,7 @@ import sys
 import threading
 from pathlib import Path
 
-from harness import (BUILD, COUNTER, PATIENCE, SOURCE, Count, Point, case, eventually, free_port, join, main,
+from harness import (BUILD, COUNTER, PATIENCE, SEED, SOURCE, Count, Point, case, eventually, free_port, join, main,
                      need_module, raises, take, troupe)
 
 KINDS = SOURCE / "tests/contracts/kinds.troupe"
@@ -265,6 +265,12 @@ def wrong_arguments_raise():
                  lambda: node.consume("t", "c", print)):
         with raises(troupe.Stopped, "closed"):
             call()
+
+
+@case
+def the_readmes_program_runs():
+    code = (SOURCE / "README.md").read_text().split("```python")[1].split("```")[0].replace("127.0.0.1:7001", SEED)
+    assert subprocess.check_output([sys.executable, "-c", code], text=True) == "{'cents': 250}\n"
 
 
 @case
