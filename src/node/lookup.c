@@ -5,6 +5,7 @@
 
 #include "node/lookup.h"
 
+#include <poll.h>
 #include <string.h>
 
 #include <troupe/async.h>
@@ -13,14 +14,20 @@
 #include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "base/clock.h"
 #include "base/memory.h"
+#include "base/text.h"
 #include "net/link/link.h"
+#include "net/link/wire/ids_in.h"
 #include "node/node_private.h"
 
 #define LOOKUP_TYPE_NAME "troupe.lookup"
 #define LOOKUP_SCHEME "troupe://"
 #define LOOKUP_REQUEST_SIZE_MAX (1u + 8u + TROUPE_PATH_SIZE_MAX)
-#define LOOKUP_LEAVE 3u /* A message of this one byte asks the node to leave. */
+#define LOOKUP_LEAVE 3u          /* A message of this one byte asks the node to leave. */
+#define LOOKUP_TYPE_REQUEST 4u   /* A type's name follows. */
+#define LOOKUP_TYPE_REPLY 5u     /* Its definition follows, as links have it, or nothing. */
+#define LOOKUP_TYPE_WAIT_MS 500u /* Older releases do not answer. */
 #define LOOKUP_REPLY_SIZE (1u + 3u * 8u)
 
 /* A member's reply, as the link's service passes it to the actor. */
@@ -126,12 +133,80 @@ static void lookup_serve(trp_node_t *node, uint64_t uid, const trp_lookup_messag
     (void)!trp_link_control_send(node->link, uid, TRP_SERVICE_LOOKUP, reply, sizeof(reply));
 }
 
+/* Only a program gives a definition, because an adopted version may be out of date. */
+static void lookup_serve_type(trp_node_t *node, uint64_t uid, trp_view_t name)
+{
+    trp_types_t *types = &node->base.runtime->types;
+    troupe_type_t id;
+    if (types->adopts ||
+        trp_types_find(types, (const char *)name.data, name.size, &id) != TROUPE_OK) {
+        (void)!trp_link_control_send(node->link, uid, TRP_SERVICE_LOOKUP,
+                                     &(uint8_t){LOOKUP_TYPE_REPLY}, 1);
+        return;
+    }
+    const trp_type_t *type = trp_types_at(types, id.id);
+    const size_t head_size = 1 + sizeof(type->version) + name.size + 1;
+    size_t size = 0;
+    uint8_t *reply = trp_alloc(head_size + TRP_LINK_DESCRIPTION_SIZE_MAX);
+    if (reply != NULL &&
+        (type->layout == NULL ||
+         trp_version_describe(type->layout, reply + head_size, &size) != TROUPE_ENOMEM)) {
+        reply[0] = LOOKUP_TYPE_REPLY;
+        trp_store_le64(reply + 1, type->version);
+        memcpy(reply + 1 + sizeof(type->version), type->name, name.size + 1);
+        (void)!trp_link_control_send(node->link, uid, TRP_SERVICE_LOOKUP, reply, head_size + size);
+    }
+    trp_free(reply);
+}
+
+static void lookup_adopt_type(trp_node_t *node, trp_view_t bytes)
+{
+    trp_definition_t definition;
+    if (trp_definition_get(bytes, &definition) == TROUPE_OK) {
+        (void)!trp_types_adopt(&node->base.runtime->types, definition.name, definition.version,
+                               definition.description, &(troupe_type_t){0});
+    }
+    /* Release: pairs with the acquire in trp_lookup_fetch_type. */
+    atomic_fetch_add_explicit(&node->type_replies, 1, memory_order_release);
+}
+
+/* Two commands at once count each other's answers. So for a type that is still unknown, the wait goes on. */
+void trp_lookup_fetch_type(trp_node_t *node, const char *name)
+{
+    char request[1 + TROUPE_TYPE_NAME_SIZE_MAX + 1] = {LOOKUP_TYPE_REQUEST};
+    const size_t size = 1 + trp_text_copy(request + 1, sizeof(request) - 1, name);
+    const size_t capacity = node->link != NULL ? trp_link_peers(node->link, NULL, 0) : 0;
+    trp_link_peer_info_t *peers = capacity > 0 ? trp_calloc(capacity, sizeof(*peers)) : NULL;
+    const size_t len = peers != NULL ? trp_link_peers(node->link, peers, capacity) : 0;
+    const uint64_t before = atomic_load_explicit(&node->type_replies, memory_order_acquire);
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(LOOKUP_TYPE_WAIT_MS);
+    uint64_t sent = 0;
+    for (size_t i = 0; i < len && i < capacity; i++) {
+        sent += trp_link_control_send(node->link, peers[i].uid, TRP_SERVICE_LOOKUP, request,
+                                      size) == TROUPE_OK;
+    }
+    trp_free(peers);
+    while (sent > 0 && trp_clock_now() < deadline_ns &&
+           (atomic_load_explicit(&node->type_replies, memory_order_acquire) - before < sent ||
+            troupe_type_find(&node->base, name, &(troupe_type_t){0}) != TROUPE_OK)) {
+        (void)poll(NULL, 0, 1);
+    }
+}
+
 static void lookup_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
 {
     trp_node_t *node = context;
     trp_lookup_message_t message;
     if (data.size == 1 && data.data[0] == LOOKUP_LEAVE) {
         (void)!troupe_node_leave(&node->base);
+        return;
+    }
+    if (data.size > 1 && data.data[0] == LOOKUP_TYPE_REQUEST) {
+        lookup_serve_type(node, uid, trp_view_make(data.data + 1, data.size - 1));
+        return;
+    }
+    if (data.size > 0 && data.data[0] == LOOKUP_TYPE_REPLY) {
+        lookup_adopt_type(node, trp_view_make(data.data + 1, data.size - 1));
         return;
     }
     if (trp_lookup_read(data, &message) != TROUPE_OK) {

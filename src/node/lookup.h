@@ -55,4 +55,8 @@ troupe_err_t trp_lookup_read(trp_view_t data, trp_lookup_message_t *ret_message)
 /* Asks a member to finish its work and leave. Fails if it is unreachable, or too old for that. Any thread. */
 troupe_err_t trp_lookup_ask_to_leave(trp_node_t *node, uint64_t uid);
 
+/* Asks all linked members for their definition of a type, which this node then adopts. Waits for their answers, for
+ * half a second at most. Any thread but a dispatcher's. */
+void trp_lookup_fetch_type(trp_node_t *node, const char *name);
+
 #endif

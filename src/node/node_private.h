@@ -53,6 +53,7 @@ typedef struct trp_node {
     trp_monitor_t *monitor;
     troupe_ref_t lookup; /* The actor that looks up actors of other members. */
     troupe_type_t lookup_type;
+    _Atomic uint64_t type_replies; /* See trp_lookup_fetch_type. */
     /* The kernel's thread id of each dispatcher. Unlike a pthread_t, it is not reused as soon as its thread ends. In
      * the settings' arena. */
     _Atomic pid_t *threads;

@@ -169,8 +169,10 @@ static void request_add_hex(cJSON *request, const char *key, const unsigned char
         return;
     }
     for (size_t i = 0; i < size; i++) {
-        snprintf(text + 2 * i, 3, "%02x", data[i]);
+        text[2 * i] = "0123456789abcdef"[data[i] >> 4];
+        text[2 * i + 1] = "0123456789abcdef"[data[i] & 15u];
     }
+    text[2 * size] = '\0';
     snprintf(name, sizeof(name), "%s_hex", key);
     cJSON_AddStringToObject(request, name, text);
     free(text);
@@ -192,6 +194,27 @@ void tool_request_add(cJSON *request, const char *key, const void *data, size_t 
     text[size] = '\0';
     cJSON_AddStringToObject(request, key, text);
     free(text);
+}
+
+troupe_err_t tool_member_bytes(const cJSON *object, const char *key, trp_buf_t *out)
+{
+    char name[48];
+    (void)trp_text_format(name, sizeof(name), "%s_hex", key);
+    const cJSON *text = cJSON_GetObjectItemCaseSensitive(object, key);
+    const cJSON *hex = cJSON_GetObjectItemCaseSensitive(object, name);
+    if (cJSON_IsString(text)) {
+        return trp_buf_append_string(out, text->valuestring);
+    }
+    if (text != NULL || !cJSON_IsString(hex) || strlen(hex->valuestring) % 2 != 0) {
+        return text == NULL && hex == NULL ? TROUPE_ENOENT : TROUPE_EINVAL;
+    }
+    troupe_err_t err = TROUPE_OK;
+    for (const char *at = hex->valuestring; *at != '\0' && err == TROUPE_OK; at += 2) {
+        uint64_t byte = 0;
+        err = trp_text_parse_hex(at, 2, &byte) ? trp_buf_append_u8(out, (uint8_t)byte)
+                                               : TROUPE_EINVAL;
+    }
+    return err;
 }
 
 bool tool_body(const char *given, size_t size_max, char **ret_data, size_t *ret_size)

@@ -48,6 +48,9 @@ cJSON *tool_request(const char *op);
 /* Adds bytes as text, or in hexadecimal when they are none. */
 void tool_request_add(cJSON *request, const char *key, const void *data, size_t size);
 
+/* Appends the bytes of a member that is text or hexadecimal. ENOENT; EINVAL: it is neither; ETOOBIG; ENOMEM. */
+troupe_err_t tool_member_bytes(const cJSON *object, const char *key, trp_buf_t *out);
+
 /* Takes the bytes of a body from an argument, or from standard input when that is NULL or "-". To free. False, with
  * words, when they can't be had or are more than `size_max`. */
 bool tool_body(const char *given, size_t size_max, char **ret_data, size_t *ret_size);

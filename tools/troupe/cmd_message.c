@@ -58,7 +58,9 @@ tool_exit_t tool_run_ask(const tool_args_t *args)
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);
     } else if (code == TOOL_OK) {
-        print_raw(reply, "body");
+        if (tool_flag(args, "raw") != NULL || !print_message_json(reply)) {
+            print_raw(reply, "body");
+        }
         putchar('\n');
     }
     cJSON_Delete(reply);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The commands `pub`, `sub`, `request` and `reply`. */
+/* The commands `pub`, `replay`, `sub`, `request` and `reply`. */
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,10 +13,12 @@
 
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "client.h"
 #include "input.h"
 #include "print.h"
+#include "recording.h"
 
 #define TOPICS_PART_SIZE (64u * 1024u)  /* Bytes of a body that fit one request. */
 #define TOPICS_BATCH_SIZE (32u * 1024u) /* Bytes of lines that are sent together. */
@@ -98,13 +100,66 @@ static void sub_print_headers(const cJSON *reply)
     }
 }
 
+static bool sub_is_continued(const cJSON *reply)
+{
+    return cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "continued"));
+}
+
+static bool sub_shows_fields(const tool_args_t *args, const cJSON *reply)
+{
+    return !args->is_json && tool_flag(args, "raw") == NULL &&
+           tool_flag(args, "no-newline") == NULL && cJSON_HasObjectItem(reply, "json");
+}
+
+static void sub_print_fields(const cJSON *reply)
+{
+    char *topic = print_cell(reply, "topic");
+    if (topic != NULL && topic[0] != '\0') {
+        printf("%s: ", topic);
+    }
+    free(topic);
+    (void)print_message_json(reply);
+    putchar('\n');
+}
+
+/* Receives the further parts of a long body, and gives `first` the whole of it. */
+static tool_exit_t sub_join(tool_client_t *client, cJSON *first)
+{
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t body = {.limit = TROUPE_BULK_SIZE_MAX + 1};
+    bool is_kept = tool_member_bytes(first, "body", &body) == TROUPE_OK;
+    for (bool has_more = true; has_more && is_kept;) {
+        cJSON *part = NULL;
+        const tool_exit_t code = tool_client_receive(client, client->args->timeout_ms, &part);
+        if (code != TOOL_OK) {
+            return code;
+        }
+        is_kept = tool_member_bytes(part, "body", &body) == TROUPE_OK;
+        has_more = sub_is_continued(part);
+        cJSON_Delete(part);
+    }
+    const size_t size = body.size;
+    if (!is_kept || trp_buf_append_u8(&body, 0) != TROUPE_OK) {
+        tool_complain("out of memory");
+        return TOOL_FAILED;
+    }
+    cJSON_DeleteItemFromObjectCaseSensitive(first, "continued");
+    cJSON_DeleteItemFromObjectCaseSensitive(first, "body");
+    cJSON_DeleteItemFromObjectCaseSensitive(first, "body_hex");
+    if (strlen((const char *)body.data) == size && trp_text_is_utf8(body.data, size)) {
+        cJSON_AddStringToObject(first, "body", (const char *)body.data);
+    } else {
+        tool_request_add(first, "body", body.data, size);
+    }
+    return TOOL_OK;
+}
+
 /* Returns whether the message is complete. */
 static bool sub_print(const tool_args_t *args, cJSON *reply)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "more");
     const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
-    bool is_complete = !cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "continued"));
+    bool is_complete = !sub_is_continued(reply);
     const cJSON *missed = cJSON_GetObjectItemCaseSensitive(reply, "missed");
     if (cJSON_IsNumber(missed)) {
         tool_complain("%.0f entries expired before they were read", missed->valuedouble);
@@ -112,7 +167,8 @@ static bool sub_print(const tool_args_t *args, cJSON *reply)
     if (cJSON_IsNumber(lost)) {
         tool_complain("too slow: %.0f messages were dropped", lost->valuedouble);
     }
-    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut"))) {
+    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut")) &&
+        !sub_shows_fields(args, reply)) {
         tool_complain("the next body is too long, and not shown whole");
     }
     if (!args->is_json && tool_flag(args, "headers") != NULL) {
@@ -120,6 +176,12 @@ static bool sub_print(const tool_args_t *args, cJSON *reply)
     }
     if (args->is_json) {
         print_json(reply);
+    } else if (tool_flag(args, "rate") != NULL) {
+        printf("%.0f messages/s, %.0f bytes/s\n",
+               cJSON_GetNumberValue(cJSON_GetObjectItem(reply, "messages_per_s")),
+               cJSON_GetNumberValue(cJSON_GetObjectItem(reply, "bytes_per_s")));
+    } else if (sub_shows_fields(args, reply)) {
+        sub_print_fields(reply);
     } else if (sub_is_raw(args)) {
         print_raw(reply, "body");
         (void)fputs(is_complete && tool_flag(args, "no-newline") == NULL ? "\n" : "", stdout);
@@ -201,7 +263,8 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
 static tool_exit_t pub_take(pub_t *pub, cJSON **ret_answer)
 {
     const tool_args_t *args = pub->args;
-    bool is_patient = tool_flag(args, "lines") != NULL && !args->is_timed;
+    bool is_patient =
+        (tool_flag(args, "lines") != NULL || topics_is(args, "replay")) && !args->is_timed;
     uint32_t timeout_ms =
         is_patient ? UINT32_MAX : args->timeout_ms + tool_flag_number(args, "wait", 0);
     tool_exit_t code = tool_client_take(&pub->client, tool_client_deadline(timeout_ms), ret_answer);
@@ -232,6 +295,10 @@ static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_
     tool_exit_t code = pub_exchange(pub, pub_request(pub->args, part, is_last ? NULL : "parts"),
                                     is_first, &answer);
     while (code == TOOL_OK && cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "more"))) {
+        if (sub_is_continued(answer) && sub_shows_fields(pub->args, answer) &&
+            (code = sub_join(&pub->client, answer)) != TOOL_OK) {
+            break;
+        }
         (void)sub_print(pub->args, answer);
         cJSON_Delete(answer);
         code = pub_take(pub, &answer);
@@ -399,6 +466,84 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
     return code;
 }
 
+/* ---- replay ---------------------------------------------------------------------------------- */
+
+static tool_exit_t replay_send(pub_t *pub, const tool_recording_t *recording)
+{
+    const trp_buf_t *body = &recording->body;
+    tool_exit_t code = TOOL_OK;
+    size_t at = 0;
+    do {
+        const size_t size = trp_min(body->size - at, TOPICS_PART_SIZE);
+        cJSON *request = tool_request("pub");
+        cJSON *answer = NULL;
+        tool_request_add(request, "topic", recording->topic.data, recording->topic.size);
+        tool_request_add(request, "body", size > 0 ? body->data + at : NULL, size);
+        if (recording->type.size > 0) {
+            tool_request_add(request, "type", recording->type.data, recording->type.size);
+        }
+        if (recording->headers.size > 0) {
+            tool_request_add(request, "packed_headers", recording->headers.data,
+                             recording->headers.size);
+        }
+        cJSON_AddBoolToObject(request, "parts", at + size < body->size);
+        code = pub_exchange(pub, request, at == 0, &answer);
+        code = code == TOOL_OK ? tool_client_judge(answer) : code;
+        cJSON_Delete(answer);
+        at += size;
+    } while (code == TOOL_OK && at < body->size);
+    pub->sent += code == TOOL_OK;
+    return code;
+}
+
+/* Pauses add up from the first message, so the time for sending does not stretch them. */
+static tool_exit_t replay_all(pub_t *pub, tool_recording_t *recording)
+{
+    uint64_t due_ns = 0;
+    tool_exit_t code = TOOL_OK;
+    while (code == TOOL_OK && tool_recording_next(recording)) {
+        due_ns = trp_clock_add(due_ns, trp_clock_from_ms(recording->pause_ms));
+        while (tool_flag(pub->args, "fast") == NULL && trp_clock_now() < due_ns) {
+            (void)poll(NULL, 0, trp_clock_poll_ms(due_ns));
+        }
+        code = replay_send(pub, recording);
+        if (pub->sent == 1) {
+            due_ns = trp_clock_now();
+        }
+    }
+    if (recording->problem != NULL) {
+        tool_complain("%s", recording->problem);
+        code = TOOL_USAGE;
+    }
+    if (code != TOOL_OK) {
+        tool_complain("replay: stopped at line %zu%s", recording->line,
+                      pub->sent > 0 ? "; the lines before it were sent" : "");
+    } else if (pub->args->is_json) {
+        printf("{\"ok\":true,\"messages\":%zu}\n", pub->sent);
+    } else {
+        printf("messages published: %zu\n", pub->sent);
+    }
+    return code;
+}
+
+tool_exit_t tool_run_replay(const tool_args_t *args)
+{
+    pub_t pub = {.args = args, .client = {.args = args, .fd = -1}};
+    tool_recording_t recording;
+    FILE *stream =
+        args->len > 0 && strcmp(args->items[0], "-") != 0 ? fopen(args->items[0], "re") : stdin;
+    if (stream == NULL) {
+        tool_complain("%s can't be read: %s", args->items[0], trp_text_of_errno(errno));
+        return TOOL_FAILED;
+    }
+    tool_recording_init(&recording, stream);
+    const tool_exit_t code = replay_all(&pub, &recording);
+    tool_recording_fini(&recording);
+    tool_client_close(&pub.client);
+    (void)fclose(stream);
+    return code;
+}
+
 /* ---- sub and reply --------------------------------------------------------------------------- */
 
 /* The next message. There is a deadline only with --count or --timeout. */
@@ -427,6 +572,9 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
     while (code == TOOL_OK && (!is_bounded || left > 0)) {
         cJSON *reply = NULL;
         code = sub_receive(args, client, &reply);
+        if (code == TOOL_OK && args->is_json && sub_is_continued(reply)) {
+            code = sub_join(client, reply);
+        }
         if (code == TOOL_OK) {
             bool is_complete = sub_print(args, reply);
             left -= is_complete && is_bounded ? 1 : 0;
@@ -474,6 +622,9 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     }
     if (request != NULL && tool_flag(args, "drop") != NULL) {
         cJSON_AddBoolToObject(request, "drop", true);
+    }
+    if (request != NULL && tool_flag(args, "rate") != NULL) {
+        cJSON_AddBoolToObject(request, "rate", true);
     }
     if (request != NULL && group != NULL) {
         tool_request_add(request, "group", group, strlen(group));
@@ -523,8 +674,14 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
     if (tool_flag(args, "pattern") == NULL && sub_looks_like_pattern(args->items[0])) {
         tool_complain("the topic is taken literally; add --pattern to make * and > match");
     }
-    tool_exit_t code = sub_begin(&client, args, sub_is_raw(args), &answer);
-    if (topics_is(args, "sub") && sub_is_raw(args) && topics_is_unknown(answer)) {
+    if (tool_flag(args, "rate") != NULL &&
+        (tool_flag(args, "group") != NULL || tool_flag(args, "consumer") != NULL)) {
+        tool_complain("sub: --rate would discard the jobs of --group or --consumer");
+        return TOOL_USAGE;
+    }
+    const bool with_parts = sub_is_raw(args) || args->is_json;
+    tool_exit_t code = sub_begin(&client, args, with_parts, &answer);
+    if (topics_is(args, "sub") && with_parts && topics_is_unknown(answer)) {
         cJSON_Delete(answer); /* A node of release 0.1 knows no parts. */
         answer = NULL;
         tool_client_close(&client);

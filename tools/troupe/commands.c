@@ -91,7 +91,7 @@ static const tool_flag_t tool_tree_flags[] = {
 
 static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
-    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text)"},
+    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text); a contract's message is given as JSON"},
     {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the message; may be given often"},
     {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
@@ -114,6 +114,7 @@ static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_BOOL, "no-newline", "",
      "print bodies only, byte for byte, with nothing between them"},
     {TOOL_FLAG_BOOL, "headers", "", "print a message's headers before it"},
+    {TOOL_FLAG_BOOL, "rate", "", "print the messages and bytes of each second instead"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -129,7 +130,7 @@ static const tool_flag_t tool_durable_flags[] = {
 };
 
 static const tool_flag_t tool_request_flags[] = {
-    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text)"},
+    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text); a contract's message is given as JSON"},
     {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the request; may be given often"},
     {TOOL_FLAG_TEXT, "file", "FILE", "read the body from this file"},
     {TOOL_FLAG_NUMBER, "count", "N", "wait for N replies (1; 0: all until --timeout)"},
@@ -151,7 +152,18 @@ static const tool_flag_t tool_reply_flags[] = {
 };
 
 static const tool_flag_t tool_tell_flags[] = {
-    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text)"},
+    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text); a contract's message is given as JSON"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_ask_flags[] = {
+    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text); a contract's message is given as JSON"},
+    {TOOL_FLAG_BOOL, "raw", "", "print a contract's message as its packed bytes"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_replay_flags[] = {
+    {TOOL_FLAG_BOOL, "fast", "", "leave out the pauses between the messages"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -255,6 +267,10 @@ const tool_command_t tool_commands[] = {
      "Ends after --count messages, or by SIGINT; with --count or --timeout also when none came\n"
      "for so long, with exit code 4.\n",
      1, 1, tool_sub_flags, false, false, tool_run_sub},
+    {"replay", "[FILE]", "publish recorded messages again",
+     "FILE is the output of `troupe sub --json`; without it, or when it is -, standard input.\n"
+     "The messages keep their topics, types, headers and pauses.\n",
+     0, 1, tool_replay_flags, false, false, tool_run_replay},
     {"request", "TOPIC [BODY]", "send a request over a topic and print the reply",
      "The request goes to every subscriber, and to one member of each group. BODY is as for\n"
      "`troupe pub`. The exit code is 1 when nobody is subscribed or all refuse, and 4 when too\n"
@@ -267,7 +283,7 @@ const tool_command_t tool_commands[] = {
     {"tell", "ACTOR [BODY]", "send a message to an actor", TOOL_MESSAGE_HELP, 1, 2, tool_tell_flags,
      false, false, tool_run_tell},
     {"ask", "ACTOR [BODY]", "send a message to an actor and print its answer", TOOL_MESSAGE_HELP, 1,
-     2, tool_tell_flags, false, false, tool_run_ask},
+     2, tool_ask_flags, false, false, tool_run_ask},
     {"services", "[SERVICE]", "who serves what in the cluster; a service's contract",
      "With SERVICE its contract: methods, and the messages that they take and give.\n", 0, 1,
      tool_services_flags, false, false, IF_WHOLE(tool_run_services)},

@@ -52,6 +52,15 @@ void print_json(const cJSON *value)
     free(text);
 }
 
+bool print_message_json(const cJSON *answer)
+{
+    const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "json"));
+    if (text != NULL) {
+        print_json_text(text, strlen(text));
+    }
+    return text != NULL;
+}
+
 /* ---- bytes ------------------------------------------------------------------------------------- */
 
 char *print_escaped(const char *text)

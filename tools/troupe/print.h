@@ -43,4 +43,7 @@ void print_fields(const cJSON *object);
  * line ends, as \xhh. */
 void print_raw(const cJSON *row, const char *key);
 
+/* Prints a contract's message as JSON. False: the answer has none. */
+bool print_message_json(const cJSON *answer);
+
 #endif

@@ -129,6 +129,7 @@ tool_exit_t tool_run_sessions(const tool_args_t *args);
 tool_exit_t tool_run_tree(const tool_args_t *args);
 tool_exit_t tool_run_pub(const tool_args_t *args);
 tool_exit_t tool_run_sub(const tool_args_t *args);
+tool_exit_t tool_run_replay(const tool_args_t *args);
 tool_exit_t tool_run_tell(const tool_args_t *args);
 tool_exit_t tool_run_ask(const tool_args_t *args);
 tool_exit_t tool_run_services(const tool_args_t *args);

@@ -13,11 +13,18 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"
+#include "base/text.h"
 #include "contract/flat_copy.h"
+#include "contract/load.h"
+
+#define TYPES_ADOPTED_SIZE_MAX (1024u * 1024u) /* Bytes of descriptions. */
+/* For the tables of one description. With the other two bounds, all adopted types take at most 96 MiB. */
+#define TYPES_TABLES_SIZE_MAX(size) (64u * (1024u + (size)))
 
 /* Only a type with its first id is in the table of names. */
 typedef struct type_record {
     trp_type_t type;
+    troupe_contract_t *contract; /* Has an adopted type's layout; otherwise NULL. */
     uint16_t first_id;
     _Atomic uint16_t current_id;
     bool
@@ -78,6 +85,7 @@ troupe_err_t trp_types_init(trp_types_t *types, uint64_t seed)
 
 static void type_free(trp_type_t *type)
 {
+    troupe_contract_destroy(&TRP_CONTAINER_OF(type, type_record_t, type)->contract);
     trp_free(type->padding_mask);
     trp_free(type->name);
     trp_free(type);
@@ -87,7 +95,8 @@ void trp_types_fini(trp_types_t *types)
 {
     uint32_t len = atomic_load_explicit(&types->len, memory_order_relaxed);
     for (uint32_t i = 1; i < len; i++) {
-        if (!types->types[i]->is_local && type_record(types, (uint16_t)i)->first_id == i) {
+        if (!types->types[i]->is_local && !types->types[i]->is_variant &&
+            type_record(types, (uint16_t)i)->first_id == i) {
             trp_table_remove(&types->by_name, &types->types[i]->entry);
         }
         type_free(types->types[i]);
@@ -214,7 +223,7 @@ static troupe_err_t types_add(trp_types_t *types, trp_type_t *type, type_record_
         return TROUPE_EFULL;
     }
     troupe_err_t err =
-        type->is_local || replaced != NULL
+        type->is_local || type->is_variant || replaced != NULL
             ? TROUPE_OK
             : trp_table_add(&types->by_name, &type->entry, type->name, strlen(type->name));
     if (err != TROUPE_OK) {
@@ -446,4 +455,98 @@ troupe_err_t trp_types_check(trp_types_t *types, troupe_type_t type, size_t size
         return TROUPE_ETOOBIG;
     }
     return size < found->fixed_size ? TROUPE_EINVAL : TROUPE_OK;
+}
+
+/* ---- adopted types --------------------------------------------------------------------------- */
+
+static troupe_err_t type_load_layout(trp_type_t *type, trp_view_t description)
+{
+    troupe_contract_t **contract = &TRP_CONTAINER_OF(type, type_record_t, type)->contract;
+    if (description.size == 0 ||
+        troupe_description_hash(description.data, description.size) != type->version) {
+        return TROUPE_OK;
+    }
+    const troupe_err_t err =
+        trp_contract_load(description, TYPES_TABLES_SIZE_MAX(description.size), contract, NULL);
+    for (uint32_t i = 0; err == TROUPE_OK && i < (*contract)->message_len; i++) {
+        const troupe_layout_t *layout = (*contract)->messages[i];
+        if (strcmp(layout->name, type->name) == 0 && layout->size_max <= TROUPE_BULK_SIZE_MAX) {
+            type->layout = layout;
+            type->size_max = layout->size_max > 0 ? layout->size_max : TROUPE_BODY_SIZE_MAX;
+        }
+    }
+    return err == TROUPE_ENOMEM ? err : TROUPE_OK;
+}
+
+/* With the mutex held. On success, the type is the last of `adopted`. */
+static troupe_err_t types_adopt(trp_types_t *types, const troupe_type_options_t *options,
+                                trp_view_t description)
+{
+    bool is_variant = false;
+    for (uint32_t i = 0; i < types->adopted_len; i++) {
+        const trp_type_t *known = types->types[types->adopted[i]];
+        const bool has_name = strcmp(known->name, options->name) == 0;
+        if (has_name && known->version == options->version) {
+            memmove(types->adopted + i, types->adopted + i + 1,
+                    (types->adopted_len - i - 1) * sizeof(types->adopted[0]));
+            types->adopted[types->adopted_len - 1] = known->id;
+            return TROUPE_OK;
+        }
+        is_variant = is_variant || has_name;
+    }
+    if (!is_variant && types_named(types, options->name, strlen(options->name)) != NULL) {
+        return TROUPE_ENOENT;
+    }
+    if (types->adopted_len == TRP_TYPES_ADOPTED_MAX ||
+        description.size > TYPES_ADOPTED_SIZE_MAX - types->adopted_size) {
+        return TROUPE_EFULL;
+    }
+    trp_type_t *type =
+        type_new(options, TROUPE_BULK_SIZE_MAX); /* Only a description tells the limit. */
+    if (type == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    type->is_variant = is_variant;
+    troupe_err_t err = type_load_layout(type, description);
+    err = err == TROUPE_OK ? types_add(types, type, NULL) : err;
+    if (err != TROUPE_OK) {
+        type_free(type);
+        return err;
+    }
+    types->adopted[types->adopted_len++] = type->id;
+    types->adopted_size += description.size;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_types_adopt(trp_types_t *types, trp_view_t name, uint64_t version,
+                             trp_view_t description, troupe_type_t *ret_type)
+{
+    char text[TROUPE_TYPE_NAME_SIZE_MAX]; /* A link adds one byte to the name of a variant. */
+    const troupe_type_options_t options = {
+        .size = sizeof(options), .name = text, .version = version};
+    if (!types->adopts || name.size >= sizeof(text) || trp_types_is_library_name(name)) {
+        return TROUPE_ENOENT;
+    }
+    (void)trp_text_format(text, sizeof(text), "%.*s", (int)name.size, (const char *)name.data);
+    pthread_mutex_lock(&types->mutex);
+    const troupe_err_t err = types_adopt(types, &options, description);
+    if (err == TROUPE_OK) {
+        ret_type->id = types->adopted[types->adopted_len - 1];
+    }
+    pthread_mutex_unlock(&types->mutex);
+    return err;
+}
+
+size_t trp_types_find_versions(trp_types_t *types, const char *name, troupe_type_t *out,
+                               size_t capacity)
+{
+    size_t len = 0;
+    pthread_mutex_lock(&types->mutex);
+    for (uint32_t i = types->adopted_len; i-- > 0 && len < capacity;) {
+        if (strcmp(types->types[types->adopted[i]]->name, name) == 0) {
+            out[len++].id = types->adopted[i];
+        }
+    }
+    pthread_mutex_unlock(&types->mutex);
+    return len > 0 ? len : trp_types_find(types, name, strlen(name), out) == TROUPE_OK;
 }

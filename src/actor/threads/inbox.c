@@ -745,6 +745,9 @@ troupe_err_t trp_inbox_send_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_b
 {
     trp_external_tell_t tell = {
         inbox->runtime, {to, inbox->ref, {body->type}, body->data, body->size, 0, body}, is_reply};
+    if (body->is_object) { /* As in every letter with an object. */
+        tell.letter.size = trp_body_weight(body);
+    }
     return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
 }
 

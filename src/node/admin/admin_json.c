@@ -3,24 +3,23 @@
 
 #include "node/admin/admin_json.h"
 
-#include <troupe/object.h>
-
+#include "base/hash.h"
 #include "base/text.h"
 #include "contract/value.h"
+#include "node/lookup.h"
 #include "node/node_private.h"
 
 #define ADMIN_JSON_MEMORY_MAX (16u << 20)
+#define ADMIN_JSON_MESSAGE_SIZE_MAX (1u << 20) /* With six bytes for each, it still fits a reply. */
+#define ADMIN_JSON_BOM "\xef\xbb\xbf"
 
-bool trp_admin_write_json(trp_admin_session_t *session, troupe_text_t type_name,
-                          troupe_text_t packed, size_t size_max)
+/* ---- showing --------------------------------------------------------------------------------- */
+
+static bool admin_json_write(trp_admin_session_t *session, troupe_type_t type, trp_view_t packed,
+                             size_t size_max)
 {
-    troupe_node_t *node = &session->node->base;
-    char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
-    troupe_type_t type;
+    const troupe_layout_t *layout = troupe_type_layout(&session->node->base, type);
     void *message = NULL;
-    (void)trp_text_escape(name, sizeof(name), type_name.data, type_name.size);
-    const troupe_layout_t *layout =
-        troupe_type_find(node, name, &type) == TROUPE_OK ? troupe_type_layout(node, type) : NULL;
     if (layout == NULL || packed.size > size_max ||
         troupe_layout_unpack_copy(layout, packed.data, packed.size, ADMIN_JSON_MEMORY_MAX, &message,
                                   NULL) != TROUPE_OK) {
@@ -33,4 +32,138 @@ bool trp_admin_write_json(trp_admin_session_t *session, troupe_text_t type_name,
     }
     troupe_layout_free(message);
     return is_written;
+}
+
+bool trp_admin_write_json(trp_admin_session_t *session, troupe_text_t type_name,
+                          troupe_text_t packed, size_t size_max)
+{
+    char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
+    troupe_type_t type;
+    (void)trp_text_escape(name, sizeof(name), type_name.data, type_name.size);
+    return trp_admin_find_type(session, name, &type) == TROUPE_OK &&
+           admin_json_write(session, type, trp_view_make(packed.data, packed.size), size_max);
+}
+
+void trp_admin_write_message_json(trp_admin_session_t *session, troupe_type_t type,
+                                  trp_view_t packed)
+{
+    (void)admin_json_write(session, type, packed, ADMIN_JSON_MESSAGE_SIZE_MAX);
+}
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+troupe_err_t trp_admin_find_type(trp_admin_session_t *session, const char *name,
+                                 troupe_type_t *ret_type)
+{
+    trp_types_t *types = &session->node->base.runtime->types;
+    if (name == NULL) {
+        *ret_type = TROUPE_TYPE_TEXT;
+        return TROUPE_OK;
+    }
+    const uint64_t key = trp_hash_stable(name, strlen(name), 0) | 1u;
+    if (types->adopts && name[0] != '\0' &&
+        !trp_types_is_library_name(trp_view_from_string(name)) &&
+        session->fetched.len < TRP_TYPES_ADOPTED_MAX &&
+        trp_map_find(&session->fetched, key) == NULL &&
+        trp_map_put(&session->fetched, key, 1) == TROUPE_OK) {
+        trp_lookup_fetch_type(session->node, name);
+    }
+    return trp_types_find_versions(types, name, ret_type, 1) > 0 ? TROUPE_OK : TROUPE_ETYPE;
+}
+
+void trp_admin_body_fini(trp_admin_body_t *body)
+{
+    troupe_memory_free(&body->memory);
+    if (body->object != NULL) {
+        body->free_object(body->object);
+        body->object = NULL;
+    }
+}
+
+/* An unknown member is an error here, because it is probably a typo. */
+static troupe_err_t admin_json_pack(const trp_type_t *type, trp_view_t json, trp_admin_body_t *body,
+                                    troupe_problem_t *problem)
+{
+    void *message = NULL;
+    void *packed = NULL;
+    size_t size = 0;
+    troupe_memory_free(&body->memory);
+    troupe_err_t err = type->layout != NULL
+                           ? troupe_memory_take(&body->memory, type->layout->size, &message)
+                           : TROUPE_ETYPE;
+    if (err == TROUPE_OK) {
+        err = troupe_layout_unpack_json(type->layout, json.size > 0 ? (const char *)json.data : "",
+                                        json.size, &body->memory, message, problem);
+    }
+    if (err != TROUPE_OK || problem->text[0] != '\0') {
+        return err != TROUPE_OK ? err : TROUPE_EBODY;
+    }
+    err = troupe_layout_pack(type->layout, message, NULL, 0, &size, problem);
+    if (err == TROUPE_OK) {
+        err = size <= type->size_max ? troupe_memory_take(&body->memory, size, &packed)
+                                     : TROUPE_ETOOBIG;
+    }
+    body->message = (troupe_message_t){.type = {type->id}, .body = packed, .size = size};
+    return err == TROUPE_OK
+               ? troupe_layout_pack(type->layout, message, packed, size, &size, problem)
+               : err;
+}
+
+/* If no version fits, the problem is that of the first. */
+static troupe_err_t admin_json_pack_any(trp_types_t *types, const trp_type_t *first,
+                                        trp_view_t json, trp_admin_body_t *body,
+                                        troupe_problem_t *problem)
+{
+    troupe_type_t versions[TRP_TYPES_ADOPTED_MAX];
+    const troupe_err_t err = admin_json_pack(first, json, body, problem);
+    const size_t len = err != TROUPE_OK ? trp_types_find_versions(types, first->name, versions,
+                                                                  TRP_ARRAY_LEN(versions))
+                                        : 0;
+    for (size_t i = 0; i < len; i++) {
+        if (versions[i].id != first->id &&
+            admin_json_pack(trp_types_at(types, versions[i].id), json, body,
+                            &(troupe_problem_t){0}) == TROUPE_OK) {
+            return TROUPE_OK;
+        }
+    }
+    return err;
+}
+
+troupe_err_t trp_admin_body_read(trp_admin_session_t *session, troupe_type_t type, trp_view_t given,
+                                 trp_admin_body_t *body)
+{
+    trp_types_t *types = &session->node->base.runtime->types;
+    const trp_type_t *found = trp_types_at(types, type.id);
+    const size_t bom_size = strlen(ADMIN_JSON_BOM);
+    trp_admin_body_fini(body);
+    body->message = (troupe_message_t){.type = type, .body = given.data, .size = given.size};
+    body->memory.size_max = ADMIN_JSON_MEMORY_MAX + 2 * given.size;
+    body->problem[0] = '\0';
+    if (found->layout == NULL) {
+        return TROUPE_OK;
+    }
+    troupe_problem_t problem = {0};
+    troupe_err_t err = TROUPE_OK;
+    if (given.size >= bom_size && memcmp(given.data, ADMIN_JSON_BOM, bom_size) == 0) {
+        given = trp_view_make(given.data + bom_size, given.size - bom_size);
+    }
+    /* A packed message begins as a map or an array of MessagePack, and no JSON does. */
+    const bool is_packed = given.size > 0 && given.data[0] >= 0x80 && given.data[0] <= 0xdf;
+    if (!is_packed) {
+        err = admin_json_pack_any(types, found, given, body, &problem);
+    }
+    if (err == TROUPE_OK && found->decode != NULL) {
+        void *object = NULL;
+        err = found->decode(body->message.body, body->message.size, &object);
+        body->object = err == TROUPE_OK ? object : NULL;
+        body->free_object = found->free_object;
+        body->message =
+            (troupe_message_t){.type = type, .body = object, .size = TROUPE_SIZE_OBJECT};
+    }
+    if (err != TROUPE_OK) {
+        (void)trp_text_format(body->problem, sizeof(body->problem),
+                              "the body is not a valid %s: %s", found->name,
+                              problem.text[0] != '\0' ? problem.text : troupe_err_text(err));
+    }
+    return err == TROUPE_OK ? TROUPE_OK : TROUPE_EINVAL;
 }

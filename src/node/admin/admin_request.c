@@ -42,6 +42,7 @@ static const admin_field_t admin_fields[] = {
     {"headers", ADMIN_TEXTS, offsetof(trp_admin_request_t, headers), 0, 0},
     /* A name of its own, since a node of release 0.2 would ignore `headers` in a `pub`. */
     {"message_headers", ADMIN_TEXTS, offsetof(trp_admin_request_t, headers), 0, 0},
+    {"packed_headers", ADMIN_BYTES, offsetof(trp_admin_request_t, packed_headers), 0, 0},
     {"error", ADMIN_TEXT, offsetof(trp_admin_request_t, error), 0, 0},
     {"node", ADMIN_TEXT, offsetof(trp_admin_request_t, node), 0, TRP_ADMIN_HAS_NODE},
     {"type", ADMIN_TEXT, offsetof(trp_admin_request_t, type), 0, 0},
@@ -64,6 +65,7 @@ static const admin_field_t admin_fields[] = {
     {"drop", ADMIN_BOOL, offsetof(trp_admin_request_t, may_drop), 0, 0},
     {"off", ADMIN_BOOL, offsetof(trp_admin_request_t, is_off), 0, 0},
     {"lines", ADMIN_BOOL, offsetof(trp_admin_request_t, is_lines), 0, 0},
+    {"rate", ADMIN_BOOL, offsetof(trp_admin_request_t, is_rate), 0, 0},
     {"echo", ADMIN_BOOL, offsetof(trp_admin_request_t, is_echo), 0, 0},
     {"parts", ADMIN_BOOL, offsetof(trp_admin_request_t, has_parts), 0, 0},
 };

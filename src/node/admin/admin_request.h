@@ -93,6 +93,7 @@ typedef struct trp_admin_request {
     const char *servant;          /* Path, address with path, or reference. */
     const char *principal;        /* The caller's identity. */
     troupe_string_list_t headers; /* Each "name=value". */
+    trp_view_t packed_headers;    /* Further ones, of any bytes, as in pubsub/publish/headers.h. */
     const char *node;             /* Address or uid of a member. */
     const char *type;             /* Name of a registered message type; NULL: text. */
     const char *level;            /* A log level. */
@@ -113,6 +114,7 @@ typedef struct trp_admin_request {
     bool may_drop;
     bool is_off;
     bool is_lines; /* For `pub`: each line of the body is a message. */
+    bool is_rate;  /* For `sub`: count the messages of each second instead of showing them. */
     bool is_echo;  /* For `reply`: answer each request with its own body. */
     /* For `pub`: the body continues in the next request. For `sub`: long bodies may come in parts. */
     bool has_parts;

@@ -130,7 +130,7 @@ static troupe_err_t session_send(troupe_actor_t *self, uint64_t ask_id, void *co
         return TROUPE_EINVAL;
     }
     trp_letter_spec_t question = {mail->to, ask_id, mail->type, body.data, body.size};
-    return trp_types_fits(d->types, mail->type, body.size)
+    return trp_types_fits(d->types, mail->type, body.size) || body.size == TROUPE_SIZE_OBJECT
                ? trp_send_question(d, &question, trp_ask_deadline(d, ask_id))
                : trp_types_check(d->types, mail->type, body.size);
 }
@@ -143,7 +143,10 @@ troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail
         .size = sizeof(behavior), .name = "troupe.admin", .receive = session_ignore};
     static const troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     trp_runtime_t *runtime = session->node->base.runtime;
-    troupe_err_t err = mail->body.size <= TRP_ADMIN_BODY_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
+    troupe_err_t err =
+        mail->body.size <= TRP_ADMIN_BODY_SIZE_MAX || mail->body.size == TROUPE_SIZE_OBJECT
+            ? TROUPE_OK
+            : TROUPE_ETOOBIG;
     if (err == TROUPE_OK && troupe_ref_is_none(session->sender)) {
         err = trp_runtime_spawn_system(runtime, &behavior, &options, &session->sender);
     }

@@ -16,6 +16,7 @@
 
 #include "base/buf.h"
 #include "base/json_writer.h"
+#include "base/map.h"
 #include "node/admin/admin_request.h"
 #include "node/node_private.h"
 
@@ -37,8 +38,9 @@ typedef struct trp_admin_session {
     troupe_ref_t sender; /* The actor in whose name it tells and asks. Spawned when first needed. */
     troupe_port_t *port; /* Made when first needed. */
     trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
-    troupe_type_t parts_type;
-    bool is_patient; /* The client may take any time to read. */
+    const troupe_message_t *entry; /* While `pub` runs the module of durable topics. */
+    trp_map_t fetched; /* Hashes of the types that the session has asked the members for. */
+    bool is_patient;   /* The client may take any time to read. */
 } trp_admin_session_t;
 
 /* Lets the module that has `op` answer. If this build has none, the refusal names `command`. */
@@ -66,7 +68,7 @@ typedef struct trp_admin_mail {
     troupe_ref_t to;
     const char *pattern; /* Not NULL: a tell goes to all actors whose path matches. */
     troupe_type_t type;
-    trp_view_t body;
+    trp_view_t body; /* Its size may be TROUPE_SIZE_OBJECT. */
 } trp_admin_mail_t;
 
 /* Asks, or tells if `ret_reply` is NULL. Errors as troupe_ask; ECANCELED: the node stops, or the client has gone. */

@@ -417,6 +417,7 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
             trp_node_of(program->node)->admin_choice = TRP_ADMIN_FIRST_FREE;
         }
         atomic_store(&trp_node_of(program->node)->awaits_setup, program->hooks.setup != NULL);
+        program->node->runtime->types.adopts = program->hooks.setup == NULL;
         err = troupe_node_start(program->node);
     }
     if (err != TROUPE_OK) {

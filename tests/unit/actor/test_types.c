@@ -241,6 +241,41 @@ static void without_memory_nothing_is_registered_and_nothing_leaks(void)
     CHECK_ALLOCATIONS(register_step, NULL);
 }
 
+static troupe_err_t adopt(const char *name, uint64_t version, size_t described)
+{
+    static const uint8_t description[1024 * 1024];
+    return trp_types_adopt(&types, trp_view_from_string(name), version,
+                           trp_view_make(description, described), &(troupe_type_t){0});
+}
+
+static void adopted_types_are_bounded_and_the_last_defined_version_comes_first(void)
+{
+    const troupe_type_options_t own = named("own");
+    troupe_type_t found[2];
+    REQUIRE_OK(trp_types_init(&types, 1));
+    CHECK_ERR(adopt("a", 1, 0), TROUPE_ENOENT);
+    types.adopts = true;
+    REQUIRE_OK(trp_types_register(&types, &own, found));
+    CHECK_ERR(adopt("own", 1, 0), TROUPE_ENOENT);
+    CHECK_ERR(adopt("troupe.later", 1, 0), TROUPE_ENOENT);
+    for (uint64_t i = 0; i < 2; i++) {
+        trp_memory_fail_once(i);
+        CHECK_ERR(adopt("a", 1, 0), TROUPE_ENOMEM);
+        (void)trp_memory_fail_off();
+    }
+    REQUIRE_OK(adopt("a", 1, 1024 * 1024));
+    CHECK_ERR(adopt("a", 2, 1), TROUPE_EFULL);
+    for (uint64_t version = 2; version <= TRP_TYPES_ADOPTED_MAX; version++) {
+        REQUIRE_OK(adopt("a", version, 0));
+    }
+    CHECK_ERR(adopt("b", 1, 0), TROUPE_EFULL);
+    REQUIRE_OK(adopt("a", 7, 0));
+    REQUIRE(trp_types_find_versions(&types, "a", found, 2) == 2);
+    CHECK_EQ_U64(trp_types_at(&types, found[0].id)->version, 7);
+    CHECK_EQ_U64(trp_types_at(&types, found[1].id)->version, TRP_TYPES_ADOPTED_MAX);
+    trp_types_fini(&types);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_built_in_types_are_there),
     CHECK_CASE(a_local_type_is_found_by_nobody),
@@ -248,6 +283,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_same_registration_gives_the_same_type_and_another_is_refused),
     CHECK_CASE(bodies_fit_their_type_or_are_told_why_not),
     CHECK_CASE(there_is_a_greatest_number_of_types),
+    CHECK_CASE(adopted_types_are_bounded_and_the_last_defined_version_comes_first),
     CHECK_CASE(without_memory_nothing_is_registered_and_nothing_leaks),
 };
 

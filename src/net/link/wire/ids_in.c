@@ -117,10 +117,12 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
         return TROUPE_ENOENT;
     }
     uint16_t *named = &numbers->type_named[trp_types_first_id(numbers->types, type.id)];
-    if (*named != 0 && *named != number) {
-        return TROUPE_EPROTOCOL;
+    if (!definition->is_variant) {
+        if (*named != 0 && *named != number) {
+            return TROUPE_EPROTOCOL;
+        }
+        *named = number;
     }
-    *named = number;
     troupe_err_t err = ids_in_compare(numbers, trp_types_at(numbers->types, type.id), definition);
     if (err == TROUPE_OK) {
         numbers->type_ids[number] = type.id;
@@ -164,6 +166,32 @@ static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp
     return TROUPE_OK;
 }
 
+/* As ids_in_find_type, for a definition that has just arrived. A message of that type follows it. */
+static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number,
+                                        const trp_definition_t *definition)
+{
+    troupe_type_t type = {0};
+    char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
+    const troupe_err_t adopted =
+        numbers->types == NULL
+            ? TROUPE_ENOENT
+            : trp_types_adopt(numbers->types, definition->name, definition->version,
+                              definition->description, &type);
+    if (adopted == TROUPE_OK || adopted == TROUPE_ENOMEM) {
+        numbers->type_ids[number] = type.id;
+        return adopted;
+    }
+    const troupe_err_t err = ids_in_find_type(numbers, number, definition);
+    if (err == TROUPE_ENOENT && !trp_types_is_library_name(definition->name)) {
+        TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.unknown",
+                "peer=%016llx type=%s text=%s", (unsigned long long)numbers->uid,
+                trp_text_escape(name, sizeof(name), definition->name.data, definition->name.size),
+                adopted == TROUPE_EFULL ? "this node has adopted too many types; restart it"
+                                        : "its messages are dropped until this node registers it");
+    }
+    return err;
+}
+
 troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_view_t body)
 {
     trp_definition_t definition;
@@ -176,7 +204,7 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
         numbers->type_unknown[number] != NULL) {
         return err; /* A repeated definition: types never change their number. */
     }
-    err = ids_in_find_type(numbers, number, &definition);
+    err = ids_in_resolve_type(numbers, number, &definition);
     return err == TROUPE_ENOENT || err == TROUPE_EVERSION
                ? ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION)
                : err;
@@ -284,7 +312,7 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
 
 troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definition)
 {
-    trp_definition_t definition = {0, {NULL, 0}, {NULL, 0}};
+    trp_definition_t definition = {0};
     if (trp_view_take_u64(&body, &definition.version) != TROUPE_OK || body.size == 0) {
         return TROUPE_EPROTOCOL;
     }
@@ -293,7 +321,8 @@ troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definitio
     if (size == 0 || size > TROUPE_TYPE_NAME_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
-    definition.name = trp_view_make(body.data, size);
+    definition.is_variant = size > 1 && body.data[size - 1] == TRP_VERSION_VARIANT_MARK;
+    definition.name = trp_view_make(body.data, size - definition.is_variant);
     if (end != NULL) {
         definition.description = trp_view_make(end + 1, body.size - size - 1);
     }

@@ -114,11 +114,14 @@ typedef struct trp_type trp_type_t;
 typedef struct troupe_layout troupe_layout_t;
 
 #define TRP_VERSION_REASON_SIZE 400u
+/* A peer accepts one number for each name. So further versions of an adopted type have this byte behind their name. */
+#define TRP_VERSION_VARIANT_MARK '\x1f'
 
 typedef struct trp_definition {
     uint64_t version;
     trp_view_t name;
     trp_view_t description; /* Empty: there is none. */
+    bool is_variant;
 } trp_definition_t;
 
 /* Parses a TYPE envelope's body into borrowed views. EPROTOCOL: malformed or over a limit. */

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/memory.h"
+#include "base/text.h"
 #include "net/link/wire/ids_in.h"
 
 /* Writes a definition envelope and returns its size. `head_size` bytes of head, then the name. */
@@ -43,7 +44,11 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *defined,
     if (type == NULL || id >= TRP_LINK_TYPES_MAX) {
         return 0; /* The peer counts the message as an unknown type. */
     }
-    trp_view_t name = trp_view_from_string(type->name);
+    char text[TROUPE_TYPE_NAME_SIZE_MAX + 1];
+    trp_view_t name = trp_view_make(text, trp_text_copy(text, sizeof(text), type->name));
+    if (type->is_variant) {
+        text[name.size++] = TRP_VERSION_VARIANT_MARK;
+    }
     uint8_t head[TRP_WIRE_TYPE_DEFINITION_SIZE];
     trp_store_le64(head, type->version);
     uint8_t *end = at + TRP_WIRE_ENVELOPE_SIZE + sizeof(head) + name.size;

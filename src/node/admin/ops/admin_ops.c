@@ -76,6 +76,7 @@ void trp_admin_session_run(trp_node_t *node, int fd, int stop_fd)
     trp_admin_stop_sender(&session);
     troupe_port_close(&session.port);
     trp_buf_fini(&session.parts);
+    trp_map_fini(&session.fetched);
     trp_buf_fini(&session.in);
     trp_buf_fini(&session.out);
 }

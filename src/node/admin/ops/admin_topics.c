@@ -13,9 +13,12 @@
 #include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "node/admin/admin_frame.h"
+#include "node/admin/admin_json.h"
 #include "node/admin/ops/admin_ops.h"
+#include "pubsub/publish/headers.h"
 
 #define TOPICS_LOOK_MS 100u /* How often a waiting session checks that its client is still there. */
 #define TOPICS_DROP_LEN 4096u /* The backlog of a client that must not slow its publishers. */
@@ -48,18 +51,22 @@ static troupe_err_t topics_refuse(trp_admin_session_t *session, const trp_admin_
 
 /* The message that the client wants to send. */
 typedef struct topics_message {
-    troupe_message_t message;
+    troupe_type_t type;
+    trp_admin_body_t body;
     troupe_publish_options_t options;
     troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
 } topics_message_t;
 
-/* ETYPE; EBODY: the headers are wrong. */
+static void topics_message_fini(topics_message_t *what)
+{
+    trp_admin_body_fini(&what->body);
+}
+
+/* Reads all but the body. ETYPE; EBODY: the headers are wrong. */
 static troupe_err_t topics_read(trp_admin_session_t *session, const trp_admin_request_t *request,
                                 topics_message_t *ret)
 {
     size_t size = 0;
-    ret->message = (troupe_message_t){
-        .type = TROUPE_TYPE_TEXT, .body = request->body.data, .size = request->body.size};
     ret->options = (troupe_publish_options_t){.size = sizeof(ret->options),
                                               .to = request->to_groups ? TROUPE_TO_GROUPS
                                                                        : TROUPE_TO_SUBSCRIBERS,
@@ -67,17 +74,18 @@ static troupe_err_t topics_read(trp_admin_session_t *session, const trp_admin_re
                                               .headers_len = request->headers.len};
     bool is_good =
         trp_admin_read_headers(request->headers.items, request->headers.len, ret->headers);
-    for (size_t i = 0; is_good && i < request->headers.len; i++) {
+    for (trp_view_t rest = request->packed_headers; is_good && rest.size > 0;) {
+        is_good = ret->options.headers_len < TRP_ADMIN_HEADERS_MAX &&
+                  trp_publish_headers_next(&rest, &ret->headers[ret->options.headers_len++]);
+    }
+    for (size_t i = 0; is_good && i < ret->options.headers_len; i++) {
         size += 3 + ret->headers[i].name.size + ret->headers[i].value.size;
         is_good = ret->headers[i].name.size <= UINT8_MAX && size <= TROUPE_PUBLISH_HEADERS_SIZE_MAX;
     }
-    if (!is_good || (request->headers.len > 0 && request->confirm)) {
+    if (!is_good || (ret->options.headers_len > 0 && request->confirm)) {
         return TROUPE_EBODY;
     }
-    return request->type == NULL || troupe_type_find(&session->node->base, request->type,
-                                                     &ret->message.type) == TROUPE_OK
-               ? TROUPE_OK
-               : TROUPE_ETYPE;
+    return trp_admin_find_type(session, request->type, &ret->type);
 }
 
 /* Copies the topic as a C string. False: it is empty, too long, or has a zero byte. */
@@ -135,6 +143,12 @@ static troupe_err_t topics_send(trp_admin_session_t *session, const troupe_lette
         trp_json_text(
             json, "sender",
             troupe_ref_is_none(message->sender) ? "" : troupe_ref_format(message->sender, sender));
+        if (is_first) {
+            trp_json_u64(json, "time_ms", trp_clock_wall_ms());
+        }
+        if (is_first && is_encoded) {
+            trp_admin_write_message_json(session, message->type, rest);
+        }
         rest = size < rest.size ? trp_view_make(rest.data + size, rest.size - size)
                                 : trp_view_make(NULL, 0);
         if (!is_encoded || rest.size > 0) {
@@ -168,18 +182,23 @@ static troupe_err_t topics_receive(trp_admin_session_t *session, troupe_inbox_t 
 /* Waits while a slow subscriber pushes back. In a batch of lines, only the first line waits for long, and the client
  * resends the rest. The flush keeps the order of consecutive clients. */
 static troupe_err_t topics_publish(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                   troupe_topic_t topic, const topics_message_t *what,
-                                   uint64_t *len)
+                                   troupe_topic_t topic, topics_message_t *what, uint64_t *len)
 {
-    const char *at = what->message.size > 0 ? what->message.body : "";
-    const char *end = at + what->message.size;
+    const troupe_message_t *message = &what->body.message;
+    const char *at = session->parts.size > 0 ? (const char *)session->parts.data : "";
+    const char *end = at + session->parts.size;
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(TOPICS_LOOK_MS);
     troupe_err_t err = TROUPE_OK;
     while (*len == 0 ? err == TROUPE_OK || err == TROUPE_EFULL : err == TROUPE_OK && at < end) {
         const char *line_end = request->is_lines ? memchr(at, '\n', (size_t)(end - at)) : NULL;
-        err = troupe_port_publish_with(session->port, topic, &what->options, what->message.type, at,
-                                       (size_t)((line_end != NULL ? line_end : end) - at),
-                                       *len == 0 ? TOPICS_LOOK_MS : trp_clock_left_ms(deadline_ns));
+        const trp_view_t line =
+            trp_view_make(at, (size_t)((line_end != NULL ? line_end : end) - at));
+        err = trp_admin_body_read(session, what->type, line, &what->body);
+        if (err == TROUPE_OK) {
+            err = troupe_port_publish_with(
+                session->port, topic, &what->options, message->type, message->body, message->size,
+                *len == 0 ? TOPICS_LOOK_MS : trp_clock_left_ms(deadline_ns));
+        }
         if (err == TROUPE_OK) {
             at = line_end != NULL ? line_end + 1 : end;
             ++*len;
@@ -216,7 +235,7 @@ static const char *topics_name_missed(troupe_node_t *node, const troupe_publish_
 
 /* Begins the answer, unless it fails. */
 static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
-                               const topics_message_t *what, troupe_publish_report_t *report)
+                               topics_message_t *what, troupe_publish_report_t *report)
 {
     troupe_node_t *node = &session->node->base;
     troupe_topic_t topic = {0, 0, 0};
@@ -230,8 +249,8 @@ static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_req
         options.to_groups = request->to_groups;
         options.wants_report = 1;
         session->port->cancel = (trp_wait_cancel_t){trp_admin_is_deserted, session};
-        err = troupe_port_publish_confirmed(session->port, topic, &options, what->message.type,
-                                            what->message.body, what->message.size,
+        err = troupe_port_publish_confirmed(session->port, topic, &options, what->body.message.type,
+                                            what->body.message.body, what->body.message.size,
                                             &report->published);
     } else if (err == TROUPE_OK) {
         err = topics_publish(session, request, topic, what, &len);
@@ -269,8 +288,8 @@ static troupe_err_t topics_ask(trp_admin_session_t *session, const trp_admin_req
         if (left_ms == 0 || trp_admin_is_deserted(session)) {
             return left_ms == 0 ? TROUPE_ETIMEOUT : TROUPE_ECANCELED;
         }
-        err = troupe_port_request(session->port, inbox, name, &options, what->message.type,
-                                  what->message.body, what->message.size, left_ms);
+        err = troupe_port_request(session->port, inbox, name, &options, what->body.message.type,
+                                  what->body.message.body, what->body.message.size, left_ms);
         (void)poll(&room, 1, err == TROUPE_EFULL ? (int)TOPICS_LOOK_MS : 0);
     }
     return err;
@@ -306,39 +325,53 @@ static troupe_err_t topics_request(trp_admin_session_t *session, const trp_admin
     return err;
 }
 
+/* Adds the request's body to the session's parts. JSON may be longer than the message that it stands for. */
+static troupe_err_t topics_gather(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                  troupe_type_t id)
+{
+    const trp_type_t *type = trp_types_at(&session->node->base.runtime->types, id.id);
+    const size_t size_max =
+        trp_max(type->size_max, type->layout != NULL ? TRP_ADMIN_JSON_INPUT_MAX : 0);
+    const bool fits = (request->is_lines && !request->has_parts) ||
+                      session->parts.size + request->body.size <= size_max;
+    return fits ? trp_buf_append(&session->parts, request->body.data, request->body.size)
+                : TROUPE_ETOOBIG;
+}
+
 /* Also runs `request`. */
 troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
-    topics_message_t what;
+    TRP_CLEANUP(topics_message_fini) topics_message_t what = {0};
     troupe_err_t failure = TROUPE_OK;
     troupe_publish_report_t report = {0};
     troupe_node_t *node = &session->node->base;
     troupe_err_t err = topics_read(session, request, &what);
-    if (err == TROUPE_OK) {
-        bool fits = (request->is_lines && !request->has_parts) ||
-                    session->parts.size + request->body.size <=
-                        trp_types_at(&node->runtime->types, what.message.type.id)->size_max;
-        err = fits ? trp_buf_append(&session->parts, request->body.data, request->body.size)
-                   : TROUPE_ETOOBIG;
-    }
+    err = err == TROUPE_OK ? topics_gather(session, request, what.type) : err;
     if (err == TROUPE_OK && request->has_parts) {
         trp_admin_reply_begin(session);
         return trp_admin_reply_send(session, false);
     }
+    /* A plain publish reads its body itself, because that may be several lines. */
+    if (err == TROUPE_OK &&
+        (request->is_durable || request->confirm || request->op != TRP_ADMIN_PUB)) {
+        err = trp_admin_body_read(session, what.type, trp_buf_view(&session->parts), &what.body);
+    }
     if (err == TROUPE_OK && request->is_durable) {
-        session->parts_type = what.message.type;
+        session->entry = &what.body.message;
         err = trp_admin_run_module(session, request, TRP_ADMIN_PUB, "pub --durable");
+        session->entry = NULL;
         trp_buf_fini(&session->parts);
         return err;
     }
     err = err == TROUPE_OK && session->port == NULL ? troupe_port_open(node, &session->port) : err;
     if (err == TROUPE_OK) {
-        what.message.body = session->parts.data;
-        what.message.size = session->parts.size;
         err = request->op == TRP_ADMIN_PUB ? topics_pub(session, request, &what, &report)
                                            : topics_request(session, request, &what, &failure);
     }
     trp_buf_fini(&session->parts);
+    if (err == TROUPE_EINVAL && what.body.problem[0] != '\0') {
+        return trp_admin_refuse(session, err, what.body.problem);
+    }
     if (err != TROUPE_OK && report.missed_len > 0) {
         char text[TOPICS_MISSED_SIZE];
         return trp_admin_refuse(session, err, topics_name_missed(node, &report, text));
@@ -364,13 +397,24 @@ typedef struct topics_answer {
 static void topics_answer(const trp_admin_request_t *request, const topics_answer_t *answer,
                           troupe_inbox_t *inbox, const troupe_message_t *asked)
 {
-    const troupe_message_t *reply = request->is_echo ? asked : &answer->what.message;
+    const troupe_message_t *reply = request->is_echo ? asked : &answer->what.body.message;
     troupe_err_t err = answer->error;
     if (err == TROUPE_OK && trp_id_is_ask(asked->sender.id)) {
-        const troupe_header_list_t headers = {answer->what.headers,
-                                              answer->what.options.headers_len};
-        err = troupe_inbox_reply_with_headers(inbox, asked->sender, headers, reply,
-                                              request->timeout_ms);
+        trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+        const bool is_object =
+            reply->size == TROUPE_SIZE_OBJECT ||
+            (request->is_echo && trp_types_at(&runtime->types, reply->type.id)->encode != NULL);
+        const trp_view_t bytes = {reply->body, is_object ? TROUPE_SIZE_OBJECT : reply->size};
+        trp_body_t *body = NULL;
+        err = is_object ? TROUPE_OK : trp_types_check(&runtime->types, reply->type, reply->size);
+        if (err == TROUPE_OK) {
+            err = trp_publish_headers_body_new(runtime, reply->type.id, bytes, answer->what.headers,
+                                               answer->what.options.headers_len, &body);
+        }
+        err = err == TROUPE_OK
+                  ? trp_inbox_send_shared(inbox, asked->sender, body, true, request->timeout_ms)
+                  : err;
+        trp_body_unref(body);
     }
     if (err != TROUPE_OK) {
         (void)!troupe_inbox_reply_error(inbox, asked->sender, err);
@@ -396,6 +440,33 @@ static troupe_err_t topics_await_ack(trp_admin_session_t *session, uint16_t type
     return err == TROUPE_OK ? TROUPE_OK : TROUPE_ECANCELED;
 }
 
+/* Takes the messages of one second, and sends their rate. */
+static troupe_err_t topics_send_rate(trp_admin_session_t *session, troupe_inbox_t *inbox)
+{
+    const uint64_t start_ns = trp_clock_now();
+    uint64_t len = 0;
+    uint64_t size = 0;
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && trp_clock_now() < start_ns + TRP_NS_PER_S) {
+        troupe_letter_t *letter = NULL;
+        trp_view_t body;
+        err = topics_receive(session, inbox, start_ns + TRP_NS_PER_S, &letter);
+        if (err == TROUPE_OK) {
+            len++;
+            size += trp_admin_encode(session, troupe_letter_message(letter), &body) ? body.size : 0;
+        }
+        troupe_letter_free(&letter);
+    }
+    if (err != TROUPE_OK && err != TROUPE_ETIMEOUT) {
+        return err;
+    }
+    trp_admin_reply_begin(session);
+    trp_json_u64(&session->json, "time_ms", trp_clock_wall_ms());
+    trp_json_u64(&session->json, "messages_per_s", len);
+    trp_json_u64(&session->json, "bytes_per_s", size);
+    return trp_admin_reply_send(session, true);
+}
+
 /* Passes messages on until the client goes or the node stops. A client that reads slowly fills the inbox, which then
  * pushes back on the publishers. It ends after `limit` messages. A message leaves the inbox only when the
  * socket has room, so that a stop waits for it. */
@@ -413,6 +484,10 @@ static troupe_err_t topics_stream(trp_admin_session_t *session, const trp_admin_
     troupe_err_t err = trp_admin_reply_send(session, true);
     session->is_patient = true;
     for (uint64_t len = 0; err == TROUPE_OK && len < len_max; len++) {
+        if (request->is_rate) {
+            err = topics_send_rate(session, inbox);
+            continue;
+        }
         troupe_letter_t *letter = NULL;
         err = trp_admin_wait(session->fd, POLLOUT, session->stop_fd, TRP_CLOCK_NEVER);
         err = err == TROUPE_OK ? topics_receive(session, inbox, TRP_CLOCK_NEVER, &letter) : err;
@@ -475,6 +550,12 @@ troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request
     }
     troupe_inbox_t *inbox = NULL;
     troupe_err_t err = is_reply ? topics_read(session, request, &answer.what) : TROUPE_OK;
+    if (err == TROUPE_OK && is_reply && !request->is_echo &&
+        trp_admin_body_read(session, answer.what.type, request->body, &answer.what.body) !=
+            TROUPE_OK) {
+        topics_message_fini(&answer.what);
+        return trp_admin_refuse(session, TROUPE_EINVAL, answer.what.body.problem);
+    }
     err = err == TROUPE_OK ? troupe_inbox_open(&session->node->base, NULL, &inbox) : err;
     if (err == TROUPE_OK) {
         err = topics_subscribe(&session->node->base, request, inbox);
@@ -484,5 +565,6 @@ troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request
               ? topics_stream(session, request, inbox, is_reply ? &answer : NULL)
               : topics_refuse(session, request, err);
     troupe_inbox_close(&inbox);
+    topics_message_fini(&answer.what);
     return err;
 }

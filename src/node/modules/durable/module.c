@@ -122,8 +122,8 @@ static troupe_err_t admin_durable_pub(trp_admin_session_t *session,
                                             {(const char *)request->id.data, request->id.size},
                                             headers,
                                             request->headers.len};
-    const troupe_type_t type = session->parts_type;
-    const trp_view_t body = trp_buf_view(&session->parts);
+    const troupe_type_t type = session->entry->type;
+    const trp_view_t body = trp_view_make(session->entry->body, session->entry->size);
     troupe_node_t *node = &session->node->base;
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     troupe_producer_t *producer = NULL;
@@ -131,7 +131,8 @@ static troupe_err_t admin_durable_pub(trp_admin_session_t *session,
     if (durable_is_mixed(request)) {
         return durable_refuse_mixed(session);
     }
-    if (trp_types_at(&node->runtime->types, type.id)->encode != NULL) {
+    if (trp_types_at(&node->runtime->types, type.id)->encode != NULL &&
+        body.size != TROUPE_SIZE_OBJECT) {
         return trp_admin_refuse(session, TROUPE_ETYPE, "the type's bodies are objects, not bytes");
     }
     troupe_err_t err = durable_name(request->topic, topic);
