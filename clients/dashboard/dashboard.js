@@ -197,6 +197,10 @@ function showTables(members) {
     showTable("handlers", handlers, [actor, node, column("Request", "request"), column("Age ms", "age_ms"),
         column("Mail", "mail"), column("Waits for", "awaits"), column("Reference", "ref")]);
     byId("handlers-panel").hidden = handlers.length === 0;
+    const deferred = gather(members, "deferred", "age_ms").slice(0, ROWS);
+    showTable("deferred", deferred, [actor, node, column("Request", "request"), column("Age ms", "age_ms"),
+        column("Its actor waits for", "awaits")]);
+    byId("deferred-panel").hidden = deferred.length === 0;
     const incidents = gather(members, "incidents", "age_s").reverse().slice(0, 10 * ROWS);
     showTable("incidents", incidents, [column("Member or actor", "subject"), column("State", "state"),
         column("Seconds ago", "age_s"), column("Times", "count"), column("Seen by", "node"), column("Error", "error")]);

@@ -25,6 +25,8 @@ export interface RequestOptions extends RequestPolicy {
     signal?: AbortSignal;
     /** A W3C trace context. If the hub's node has tracing on, the request continues that trace. */
     traceparent?: string;
+    /** Goes with `traceparent`. */
+    tracestate?: string;
 }
 
 /** MessagePack, by a library of the program's choice. Maps are plain objects. */

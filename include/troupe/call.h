@@ -211,6 +211,8 @@ TROUPE_API void troupe_slot_then(troupe_slot_t **slot, troupe_slot_fn fn, void *
 /* The W3C `traceparent` of the request that the calling code works for, to pass on to other systems. It is valid until
  * the callback returns. NULL: tracing is off, or there is no such request. Any thread. Since 0.5. */
 TROUPE_API const char *troupe_trace_parent(void);
+/* The `tracestate` that goes with it, valid as long. Empty: there is none. Any thread. Since 0.6. */
+TROUPE_API troupe_text_t troupe_trace_state(void);
 
 TROUPE_END_DECLS
 

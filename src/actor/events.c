@@ -260,11 +260,17 @@ void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t t
 {
     trp_runtime_t *runtime = d->runtime;
     troupe_event_t event;
-    trp_event_init(&event, TROUPE_EVENT_STALLED, text.data, text.size);
+    /* An entity's name follows a zero. It is for the log, and the event keeps the path. */
+    const size_t size = strnlen((const char *)text.data, text.size);
+    const size_t name_at = size < text.size ? size + 1 : 0;
+    char name[sizeof(event.text)];
+    (void)trp_text_format(name, sizeof(name), "%.*s", (int)(text.size - name_at),
+                          (const char *)text.data + name_at);
+    trp_event_init(&event, TROUPE_EVENT_STALLED, text.data, size);
     event.target = receiver;
     TRP_LOG_LIMITED(runtime->log, &trp_runtime_core(runtime)->events->stall_limit, d->now,
                     TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "receiver.stalled",
-                    "receiver=%s node=%016llx", event.text,
+                    "receiver=%s node=%016llx", name,
                     (unsigned long long)(receiver.node != 0 ? receiver.node : d->uid));
     if (trp_events_wanted(d, TROUPE_EVENT_STALLED)) {
         trp_events_raise(d, &event);

@@ -213,11 +213,17 @@ static troupe_err_t client_run(const client_entry_t *given, trp_durable_delivery
         return delivery->fn(entry, delivery->context);
     }
     trp_trace_clear(&context);
-    while (!trp_trace_is_set(&context) && trp_view_take_block(&in, in.size, &name) == TROUPE_OK &&
+    trp_view_t state = {NULL, 0};
+    while (trp_view_take_block(&in, in.size, &name) == TROUPE_OK &&
            trp_view_take_block(&in, in.size, &value) == TROUPE_OK) {
-        if (trp_trace_is_header(name.data, name.size)) {
+        if (!trp_trace_is_set(&context) && trp_trace_is_header(name.data, name.size)) {
             (void)trp_trace_parse(value.data, value.size, &context);
+        } else if (state.size == 0 && trp_trace_is_state_header(name.data, name.size)) {
+            state = value;
         }
+    }
+    if (trp_trace_is_set(&context)) {
+        trp_trace_set_state(&context, state.data, state.size);
     }
     delivery->span = trp_span_begin(delivery->tracer, TRP_SPAN_CONSUMER, &context);
     if (delivery->span != NULL) {

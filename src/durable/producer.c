@@ -223,6 +223,7 @@ static const troupe_behavior_t producer_behavior = {
 static troupe_err_t producer_put_headers(const troupe_entry_options_t *options,
                                          const char *traceparent, trp_buf_t *out)
 {
+    troupe_text_t state = troupe_trace_state();
     size_t size = 0;
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < options->headers_len && err == TROUPE_OK; i++) {
@@ -239,12 +240,20 @@ static troupe_err_t producer_put_headers(const troupe_entry_options_t *options,
                                : err;
         if (trp_trace_is_header(header->name.data, header->name.size)) {
             traceparent = NULL;
+        } else if (trp_trace_is_state_header(header->name.data, header->name.size)) {
+            state.size = 0;
         }
     }
     if (err == TROUPE_OK && traceparent != NULL &&
         size + 3 + TRP_TRACE_HEADER_SIZE + TRP_TRACE_TEXT_SIZE <= TROUPE_ENTRY_HEADERS_SIZE_MAX) {
         (void)!trp_buf_append_block(out, TRP_TRACE_HEADER, TRP_TRACE_HEADER_SIZE);
         (void)!trp_buf_append_block(out, traceparent, TRP_TRACE_TEXT_SIZE);
+        size += 3 + TRP_TRACE_HEADER_SIZE + TRP_TRACE_TEXT_SIZE;
+        if (state.size > 0 &&
+            size + 3 + TRP_TRACE_STATE_HEADER_SIZE + state.size <= TROUPE_ENTRY_HEADERS_SIZE_MAX) {
+            (void)!trp_buf_append_block(out, TRP_TRACE_STATE_HEADER, TRP_TRACE_STATE_HEADER_SIZE);
+            (void)!trp_buf_append_block(out, state.data, state.size);
+        }
     }
     return err;
 }

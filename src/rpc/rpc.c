@@ -221,7 +221,8 @@ static troupe_err_t rpc_hook(trp_rpc_t *rpc)
                                                     trp_reply_stream_on_undelivered,
                                                     rpc_reader,
                                                     trp_call_fill_handler,
-                                                    trp_actor_call_name};
+                                                    trp_actor_call_name,
+                                                    trp_dues_list};
     }
     return err;
 }

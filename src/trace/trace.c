@@ -13,7 +13,9 @@
 #include "base/text.h"
 
 #define TRACE_HELD_SECONDS                                                                         \
-    4u /* A tracer queues the ended spans of this long at the highest rate. */
+    4u                      /* A tracer queues the ended spans of this long at the highest rate. */
+#define TRACE_NEW_SHARE 10u /* See trace_has_room. */
+#define TRACE_STATE_MEMBERS_MAX 32u
 #define TRACE_ZEROS "00000000000000000000000000000000"
 #define TRACE_EACH_BYTE(byte) (UINT64_C(0x0101010101010101) * (byte))
 
@@ -71,7 +73,44 @@ bool trp_trace_parse(const void *value, size_t size, trp_trace_context_t *ret_co
     memcpy(ret_context->text, text, flags_at);
     memcpy(ret_context->text, "00", 2);
     memcpy(ret_context->text + flags_at, is_sampled ? "01" : "00", 3);
+    memset(&ret_context->state, 0, sizeof(*ret_context) - offsetof(trp_trace_context_t, state));
     return true;
+}
+
+/* A member is "key=value" in printable ASCII, or blank. */
+static bool trace_is_member(const char *text, size_t size)
+{
+    size_t letters = 0;
+    size_t signs = 0;
+    for (size_t i = 0; i < size; i++) {
+        if ((text[i] < ' ' && text[i] != '\t') || text[i] > '~' ||
+            (text[i] == '=' && letters == 0)) {
+            return false;
+        }
+        letters += text[i] > ' ';
+        signs += text[i] == '=';
+    }
+    return letters == 0 || signs == 1;
+}
+
+void trp_trace_set_state(trp_trace_context_t *context, const void *value, size_t size)
+{
+    const char *text = value;
+    size_t kept = 0;
+    for (size_t at = 0, len = 0; at < size && len < TRACE_STATE_MEMBERS_MAX; len++) {
+        const char *comma = memchr(text + at, ',', size - at);
+        const size_t end = comma != NULL ? (size_t)(comma - text) : size;
+        if (end > TRP_TRACE_STATE_SIZE_MAX) {
+            break;
+        }
+        if (!trace_is_member(text + at, end - at)) {
+            return;
+        }
+        kept = end;
+        at = end + 1;
+    }
+    context->state = text;
+    context->state_size = (uint16_t)kept;
 }
 
 const trp_trace_context_t *trp_trace_current(void)
@@ -87,6 +126,12 @@ const char *troupe_trace_parent(void)
 {
     const trp_trace_context_t *context = trp_trace_current();
     return trp_trace_is_set(context) ? context->text : NULL;
+}
+
+troupe_text_t troupe_trace_state(void)
+{
+    const trp_trace_context_t *context = trp_trace_current();
+    return trp_trace_is_set(context) ? trp_trace_state(context) : troupe_text_from("");
 }
 
 void trp_trace_enter(trp_trace_scope_t *scope, const trp_trace_context_t *context)
@@ -149,18 +194,33 @@ void trp_trace_start(trp_tracer_t *tracer, trp_trace_context_t *context)
 
 /* ---- spans ----------------------------------------------------------------------------------- */
 
+/* A busy node refuses the first span of a trace rather than a later one. A first span leaves a tenth of the bucket to
+ * the traces in flight. Roots also get only a tenth of the rate, so that other nodes have room for their children. */
+static bool trace_has_room(trp_tracer_t *tracer, uint64_t now_ns, bool is_root, bool is_foreign)
+{
+    const uint32_t share = tracer->rate.per_s / TRACE_NEW_SHARE + 1;
+    const trp_token_bucket_t roots = {share, share};
+    /* Another thread may have read a later time, and taken the lock first. */
+    now_ns = trp_max(now_ns, trp_max(tracer->fill.at_ns, tracer->roots_fill.at_ns));
+    if ((is_root || is_foreign) &&
+        trp_token_bucket_level(&tracer->rate, &tracer->fill, now_ns) < share * TRP_NS_PER_S) {
+        return false;
+    }
+    return (!is_root || trp_token_bucket_take(&roots, &tracer->roots_fill, 1, now_ns)) &&
+           trp_token_bucket_take(&tracer->rate, &tracer->fill, 1, now_ns);
+}
+
 /* NULL: the span is lost, and counted. */
-static trp_span_t *trace_admit(trp_tracer_t *tracer, uint64_t now_ns)
+static trp_span_t *trace_admit(trp_tracer_t *tracer, uint64_t now_ns,
+                               const trp_trace_context_t *context, bool is_root)
 {
     trp_trace_counts_t *counts = &tracer->counts;
     trp_span_t *span = NULL;
     (void)pthread_mutex_lock(&tracer->mutex);
-    /* Another thread may have read a later time, and taken the lock first. */
-    if (!trp_token_bucket_take(&tracer->rate, &tracer->fill, 1,
-                               trp_max(now_ns, tracer->fill.at_ns))) {
+    if (!trace_has_room(tracer, now_ns, is_root, context->is_foreign)) {
         counts->lost[TRP_SPAN_LOSS_RATE]++;
     } else if (counts->queued >= (uint64_t)TRACE_HELD_SECONDS * tracer->rate.per_s ||
-               (span = trp_calloc(1, sizeof(*span))) == NULL) {
+               (span = trp_calloc(1, sizeof(*span) + context->state_size)) == NULL) {
         counts->lost[TRP_SPAN_LOSS_QUEUE]++;
     }
     (void)pthread_mutex_unlock(&tracer->mutex);
@@ -171,7 +231,7 @@ trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind,
                             trp_trace_context_t *context, bool is_root)
 {
     const uint64_t now_ns = trp_clock_now();
-    trp_span_t *span = trace_admit(tracer, now_ns);
+    trp_span_t *span = trace_admit(tracer, now_ns, context, is_root);
     if (span == NULL) {
         context->text[TRP_TRACE_TEXT_SIZE - 1] = '0'; /* Its children would lack their parent. */
         return NULL;
@@ -182,7 +242,10 @@ trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind,
     trace_put_id(context->text + TRP_SPAN_ID_AT, trace_draw(tracer));
     span->tracer = tracer;
     span->kind = kind;
+    context->is_foreign = false;
     span->context = *context;
+    span->context.state = span->state;
+    trp_copy(span->state, context->state, context->state_size);
     span->start_ns = trp_clock_wall_ns();
     span->begun_ns = now_ns;
     return span;
@@ -265,6 +328,25 @@ trp_span_t *trp_tracer_take(trp_tracer_t *tracer, size_t len_max)
     }
     (void)pthread_mutex_unlock(&tracer->mutex);
     return taken;
+}
+
+void trp_tracer_put_back(trp_tracer_t *tracer, trp_span_t **spans_p)
+{
+    trp_span_t *last = *spans_p;
+    if (last == NULL) {
+        return;
+    }
+    while (last->next != NULL) {
+        last = last->next;
+    }
+    (void)pthread_mutex_lock(&tracer->mutex);
+    if (tracer->first == NULL) {
+        tracer->end = &last->next;
+    }
+    last->next = tracer->first;
+    tracer->first = *spans_p;
+    (void)pthread_mutex_unlock(&tracer->mutex);
+    *spans_p = NULL;
 }
 
 void trp_tracer_release(trp_tracer_t *tracer, trp_span_t **spans_p, bool are_exported)

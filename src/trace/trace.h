@@ -21,7 +21,9 @@
 
 #define TRP_TRACE_HEADER "traceparent"
 #define TRP_TRACE_HEADER_SIZE (sizeof(TRP_TRACE_HEADER) - 1)
-#define TRP_TRACE_TEXT_SIZE (sizeof(trp_trace_context_t) - 1)
+#define TRP_TRACE_STATE_HEADER "tracestate"
+#define TRP_TRACE_STATE_HEADER_SIZE (sizeof(TRP_TRACE_STATE_HEADER) - 1)
+#define TRP_TRACE_TEXT_SIZE (sizeof(((trp_trace_context_t *)NULL)->text) - 1)
 #define TRP_TRACE_ID_AT 3u
 #define TRP_TRACE_ID_SIZE 32u
 #define TRP_SPAN_ID_AT 36u
@@ -33,6 +35,8 @@ typedef enum trp_span_kind {
     TRP_SPAN_SERVER,
     TRP_SPAN_CONSUMER,
     TRP_SPAN_TIMER,
+    TRP_SPAN_ASK,
+    TRP_SPAN_REQUEST,
 } trp_span_kind_t;
 
 typedef struct trp_span {
@@ -45,10 +49,12 @@ typedef struct trp_span {
     uint64_t ended_ns;
     uint64_t seq;      /* An entry's number; otherwise 0. */
     uint32_t attempts; /* 0: not known. */
+    uint32_t posts;    /* To the collector, which have failed. */
     trp_trace_context_t context;
     char parent[TRP_SPAN_ID_SIZE];    /* Zeros for a root. */
     char subject[TRP_SPAN_NAME_SIZE]; /* The service, topic or kind. */
     char member[TRP_SPAN_NAME_SIZE];  /* The method, consumer or timer's type. */
+    char state[];                     /* The context's. */
 } trp_span_t;
 
 enum { TRP_SPAN_LOSS_RATE, TRP_SPAN_LOSS_QUEUE, TRP_SPAN_LOSS_EXPORT, TRP_SPAN_LOSS_LEN };
@@ -66,6 +72,7 @@ typedef struct trp_tracer {
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t draws; /* Random numbers of plain threads. */
     pthread_mutex_t mutex;                              /* Guards the rest. */
     trp_token_bucket_fill_t fill;
+    trp_token_bucket_fill_t roots_fill;
     trp_span_t *first; /* The queue of ended spans. */
     trp_span_t **end;
     trp_trace_counts_t counts;
@@ -78,6 +85,8 @@ void trp_tracer_destroy(trp_tracer_t **tracer_p);
 /* Takes a list of the oldest ended spans. They count as queued until trp_tracer_release. */
 trp_span_t *trp_tracer_take(trp_tracer_t *tracer, size_t len_max);
 void trp_tracer_release(trp_tracer_t *tracer, trp_span_t **spans_p, bool are_exported);
+/* Returns taken spans to the front of the queue. */
+void trp_tracer_put_back(trp_tracer_t *tracer, trp_span_t **spans_p);
 trp_trace_counts_t trp_tracer_counts(trp_tracer_t *tracer);
 
 /* ---- contexts -------------------------------------------------------------------------------- */
@@ -89,9 +98,15 @@ static inline bool trp_trace_is_header(const void *name, size_t size)
                                              trp_ascii_ncasecmp(name, TRP_TRACE_HEADER, size) == 0);
 }
 
+static inline bool trp_trace_is_state_header(const void *name, size_t size)
+{
+    return size == TRP_TRACE_STATE_HEADER_SIZE &&
+           trp_ascii_ncasecmp(name, TRP_TRACE_STATE_HEADER, size) == 0;
+}
+
 static inline void trp_trace_clear(trp_trace_context_t *context)
 {
-    memset(context->text, 0, TRP_TRACE_ID_AT + 1);
+    *context = (trp_trace_context_t){0};
 }
 
 /* Whether there is a context that further work inherits. */
@@ -113,6 +128,17 @@ static inline bool trp_trace_is_sampled(const trp_trace_context_t *context)
 
 /* False: the value is malformed. Later versions become version 00, and unknown flags are cleared. */
 bool trp_trace_parse(const void *value, size_t size, trp_trace_context_t *ret_context);
+
+/* Borrows the value as the context's tracestate. A long list loses its last members, and a malformed one is ignored. */
+void trp_trace_set_state(trp_trace_context_t *context, const void *value, size_t size);
+
+static inline troupe_text_t trp_trace_state(const trp_trace_context_t *context)
+{
+    return (troupe_text_t){context->state_size > 0 ? context->state : "", context->state_size};
+}
+
+/* For the core's asks and requests (asks.c). */
+extern const trp_trace_hooks_t trp_trace_hooks;
 
 /* As a dispatcher's `handler`, for a plain thread that handles an entry. */
 extern TRP_THREAD_LOCAL const trp_handler_t *trp_trace_thread_handler;

@@ -26,5 +26,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     TRP_ASSERT(trp_trace_parse(data, size, &context) == is_valid);
     TRP_ASSERT(!is_valid || (trp_trace_parse(context.text, strlen(context.text), &again) &&
                              strcmp(again.text, context.text) == 0));
+    trp_trace_clear(&context);
+    trp_trace_set_state(&context, data, size);
+    TRP_ASSERT(context.state_size <= size && context.state_size <= TRP_TRACE_STATE_SIZE_MAX);
     return 0;
 }

@@ -7,6 +7,7 @@ import http.server
 import json
 import re
 import threading
+import time
 
 from fleet import wait
 
@@ -14,12 +15,23 @@ from fleet import wait
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
+    def setup(self):
+        self.timeout = self.server.idle_s
+        self.server.connections += 1
+        super().setup()
+
     def do_POST(self):
         collector = self.server
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         status = collector.status
         collector.requests.append((self.path, self.headers, body))
         collector.may_answer.wait()
+        collector.times.append(time.time())
+        if collector.script:
+            answer = collector.script.pop(0)
+            self.close_connection = not answer
+            self.wfile.write(answer.encode())
+            return
         if status == 200:
             collector.spans += spans_of(body)
         self.send_response(status)
@@ -55,6 +67,10 @@ class Collector(http.server.ThreadingHTTPServer):
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.server_port}"
         self.requests, self.spans = [], []
         self.status = 200
+        self.times = []
+        self.script = []  # The next answers, whole. An empty one closes the connection.
+        self.idle_s = None
+        self.connections = 0
         self.is_chunked = False
         self.may_answer = threading.Event()
         self.may_answer.set()

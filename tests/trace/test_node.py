@@ -6,6 +6,7 @@
 shop's test follows a trace through three nodes. TROUPE_TEST_OTEL_TUI names that program, for one more case."""
 
 import contextlib
+import email.utils
 import fcntl
 import json
 import os
@@ -19,6 +20,7 @@ import sys
 import tempfile
 import termios
 import threading
+import time
 import urllib.request
 from pathlib import Path
 
@@ -229,6 +231,89 @@ def a_refused_batch_is_counted_and_later_ones_arrive():
             wait(30, "the spans are accepted", lambda: node.counts()["exported"] == total)
 
 
+def only_passing_failures_are_retried_and_not_too_early():
+    def refusal(status, after):
+        return f"HTTP/1.1 {status} No\r\nRETRY-after: {after}\r\nContent-Length: 0\r\n\r\n"
+
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+        date = int(time.time()) + 4
+        collector.script = [refusal(429, 1), refusal(503, email.utils.formatdate(date, usegmt=True)), ""]
+        node.call(SAMPLED)
+        await_tree(collector, nested(CLIENT, SERVER))
+        assert collector.times[1] - collector.times[0] >= 1 and collector.times[2] >= date
+        assert node.counts()["lost"]["export"] == 0
+        collector.script = [refusal(500, 100)]
+        node.call()
+        wait(30, "the batch is lost", lambda: node.counts()["lost"]["export"] > 0)
+
+
+def rejected_spans_of_a_partial_success_are_lost():
+    body = json.dumps({"partialSuccess": {"rejectedSpans": "1", "errorMessage": "over quota"}})
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+        for count, rest in enumerate((f"Content-Length: {len(body)}\r\n\r\n{body}",
+                                      f"Transfer-Encoding: chunked\r\n\r\n{len(body):x}\r\n{body}\r\n0\r\n\r\n"), 1):
+            collector.script = ["HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n" + rest]
+            node.call()
+            wait(30, "one of two is lost", lambda: node.counts()["exported"] == count)
+            assert node.counts()["lost"]["export"] == count
+        assert "over quota" in node.log()
+
+
+def a_stop_does_not_wait_for_the_back_off():
+    with Collector() as collector:
+        collector.idle_s = 0.01
+        with Relay(f"--trace.endpoint={collector.url}") as node:
+            wait(60, "the back-off is long", lambda: collector.connections >= 7)
+            node.call()
+            collector.idle_s = None
+        assert len(collector.spans) == 2 and "trace.unsent" not in node.last_log
+
+
+def a_busy_node_exports_whole_traces():
+    for header in None, "00-{:032x}-" + SPAN + "-01":
+        with Collector() as collector:
+            with Relay(f"--trace.endpoint={collector.url}", "--trace.spans_per_second_max=100") as node:
+                for number in range(1, 1000):
+                    node.call(header and header.format(number), hops=2)
+                assert node.counts()["lost"]["rate"] > 0
+            traces = [span["traceId"] for span in collector.spans]
+            assert {traces.count(trace) for trace in traces} == {6}
+
+
+def variables_give_the_resource_and_the_sampling():
+    def export(*flags, **environment):
+        with Collector() as collector:
+            with Relay(f"--trace.endpoint={collector.url}", *flags, **environment) as node:
+                for _ in range(100):
+                    node.call()
+            return collector.spans, node.last_log
+
+    given = "service.name=gauges, zone=a%2Cb ,service.instance.id=pod"
+    (span, *_), _ = export(OTEL_RESOURCE_ATTRIBUTES=given)
+    assert (span["service.name"], span["zone"], span["service.instance.id"]) == ("gauges", "a,b", "pod")
+    (span, *_), _ = export("--node.name=one", OTEL_RESOURCE_ATTRIBUTES=given, OTEL_SERVICE_NAME="shop")
+    assert (span["service.name"], span["service.instance.id"]) == ("shop", "one")
+    wrong = {"OTEL_RESOURCE_ATTRIBUTES": "zone=a,b", "OTEL_TRACES_SAMPLER": "xray", "OTEL_EXPORTER_OTLP_TIMEOUT": "1s",
+             "OTEL_EXPORTER_OTLP_PROTOCOL": "grpc"}
+    spans, log = export(**wrong)
+    assert len(spans) == 200 and "zone" not in spans[0] and all(name in log for name in wrong), log
+    assert 0 < len(export(OTEL_TRACES_SAMPLER="parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG="0.25")[0]) < 120
+    for name, value in ("SDK_DISABLED", "TRUE"), ("TRACES_EXPORTER", "none"), ("TRACES_SAMPLER", "always_off"):
+        assert export(**{f"OTEL_{name}": value})[0] == []
+
+
+def a_variable_sets_the_time_for_an_answer():
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}", OTEL_EXPORTER_OTLP_TIMEOUT="50") as node:
+        collector.may_answer.clear()
+        node.call()
+        wait(8, "the batch comes again", lambda: len(collector.requests) > 1 and "answered in time" in node.log())
+
+
+def a_later_version_of_the_header_is_passed_on_as_00():
+    with Relay("--trace.enabled=true") as node:
+        assert node.call("01" + SAMPLED[2:] + "-more")["header"] == SAMPLED
+
+
 def variables_fill_in_for_missing_options():
     def export(*flags, **environment):
         with Relay("--trace.enabled=true", *flags, OTEL_SERVICE_NAME="shop", **environment) as node:
@@ -274,6 +359,12 @@ def https_verifies_the_collector():
             with Relay(f"--trace.endpoint={collector.url}", f"--trace.ca_file={folder}/certificate") as node:
                 node.call(SAMPLED)
                 await_tree(collector, nested(CLIENT, SERVER))
+            tls.verify_mode = ssl.CERT_REQUIRED
+            tls.load_verify_locations(f"{folder}/certificate")
+            files = {"CERTIFICATE": "certificate", "CLIENT_CERTIFICATE": "certificate", "TRACES_CLIENT_KEY": "key"}
+            with Relay(f"--trace.endpoint={collector.url}",
+                       **{f"OTEL_EXPORTER_OTLP_{name}": f"{folder}/{file}" for name, file in files.items()}) as node:
+                await_tree(collector, nested(CLIENT, SERVER), node.call()["current"][3:35], None)
         for name, status in ("certificate", 0), ("missing", 2):
             done = subprocess.run([PROGRAM, "--check", f"--trace.endpoint={collector.url}",
                                    f"--trace.ca_file={folder}/{name}"], stderr=subprocess.PIPE, text=True)
@@ -322,6 +413,13 @@ if __name__ == "__main__":
         a_backlog_of_full_batches_arrives_whole,
         a_collector_that_never_answers_holds_up_no_call_and_no_stop,
         a_refused_batch_is_counted_and_later_ones_arrive,
+        only_passing_failures_are_retried_and_not_too_early,
+        rejected_spans_of_a_partial_success_are_lost,
+        a_stop_does_not_wait_for_the_back_off,
+        a_busy_node_exports_whole_traces,
+        variables_give_the_resource_and_the_sampling,
+        a_variable_sets_the_time_for_an_answer,
+        a_later_version_of_the_header_is_passed_on_as_00,
         variables_fill_in_for_missing_options,
         wrong_options_are_named_without_their_values,
         https_verifies_the_collector,

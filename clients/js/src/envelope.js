@@ -16,10 +16,10 @@ function exceeds(message, size) {
 }
 
 // What is too big is refused here: the hub would close, and so fail all other requests as well.
-export function encode({ codec, messageSizeMax }, id, action, data, traceparent) {
+export function encode({ codec, messageSizeMax }, id, action, data, traceparent, tracestate) {
     const envelope = data === undefined ? { id, action } : { id, action, data };
     if (typeof traceparent === "string") {
-        Object.assign(envelope, { traceparent });
+        Object.assign(envelope, { traceparent }, typeof tracestate === "string" ? { tracestate } : {});
     }
     const message = codec ? codec.encode(envelope) : JSON.stringify(envelope);
     if (exceeds(message, messageSizeMax)) {

@@ -38,7 +38,8 @@ export class Outbox {
     }
 
     request(action, data, options, done) {
-        const call = this.#createCall(action, options, { data, done, traceparent: options?.traceparent });
+        const { traceparent, tracestate } = options ?? {};
+        const call = this.#createCall(action, options, { data, done, traceparent, tracestate });
         if (call.signal?.aborted) {
             call.abort();
         } else if (this.pending >= this.#options.pendingMax) {
@@ -171,7 +172,7 @@ export class Outbox {
     #encode(call) {
         try {
             call.id = String(++this.#lastId);
-            call.message = encode(this.#options, call.id, call.action, call.data, call.traceparent);
+            call.message = encode(this.#options, call.id, call.action, call.data, call.traceparent, call.tracestate);
             return true;
         } catch (cause) {
             const error = new HubError("encoding", "the data can't be encoded", { cause });

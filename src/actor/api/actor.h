@@ -221,11 +221,6 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
 
 #define TRP_HANDLER_TEXT_SIZE 160u /* Longer names and keys are cut. */
 
-/* A W3C traceparent with its zero: see trace/trace.h. */
-typedef struct trp_trace_context {
-    char text[56];
-} trp_trace_context_t;
-
 /* The request that a callback works for. Its pointers are borrowed for the callback. */
 struct trp_handler {
     /* While a service's method runs. The call then has its names, deadline and principal (`fill` in hooks.h). */
@@ -292,6 +287,8 @@ typedef struct trp_handler_report {
 
 /* False: the actor has no open handler. */
 bool trp_handler_report(const troupe_actor_t *cell, trp_handler_report_t *ret_report);
+/* The same for a deferred call. `awaits` has the open asks of its whole actor. */
+void trp_handler_report_deferred(const trp_deferred_call_t *call, trp_handler_report_t *ret_report);
 
 /* Writes "KIND/KEY", made printable, and returns `out`. */
 const char *trp_handler_name_entity(const char *kind, troupe_text_t key,

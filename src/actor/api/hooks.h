@@ -217,6 +217,46 @@ typedef struct trp_entity_hooks {
     troupe_err_t (*defer_effect)(trp_dispatcher_t *d, const trp_effect_t *effect);
 } trp_entity_hooks_t;
 
+/* ---- tracing --------------------------------------------------------------------------------- */
+
+#define TRP_TRACE_STATE_SIZE_MAX 512u /* As much as W3C Trace Context asks for. */
+
+/* See trace/trace.h. */
+typedef struct trp_trace_context {
+    char text[56]; /* A W3C traceparent with its zero. */
+    const char
+        *state; /* The tracestate. Borrowed: code that keeps a context must copy these bytes. */
+    uint16_t state_size;
+    uint16_t replies; /* The reply callbacks in a row that have inherited the context. */
+    bool is_foreign;  /* A client has passed it, and no span of this cluster is its parent. */
+} trp_trace_context_t;
+
+/* The trace of an open ask, in one block for trp_free. */
+typedef struct trp_ask_trace {
+    struct trp_span *span;       /* NULL: not recorded, or ended. */
+    trp_trace_context_t context; /* For the callback. */
+    trp_view_t headers;          /* All of the question's, encoded. */
+    uint8_t bytes[];
+} trp_ask_trace_t;
+
+typedef struct trp_traced_question {
+    uint16_t type;
+    const char *kind;   /* The asked entity's, or NULL. */
+    trp_view_t topic;   /* Empty unless the question is a request. */
+    trp_view_t headers; /* The program's, encoded. */
+} trp_traced_question_t;
+
+/* Set if the runtime has a tracer. Any thread. */
+typedef struct trp_trace_hooks {
+    /* The context of the code that runs on this thread, or NULL. */
+    const trp_trace_context_t *(*current)(void);
+    /* Finds the context in a message's headers. */
+    bool (*read)(trp_view_t headers, trp_trace_context_t *ret_context);
+    /* NULL: the ask is in no trace, or there is no memory. */
+    trp_ask_trace_t *(*begin_ask)(trp_dispatcher_t *d, const trp_traced_question_t *question);
+    void (*end_span)(struct trp_span **span_p, troupe_err_t error);
+} trp_trace_hooks_t;
+
 /* ---- blocking callers ------------------------------------------------------------------------ */
 
 /* A caller is a thread that waits for one answer. It has the id of an ask on a dispatcher that does
@@ -231,6 +271,12 @@ typedef struct trp_caller_answer {
     size_t size;
     uint16_t type;
 } trp_caller_answer_t;
+
+typedef struct trp_deferred_call {
+    const troupe_actor_t *cell;
+    const struct troupe_call *call;
+    uint64_t since_ns;
+} trp_deferred_call_t;
 
 typedef struct trp_caller_port {
     void *context; /* NULL: there are no callers. */
@@ -247,6 +293,8 @@ typedef struct trp_caller_port {
     void (*fill)(struct trp_handler *handler);
     /* If an ask with that callback and context is a call, writes its target, in TRP_HANDLER_TEXT_SIZE bytes. */
     bool (*name_call)(troupe_reply_fn on_reply, const void *context, char *out);
+    /* Lists the dispatcher's oldest deferred calls, the oldest first, without streams. Returns their number. */
+    uint32_t (*list_deferred)(trp_dispatcher_t *d, trp_deferred_call_t *out, uint32_t capacity);
 } trp_caller_port_t;
 
 static inline bool trp_id_is_caller(uint64_t id)

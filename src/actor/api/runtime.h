@@ -87,6 +87,7 @@ typedef struct trp_runtime {
     trp_entity_hooks_t entities;
     trp_caller_port_t callers;
     struct trp_tracer *tracer; /* NULL: tracing is off. */
+    const trp_trace_hooks_t *tracing;
     trp_types_t types;
 } trp_runtime_t;
 

@@ -50,6 +50,8 @@ uint64_t trp_dispatcher_sample(const trp_dispatcher_t *d);
 /* How long dispatcher `index` is known to have been in its current activation. Unless that is 0, `ret_path` names
  * the actor, in TROUPE_PATH_SIZE_MAX bytes. On the system dispatcher; with NULL for `ret_path`, any thread. */
 uint64_t trp_watchdog_held_ns(const trp_runtime_t *runtime, uint32_t index, char *ret_path);
+/* If that dispatcher runs an entity, writes its name as trp_cell_entity_name does, and returns true. */
+bool trp_watchdog_entity(const trp_runtime_t *runtime, uint32_t index, char *ret_name);
 
 /* ---- asking all dispatchers ------------------------------------------------------------------ */
 

@@ -23,6 +23,9 @@ static trp_ask_t *ask_of_link(trp_node_link_t *link)
 /* Unlinks and frees an ask, which makes its id stale. */
 static void ask_end(trp_dispatcher_t *d, trp_ask_t *ask)
 {
+    if (TRP_UNLIKELY(trp_core(d)->asks.traces != NULL)) {
+        trp_ask_trace_end(d, ask->id);
+    }
     trp_wheel_cancel(&trp_core(d)->wheel, &ask->alarm.timer);
     trp_list_remove(&ask->owner_link);
     trp_ask_table_put(&trp_core(d)->asks, ask);
@@ -198,7 +201,8 @@ static TRP_NOINLINE void ask_end_request(trp_dispatcher_t *d, trp_ask_t *ask)
     ask_end(d, ask);
 }
 
-troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+static TRP_ALWAYS_INLINE troupe_err_t ask_run_callback(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                       trp_message_t *message)
 {
     trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, message->target);
     bool is_failure = (message->flags & TRP_MESSAGE_FAILED) != 0;
@@ -225,6 +229,37 @@ troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
         d->message = message;
     }
     return on_reply(cell, cell->state, &reply, context);
+}
+
+/* The callback gets a copy of the context, because the ask ends before it or during it. */
+static TRP_NOINLINE troupe_err_t ask_run_traced(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                trp_message_t *message)
+{
+    trp_ask_table_t *asks = &trp_core(d)->asks;
+    trp_ask_trace_t *trace = trp_ask_table_trace(asks, message->target);
+    trp_trace_context_t context;
+    char state[TRP_TRACE_STATE_SIZE_MAX];
+    const trp_handler_t handler = {.trace = &context};
+    const trp_handler_t *before = d->handler;
+    if (trace != NULL && trp_ask_table_find(asks, message->target) != NULL) {
+        const bool is_failure = (message->flags & TRP_MESSAGE_FAILED) != 0;
+        d->runtime->tracing->end_span(&trace->span,
+                                      is_failure ? (troupe_err_t)message->size : TROUPE_OK);
+        context = trace->context;
+        context.state = memcpy(state, context.state, context.state_size);
+        d->handler = &handler;
+    }
+    const troupe_err_t err = ask_run_callback(d, cell, message);
+    d->handler = before;
+    return err;
+}
+
+troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    if (TRP_UNLIKELY(trp_core(d)->asks.traces != NULL)) {
+        return ask_run_traced(d, cell, message);
+    }
+    return ask_run_callback(d, cell, message);
 }
 
 /* ---- ends ------------------------------------------------------------------------------------ */
@@ -395,10 +430,11 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
     trp_handler_note_ask(d, id, to.id);
     const trp_deadline_t deadline =
         trp_deadline_make(d->now + timeout_ms * TRP_NS_PER_MS, timeout_ms);
-    trp_message_t *question =
-        to.node == d->uid && !trp_cell_is_stateful(self) && trp_short_fits(d, type, body, size)
-            ? trp_message_take(&d->pool, 0, size + sizeof(deadline), false)
-            : NULL;
+    trp_message_t *question = to.node == d->uid && !trp_cell_is_stateful(self) &&
+                                      trp_short_fits(d, type, body, size) &&
+                                      d->runtime->tracer == NULL
+                                  ? trp_message_take(&d->pool, 0, size + sizeof(deadline), false)
+                                  : NULL;
     if (question != NULL) {
         trp_copy_short(question + 1, body, size);
         question->target = to.id;

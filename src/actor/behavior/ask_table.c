@@ -22,6 +22,7 @@ void trp_ask_table_fini(trp_ask_table_t *asks)
 {
     trp_free(asks->started_ns);
     trp_free(asks->waiters);
+    trp_free(asks->traces);
     for (uint32_t i = 0; i < TRP_ASK_CHUNKS; i++) {
         trp_free(asks->chunks[i]);
     }

@@ -93,7 +93,10 @@ typedef struct trp_ask_table {
     uint32_t started_capacity;
     uint32_t waiters_capacity;
     trp_ask_waiter_t *waiters; /* By index too. */
+    trp_ask_trace_t **traces;  /* By index too. NULL until an ask is traced. */
+    uint32_t traces_capacity;
     trp_histogram_t request_times;
+    trp_trace_context_t asked_trace; /* The running message's, once somebody has wanted it. */
 } trp_ask_table_t;
 
 void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher);
@@ -108,6 +111,11 @@ void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask);
  * reads. Without memory, a cycle through this ask is not found (ask_probe.h). */
 void trp_ask_table_set_waiter(trp_ask_table_t *asks, uint64_t id, troupe_ref_t waiter);
 troupe_ref_t trp_ask_table_waiter(const trp_ask_table_t *asks, uint64_t id);
+
+/* NULL: the open ask is in no trace. */
+trp_ask_trace_t *trp_ask_table_trace(const trp_ask_table_t *asks, uint64_t id);
+/* Frees the ask's trace, if it has one. A span that is still open counts as canceled. */
+void trp_ask_trace_end(trp_dispatcher_t *d, uint64_t id);
 
 static inline trp_ask_t *trp_ask_table_at(trp_ask_table_t *asks, uint32_t index)
 {

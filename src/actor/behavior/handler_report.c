@@ -28,7 +28,9 @@ const char *trp_handler_name_entity(const char *kind, troupe_text_t key,
 static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SIZE])
 {
     const trp_caller_port_t *callers = &ask->owner->dispatcher->runtime->callers;
-    const trp_ask_target_t *target = &ask->owner->extra->handler->last_target;
+    const trp_ask_target_t *target = trp_handler_is_open(ask->owner)
+                                         ? &ask->owner->extra->handler->last_target
+                                         : &trp_core(ask->owner->dispatcher)->last_target;
     if (callers->context != NULL && callers->name_call(ask->on_reply, ask->context, out)) {
         return out;
     }
@@ -58,6 +60,9 @@ static void report_awaits(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_
     char text[TRP_HANDLER_TEXT_SIZE];
     uint32_t len = 0;
     out[0] = '\0';
+    if (cell->extra == NULL) {
+        return;
+    }
     TRP_LIST_FOREACH (link, &cell->extra->asks) {
         if (len++ == REPORT_ASKS_MAX) {
             report_append(out, "...");
@@ -67,20 +72,17 @@ static void report_awaits(const troupe_actor_t *cell, char out[TRP_HANDLER_TEXT_
     }
     if (cell->extra->offloads > 0) {
         report_append(out, "offloaded work");
-    } else if (len == 0) {
+    } else if (len == 0 && trp_handler_is_open(cell)) {
         report_append(out, "its release");
     }
 }
 
-bool trp_handler_report(const troupe_actor_t *cell, trp_handler_report_t *ret_report)
+static void report_fill(const troupe_actor_t *cell, const trp_handler_t *request, uint64_t since_ns,
+                        trp_handler_report_t *ret_report)
 {
-    if (!trp_handler_is_open(cell)) {
-        return false;
-    }
-    const trp_handler_t *request = &cell->extra->handler->request;
     const uint64_t now = trp_clock_now();
     char text[TRP_HANDLER_TEXT_SIZE];
-    ret_report->age_ns = now - cell->extra->handler->since_ns;
+    ret_report->age_ns = now - since_ns;
     ret_report->left_ns =
         request->deadline_ns != 0 ? trp_max(request->deadline_ns, now) - now : TRP_CLOCK_NEVER;
     (void)trp_text_format(
@@ -90,5 +92,20 @@ bool trp_handler_report(const troupe_actor_t *cell, trp_handler_report_t *ret_re
     (void)trp_text_escape(ret_report->principal, sizeof(ret_report->principal),
                           request->principal.data, request->principal.size);
     report_awaits(cell, ret_report->awaits);
+}
+
+bool trp_handler_report(const troupe_actor_t *cell, trp_handler_report_t *ret_report)
+{
+    if (!trp_handler_is_open(cell)) {
+        return false;
+    }
+    report_fill(cell, &cell->extra->handler->request, cell->extra->handler->since_ns, ret_report);
     return true;
+}
+
+void trp_handler_report_deferred(const trp_deferred_call_t *call, trp_handler_report_t *ret_report)
+{
+    trp_handler_t request = {.call = call->call};
+    call->cell->dispatcher->runtime->callers.fill(&request);
+    report_fill(call->cell, &request, call->since_ns, ret_report);
 }

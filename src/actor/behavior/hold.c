@@ -26,6 +26,18 @@ static const char *hold_keep_text(char **at, const void *text, size_t size)
     return text != NULL ? copy : NULL;
 }
 
+/* A message's headers are read only when somebody wants the trace, so that delivery tests nothing. A reply is in the
+ * trace of its ask, and a message that was given away may be gone. */
+static const trp_trace_context_t *hold_message_trace(trp_dispatcher_t *d)
+{
+    trp_trace_context_t *context = &trp_core(d)->asks.asked_trace;
+    if (d->runtime->tracer == NULL || d->message == NULL || d->fate == TRP_FATE_KEPT ||
+        trp_id_is_ask(d->message->target)) {
+        return NULL;
+    }
+    return d->runtime->tracing->read(trp_message_headers(d->message), context) ? context : NULL;
+}
+
 /* Copies the record of the running callback. NULL: no memory. */
 static trp_open_handler_t *hold_open_handler(trp_dispatcher_t *d)
 {
@@ -34,20 +46,31 @@ static trp_open_handler_t *hold_open_handler(trp_dispatcher_t *d)
         d->runtime->callers.fill(&request);
         request.call = NULL;
     }
+    if (request.trace == NULL) {
+        request.trace = hold_message_trace(d);
+    }
     const bool is_asked = d->message != NULL && trp_id_is_ask(d->message->sender);
     request.asker = is_asked ? trp_message_sender(d, d->message) : troupe_ref_none();
     const size_t subject_size = request.subject != NULL ? strlen(request.subject) + 1 : 0;
     const size_t action_size = request.action != NULL ? strlen(request.action) + 1 : 0;
-    const size_t trace_size = request.trace != NULL ? sizeof(*request.trace) : 0;
+    const size_t trace_size =
+        request.trace != NULL ? sizeof(*request.trace) + request.trace->state_size : 0;
     trp_open_handler_t *handler = trp_alloc(sizeof(*handler) + subject_size + action_size +
                                             trace_size + request.principal.size);
     if (handler == NULL) {
         return NULL;
     }
     char *at = handler->texts;
+    if (request.trace != NULL) {
+        _Static_assert(offsetof(trp_open_handler_t, texts) % _Alignof(trp_trace_context_t) == 0,
+                       "the context is aligned");
+        trp_trace_context_t *trace = memcpy(at, request.trace, sizeof(*trace));
+        at += sizeof(*trace);
+        trace->state = hold_keep_text(&at, trace->state, trace->state_size);
+        request.trace = trace;
+    }
     request.subject = hold_keep_text(&at, request.subject, subject_size);
     request.action = hold_keep_text(&at, request.action, action_size);
-    request.trace = (const void *)hold_keep_text(&at, request.trace, trace_size);
     request.principal.data =
         (const uint8_t *)hold_keep_text(&at, request.principal.data, request.principal.size);
     *handler = (trp_open_handler_t){.request = request, .since_ns = trp_dispatcher_now_exact(d)};
@@ -172,7 +195,8 @@ const trp_trace_context_t *trp_handler_trace(const troupe_actor_t *cell)
     if (running != NULL && running->trace != NULL) {
         return running->trace;
     }
-    return trp_handler_is_open(cell) ? cell->extra->handler->request.trace : NULL;
+    return trp_handler_is_open(cell) ? cell->extra->handler->request.trace
+                                     : hold_message_trace(cell->dispatcher);
 }
 
 void trp_handler_keep_target(trp_dispatcher_t *d, troupe_actor_t *cell)

@@ -238,6 +238,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
     end_run_stop(d, cell, reason);
     if ((cell->flags & TRP_CELL_ENTITY) != 0) {
+        trp_time_slices_forget_entity(&trp_core(d)->slices, cell);
         d->runtime->entities.ended(d, cell, reason);
     }
     if ((cell->flags & TRP_CELL_SCHEDULED) != 0) { /* Its stop callback has sent it a message. */

@@ -466,6 +466,8 @@ static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
 static bool activation_prepare_entity(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     const uint32_t resumes_hold = TRP_CELL_PENDING | TRP_CELL_HELD;
+    /* Release: pairs with the acquire in trp_watchdog_entity. */
+    atomic_store_explicit(&trp_core(d)->slices.entity, cell, memory_order_release);
     bool may_run = (cell->flags & TRP_CELL_STOPPING) != 0 || d->runtime->entities.may_run(d, cell);
     if (!may_run) {
         cell->flags &= ~(uint32_t)TRP_CELL_PENDING;

@@ -13,6 +13,7 @@ void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_
 {
     slices->slots = slots;
     slices->slice_ns = slice_ns;
+    slices->entity_mutex = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
     slices->checked_at = trp_clock_now();
 }
 

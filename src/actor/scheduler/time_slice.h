@@ -44,6 +44,9 @@ typedef struct trp_time_slices {
     _Atomic uint64_t turn; /* Even: idle; odd: inside an activation. */
     const trp_name_t *_Atomic name;
     _Atomic uint64_t ids[TRP_TIME_SLICES_KEPT]; /* The actors of recent turns, by `turn` / 2. */
+    const troupe_actor_t *_Atomic entity;       /* The entity that has run last, or NULL. */
+    pthread_mutex_t
+        entity_mutex; /* While the watchdog holds it, no entity of this dispatcher ends. */
 } trp_time_slices_t;
 
 static inline void trp_time_slice_begin(trp_time_slices_t *slices, const troupe_actor_t *cell)
@@ -55,6 +58,17 @@ static inline void trp_time_slice_begin(trp_time_slices_t *slices, const troupe_
     atomic_store_explicit(&slices->name, cell->name, memory_order_release);
     /* Release: pairs with the acquire in watchdog_check. */
     atomic_store_explicit(&slices->turn, turn + 1, memory_order_release);
+}
+
+/* Call it before an entity loses its kind and key. */
+static inline void trp_time_slices_forget_entity(trp_time_slices_t *slices,
+                                                 const troupe_actor_t *cell)
+{
+    pthread_mutex_lock(&slices->entity_mutex);
+    if (atomic_load_explicit(&slices->entity, memory_order_relaxed) == cell) {
+        atomic_store_explicit(&slices->entity, NULL, memory_order_relaxed);
+    }
+    pthread_mutex_unlock(&slices->entity_mutex);
 }
 
 static inline void trp_time_slice_end(trp_time_slices_t *slices)

@@ -24,6 +24,7 @@ typedef struct ask_wait {
     uint64_t ask_id;
     troupe_ref_t reader;        /* The inbox that the thread has read last. */
     trp_link_wait_t *link_wait; /* Not NULL: the thread may sleep there, and not at the latch. */
+    const trp_trace_context_t *trace; /* The thread's, valid as long as `ask`; may be NULL. */
 } ask_wait_t;
 
 static void asker_unref(ask_wait_t *asker)
@@ -154,7 +155,10 @@ static void asker_start(troupe_actor_t *self, void *context)
                                      asker->reader);
         }
     }
+    const trp_handler_t *before = self->dispatcher->handler;
+    self->dispatcher->handler = &(trp_handler_t){.trace = asker->trace};
     start->err = ask->start(self, asker->ask_id, ask->context);
+    self->dispatcher->handler = before;
     if (start->err != TROUPE_OK && asker->ask_id != 0) {
         trp_ask_cancel(self->dispatcher, asker->ask_id);
     }
@@ -242,6 +246,7 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     trp_latch_init(&asker->latch);
     asker->ask = ask;
     asker->reader = trp_inbox_reader.inbox;
+    asker->trace = runtime->tracer != NULL ? runtime->tracing->current() : NULL;
     asker->err = TROUPE_ETIMEOUT;
     const trp_task_t task = {asker_on_task, asker_on_task_abandon, &asker, sizeof(asker)};
     trp_link_wait_t *link_wait = &trp_runtime_core(runtime)->link_wait;

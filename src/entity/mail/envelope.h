@@ -93,7 +93,10 @@ troupe_err_t trp_envelope_append_headers(trp_buf_t *out, const trp_type_t *type,
 /* Makes a local envelope one for another node. False: it was dropped. */
 bool trp_envelope_export(trp_local_t *local, trp_envelope_view_t *envelope);
 
-/* Copies a shared body that cannot be written. False: no memory. */
+/* Gives a new local envelope headers, which the message inside will have. Without memory, it goes without them. */
+void trp_envelope_set_headers(trp_local_t *local, trp_message_t *message, trp_view_t headers);
+
+/* Copies a shared body that cannot be written, and leaves its headers out of the message's size. False: no memory. */
 bool trp_envelope_make_writable(trp_message_t *message);
 
 /* Sets the view's type to this node's id, or to 0 if the type is unknown. The bytes stay as they are. */

@@ -46,8 +46,9 @@ static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t 
 }
 
 /* Inline bytes for a running entity of this dispatcher need no envelope. False: nothing was sent. */
-static bool send_directly(trp_local_t *local, uint64_t sender, const troupe_entity_t *to,
-                          uint32_t shard, const trp_typed_body_t *body)
+static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender,
+                                            const troupe_entity_t *to, uint32_t shard,
+                                            const trp_typed_body_t *body)
 {
     trp_dispatcher_t *d = local->d;
     const troupe_ref_t ticket = trp_router_ticket(local, to->kind->index, shard);
@@ -72,8 +73,10 @@ static bool send_directly(trp_local_t *local, uint64_t sender, const troupe_enti
     return true;
 }
 
-static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_entity_t *to,
-                            const trp_typed_body_t *body)
+/* Inlined, so that a tell tests no headers. */
+static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sender,
+                                              const troupe_entity_t *to,
+                                              const trp_typed_body_t *body, trp_view_t headers)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_local_t *local = trp_local_of(d);
@@ -88,13 +91,17 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
     }
     const trp_trailer_t trailer = send_trailer(to, body->type);
     bool is_deferred = trp_cell_is_stateful(self);
-    if (!is_deferred && send_directly(local, sender, to, trailer.shard, body)) {
+    if (!is_deferred && headers.size == 0 &&
+        send_directly(local, sender, to, trailer.shard, body)) {
         return TROUPE_OK;
     }
     trp_message_t *message =
         trp_envelope_make(local, is_deferred ? TRP_DEFERRED_WORDS : 0, bytes, to->key, &trailer);
     if (TRP_UNLIKELY(message == NULL)) {
         return send_refuse(d, body->type, TROUPE_EOVERLOAD);
+    }
+    if (headers.size > 0) {
+        trp_envelope_set_headers(local, message, headers);
     }
     message->sender = sender;
     trp_balance_enter(d, TRP_USER, TRP_MADE);
@@ -116,7 +123,8 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
 troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type,
                                 const void *body, size_t size)
 {
-    return trp_is_here(self) ? send_as(self, self->id, &to, &(trp_typed_body_t){type, body, size})
+    return trp_is_here(self) ? send_as(self, self->id, &to, &(trp_typed_body_t){type, body, size},
+                                       (trp_view_t){0})
                              : trp_here_error(self);
 }
 
@@ -131,7 +139,12 @@ troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_
     if (err != TROUPE_OK) {
         return err;
     }
-    err = send_as(self, ask, &to, &(trp_typed_body_t){type, body, size});
+    trp_view_t headers = {0};
+    if (TRP_UNLIKELY(self->dispatcher->runtime->tracer != NULL) && to.kind != NULL) {
+        const trp_traced_question_t question = {.type = type.id, .kind = to.kind->name};
+        headers = trp_ask_trace_begin(self->dispatcher, ask, &question);
+    }
+    err = send_as(self, ask, &to, &(trp_typed_body_t){type, body, size}, headers);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, ask);
     } else {
@@ -195,7 +208,9 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
     trp_local_t *local = trp_local_of(d);
     (void)state;
     if (message->type.id == local->entities->local_type.id) {
-        trp_envelope_view_t envelope = trp_envelope_view(trp_message_detach(d));
+        trp_message_t *own = trp_message_detach(d);
+        own->size = (uint32_t)message->size; /* Without the headers. */
+        trp_envelope_view_t envelope = trp_envelope_view(own);
         trp_router_send(local, &envelope);
     }
     return TROUPE_OK;

@@ -5,6 +5,7 @@
 
 #include <troupe/contract.h>
 
+#include "base/json.h"
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"
 #include "trace/trace.h"
@@ -263,16 +264,23 @@ static void request_route(trp_hub_call_t *call)
 /* The request's calls and log records continue the client's trace, if the envelope names one. */
 static TRP_NOINLINE void request_route_traced(trp_hub_call_t *call, troupe_text_t text)
 {
-    const troupe_text_t name = TROUPE_TEXT(TRP_TRACE_HEADER);
+    const troupe_text_t names[] = {TROUPE_TEXT(TRP_TRACE_HEADER),
+                                   TROUPE_TEXT(TRP_TRACE_STATE_HEADER)};
     char buffer[TRP_HUB_QUOTED_SIZE];
-    troupe_text_t value;
-    trp_trace_context_t context;
+    troupe_text_t values[TRP_ARRAY_LEN(names)];
+    trp_trace_context_t context = {0};
     trp_trace_scope_t scope;
-    (void)trp_hub_json_members(text, &name, 1, &value);
-    value = trp_hub_json_name(value, buffer);
-    if (!trp_trace_parse(value.data, value.size, &context)) {
-        trp_trace_clear(&context);
+    (void)trp_hub_json_members(text, names, TRP_ARRAY_LEN(names), values);
+    const troupe_text_t parent = trp_hub_json_name(values[0], buffer);
+    if (trp_trace_parse(parent.data, parent.size, &context) && values[1].size > 0 &&
+        values[1].size <= sizeof(buffer)) {
+        trp_json_reader_t json = {values[1].data, values[1].data + values[1].size};
+        trp_json_string_t state;
+        if (trp_json_take_string(&json, &state)) {
+            trp_trace_set_state(&context, buffer, trp_json_unescape(&state, buffer));
+        }
     }
+    context.is_foreign = true;
     trp_trace_enter(&scope, &context);
     request_route(call);
     trp_trace_leave(&scope);

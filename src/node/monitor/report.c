@@ -232,6 +232,7 @@ static void report_row(report_t *report, trp_snapshot_list_t list, const trp_sna
         trp_json_u64(json, "per_s", report_rate(report, row->weight, 0));
     } else if (list == TRP_SNAPSHOT_BLOCKING) {
         trp_json_text(json, "path", row->name);
+        trp_json_text(json, "entity", row->entity);
         trp_json_u64(json, "held_ms", row->weight);
     } else if (list == TRP_SNAPSHOT_BEHAVIORS) {
         trp_json_text(json, "behavior", row->name);
@@ -281,20 +282,23 @@ static troupe_err_t report_lists(report_t *report)
 }
 
 /* Merges the dispatchers' lists, each of which has its oldest handler first. */
-static void report_handlers(report_t *report)
+static void report_handlers(report_t *report, bool are_deferred)
 {
     const trp_monitor_t *monitor = report->monitor;
     uint32_t taken[TRP_DISPATCHERS_MAX] = {0};
     char ref[TROUPE_REF_TEXT_SIZE];
-    trp_json_array_begin(&report->json, "handlers");
+    trp_json_array_begin(&report->json, are_deferred ? "deferred" : "handlers");
     for (uint32_t len = 0; len < TRP_SNAPSHOT_TOP_LEN; len++) {
         const trp_snapshot_handler_t *oldest = NULL;
         for (uint32_t i = 0; i < monitor->node->base.runtime->len; i++) {
             const trp_snapshot_part_t *part = monitor->parts[i];
-            if (!report->node.totals.is_late[i] && taken[i] < part->handlers_len &&
-                (oldest == NULL ||
-                 part->handlers[taken[i]].report.age_ns > oldest->report.age_ns)) {
-                oldest = &part->handlers[taken[i]];
+            if (report->node.totals.is_late[i]) {
+                continue;
+            }
+            const trp_snapshot_handlers_t *list = are_deferred ? &part->deferred : &part->handlers;
+            if (taken[i] < list->len &&
+                (oldest == NULL || list->items[taken[i]].report.age_ns > oldest->report.age_ns)) {
+                oldest = &list->items[taken[i]];
             }
         }
         if (oldest == NULL) {
@@ -411,7 +415,8 @@ static troupe_err_t report_write(report_t *report)
     trp_json_array_end(json);
     report_messages(report);
     report_dispatchers(report);
-    report_handlers(report);
+    report_handlers(report, false);
+    report_handlers(report, true);
     TRP_MODULES_FOREACH (module, node->settings.modules, write_report) {
         module->write_report(node, json);
     }

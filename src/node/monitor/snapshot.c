@@ -176,14 +176,32 @@ static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
     row_set_actor(part_add_row(part, list, weight), cell);
 }
 
-static void part_add_handler(trp_snapshot_part_t *part, const troupe_actor_t *cell)
+static void handlers_add(trp_snapshot_handlers_t *list, const troupe_actor_t *cell,
+                         const trp_handler_report_t *report)
 {
-    trp_snapshot_handler_t *handler = &part->handlers[part->handlers_len];
-    if (trp_handler_report(cell, &handler->report)) {
-        handler->ref = troupe_self(cell);
-        handler->actor = (trp_snapshot_row_t){.weight = trp_mailbox_backlog(cell).len, .state = ""};
-        row_set_actor(&handler->actor, cell);
-        part->handlers_len++;
+    trp_snapshot_handler_t *handler = &list->items[list->len++];
+    handler->report = *report;
+    handler->ref = troupe_self(cell);
+    handler->actor = (trp_snapshot_row_t){.weight = trp_mailbox_backlog(cell).len, .state = ""};
+    row_set_actor(&handler->actor, cell);
+}
+
+static void part_add_handlers(trp_snapshot_part_t *part, const snapshot_top_t *oldest,
+                              trp_dispatcher_t *d)
+{
+    const trp_caller_port_t *callers = &d->runtime->callers;
+    trp_deferred_call_t calls[TRP_SNAPSHOT_TOP_LEN];
+    trp_handler_report_t report;
+    for (uint32_t i = 0; i < oldest->len; i++) {
+        if (trp_handler_report(oldest->cells[i], &report)) {
+            handlers_add(&part->handlers, oldest->cells[i], &report);
+        }
+    }
+    const uint32_t len =
+        callers->context != NULL ? callers->list_deferred(d, calls, TRP_SNAPSHOT_TOP_LEN) : 0;
+    for (uint32_t i = 0; i < len; i++) {
+        trp_handler_report_deferred(&calls[i], &report);
+        handlers_add(&part->deferred, calls[i].cell, &report);
     }
 }
 
@@ -215,6 +233,7 @@ static void part_add_blocking(trp_snapshot_part_t *part, const trp_dispatcher_t 
         if (held_ms >= SNAPSHOT_WAIT_MS) {
             trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_BLOCKING, held_ms);
             (void)trp_text_printable(row->name, sizeof(row->name), path);
+            (void)trp_watchdog_entity(d->runtime, group->first + i, row->entity);
         }
     }
 }
@@ -228,9 +247,7 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
                        walk->fullest.values[i]);
         part->rows[i].wait_ns = trp_wait_sampler_add(order->sampler, walk->fullest.cells[i]);
     }
-    for (uint32_t i = 0; i < walk->oldest.len; i++) {
-        part_add_handler(part, walk->oldest.cells[i]);
-    }
+    part_add_handlers(part, &walk->oldest, d);
     for (uint32_t i = 0; i < order->running_len; i++) {
         const troupe_actor_t *cell = trp_cell_find(d, order->running[i]);
         if (cell != NULL) {

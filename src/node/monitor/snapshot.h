@@ -63,6 +63,12 @@ typedef struct trp_snapshot_handler {
     trp_handler_report_t report;
 } trp_snapshot_handler_t;
 
+/* The oldest first. */
+typedef struct trp_snapshot_handlers {
+    uint32_t len;
+    trp_snapshot_handler_t items[TRP_SNAPSHOT_TOP_LEN];
+} trp_snapshot_handlers_t;
+
 struct trp_snapshot_part {
     trp_counters_t user;
     trp_counters_t system;
@@ -73,9 +79,9 @@ struct trp_snapshot_part {
     uint32_t waits_len;
     uint32_t behaviors_len;
     trp_snapshot_behavior_t behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];
-    /* Only with details: the oldest open handlers, and the lists, one after the other. */
-    uint32_t handlers_len;
-    trp_snapshot_handler_t handlers[TRP_SNAPSHOT_TOP_LEN];
+    /* Only with details: open handlers, deferred calls, and the lists, one after the other. */
+    trp_snapshot_handlers_t handlers;
+    trp_snapshot_handlers_t deferred;
     uint32_t lens[TRP_SNAPSHOT_LISTS];
     uint32_t rows_len;
     trp_snapshot_row_t rows[];

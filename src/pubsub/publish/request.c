@@ -65,6 +65,18 @@ static TRP_NOINLINE troupe_err_t request_copy_object(trp_pubsub_shard_t *shard,
     return err == TROUPE_OK ? trp_publish_admit(shard, topic, trp_body_weight(what->shared)) : err;
 }
 
+/* Adds what a request has beyond a publish. */
+static TRP_NOINLINE void request_prepare(trp_dispatcher_t *d, const trp_atom_t *topic,
+                                         trp_publication_t *what)
+{
+    what->deadline = trp_ask_deadline(d, what->sender);
+    if (d->runtime->tracer != NULL) {
+        const trp_traced_question_t question = {.topic = {topic->bytes, topic->size},
+                                                .headers = what->headers};
+        what->headers = trp_ask_trace_begin(d, what->sender, &question);
+    }
+}
+
 /* Checks the body, and copies it into a shared one if it is large. */
 static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                     const troupe_publish_options_t *options,
@@ -81,10 +93,12 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
                               .data = spec->body,
                               .size = (uint32_t)spec->size,
                               .type = spec->type.id};
-    what.deadline = trp_id_is_ask(spec->sender) ? trp_ask_deadline(d, spec->sender) : 0;
     uint8_t headers[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     troupe_err_t err =
         trp_publish_headers_encode(options->headers, options->headers_len, headers, &what.headers);
+    if (trp_id_is_ask(spec->sender)) {
+        request_prepare(d, topic->name, &what);
+    }
     if (err == TROUPE_OK) {
         err = is_object ? request_copy_object(shard, topic, spec, &what)
                         : trp_publish_admit(shard, topic, spec->size);

@@ -45,6 +45,7 @@ void trp_actor_call_free_all(trp_rpc_shard_t *shard)
         trp_free(call->attempt.request.data);
         trp_free(call->stream.items.data);
         trp_free(call->principal.data);
+        trp_free(call->trace_state.data);
         trp_free(call);
     }
 }
@@ -297,7 +298,13 @@ static bool call_set_outer(trp_actor_call_t *call, const trp_rpc_request_t *outg
     call->handler = NULL;
     call->outer.trace = NULL; /* Records are reused. */
     if (TRP_UNLIKELY(call->inflight.tally.is_traced)) {
-        call->outer = (trp_handler_t){.trace = &call->inflight.trace};
+        trp_trace_context_t *trace = &call->inflight.trace;
+        if (trace->state_size > 0 &&
+            !trp_rpc_buffer_set(&call->trace_state, trace->state, trace->state_size)) {
+            return false;
+        }
+        trace->state = (const char *)call->trace_state.data;
+        call->outer = (trp_handler_t){.trace = trace};
         call->handler = &call->outer;
     }
     if (!outgoing->is_within) {

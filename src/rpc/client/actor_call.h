@@ -24,6 +24,7 @@ struct trp_actor_call {
     trp_handler_t outer;          /* The outer call, which calls made by `fn` also inherit from. */
     const trp_handler_t *handler; /* For `fn`: `outer`, or NULL if it inherits nothing. */
     trp_rpc_buffer_t principal;   /* The bytes of its principal. */
+    trp_rpc_buffer_t trace_state; /* And of its tracestate. */
     trp_reply_stream_in_t stream; /* Only for a streaming method. */
     troupe_slot_t *slot;          /* The slot of a call through an endpoint; otherwise NULL. */
 };

@@ -397,7 +397,11 @@ static TRP_NOINLINE void rpc_request_begin_span(trp_inflight_t *inflight,
     trp_trace_context_t context;
     const uint8_t *own =
         trp_headers_find_trace(trp_view_make(headers->data, headers->size), &context);
-    if (own == NULL) {
+    if (own != NULL) {
+        trp_headers_trim_trace(headers, own); /* That may move the tracestate. */
+        (void)trp_headers_find_trace(trp_view_make(headers->data, headers->size), &context);
+        context.is_foreign = true;
+    } else {
         const trp_trace_context_t *outer =
             within != NULL && within->is_traced ? &within->trace : trp_trace_current();
         trp_trace_clear(&context);
@@ -418,10 +422,10 @@ static TRP_NOINLINE void rpc_request_begin_span(trp_inflight_t *inflight,
     if (is_root) { /* Or a loop of calls from result callbacks would be one endless trace. */
         inflight->trace = context;
         trp_trace_keep_for_log(&inflight->trace);
+        trp_headers_trim_trace(headers, NULL);
     }
     if (own != NULL) {
-        memcpy(headers->data + (own - headers->data) + TRP_SPAN_ID_AT,
-               context.text + TRP_SPAN_ID_AT, TRP_TRACE_TEXT_SIZE - TRP_SPAN_ID_AT);
+        memcpy(headers->data + (own - headers->data), context.text, TRP_TRACE_TEXT_SIZE);
     } else {
         trp_headers_add_trace(headers, &context);
     }

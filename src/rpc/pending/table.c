@@ -125,6 +125,7 @@ static bool slot_set(troupe_slot_t *slot, const trp_inflight_t *inflight,
     if (TRP_UNLIKELY(inflight->tally.is_traced)) {
         slot->inflight.span = inflight->span;
         slot->inflight.trace = inflight->trace;
+        slot->inflight.trace.state_size = 0; /* Only the log reads a slot's context. */
     }
     return trp_attempt_set(&slot->attempt, attempt);
 }

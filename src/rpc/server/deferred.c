@@ -120,6 +120,10 @@ static bool due_keep_headers(trp_due_t *due, const troupe_call_t *call)
                     trp_rpc_buffer_append(&due->headers, call->headers.data, call->headers.size));
     due->call.headers = trp_view_make(due->headers.data, due->headers.size);
     due->call.added = (trp_headers_t){NULL, 0, 0};
+    if (is_kept && call->is_traced && call->trace.state_size > 0) {
+        const size_t at = (size_t)(call->trace.state - (const char *)call->headers.data);
+        due->call.trace.state = (const char *)due->headers.data + call->added.size + at;
+    }
     return is_kept;
 }
 
@@ -280,6 +284,25 @@ void trp_dues_node_down(const trp_rpc_t *rpc, uint64_t node)
     for (uint32_t i = 0; i < rpc->runtime->len; i++) {
         (void)!trp_runtime_post(rpc->runtime, i, dues_on_node_down, &node, sizeof(node));
     }
+}
+
+uint32_t trp_dues_list(trp_dispatcher_t *d, trp_deferred_call_t *out, uint32_t capacity)
+{
+    const trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+    uint32_t len = 0;
+    for (uint32_t i = 0; shard != NULL && i < shard->due_fresh; i++) {
+        const trp_due_t *due = dues_at(shard, i);
+        if (!due->is_open || (due->call.method->flags & TROUPE_METHOD_STREAM) != 0 ||
+            (len == capacity && out[len - 1].since_ns <= due->since_ns)) {
+            continue;
+        }
+        uint32_t at = len < capacity ? len++ : len - 1;
+        for (; at > 0 && out[at - 1].since_ns > due->since_ns; at--) {
+            out[at] = out[at - 1];
+        }
+        out[at] = (trp_deferred_call_t){due->call.self, &due->call, due->since_ns};
+    }
+    return len;
 }
 
 void trp_dues_orphan(trp_instance_t *instance)

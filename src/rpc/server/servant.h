@@ -202,6 +202,8 @@ void trp_dues_node_down(const trp_rpc_t *rpc, uint64_t node);
 troupe_err_t trp_due_set_caller(trp_due_t *due, troupe_ref_t caller);
 /* Fails all deferred calls of an instance that stops or restarts. */
 void trp_dues_orphan(trp_instance_t *instance);
+/* The hook `list_deferred` of trp_caller_port_t. */
+uint32_t trp_dues_list(trp_dispatcher_t *d, trp_deferred_call_t *out, uint32_t capacity);
 void trp_dues_init(trp_rpc_shard_t *shard);
 void trp_dues_fini(trp_rpc_shard_t *shard);
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The header `traceparent` among the headers of a call. Thread rule: pure functions. */
+/* The headers `traceparent` and `tracestate` among the headers of a call. Thread rule: pure functions. */
 
 #ifndef TROUPE_RPC_STATS_TRACE_HEADER_H
 #define TROUPE_RPC_STATS_TRACE_HEADER_H
@@ -13,17 +13,50 @@
 static TRP_ALWAYS_INLINE const uint8_t *trp_headers_find_trace(trp_view_t headers,
                                                                trp_trace_context_t *ret_context)
 {
+    const uint8_t *found = NULL;
+    trp_view_t state = {NULL, 0};
     for (size_t at = 0; at + TRP_HEADER_SIZE <= headers.size;) {
         const uint8_t *name = headers.data + at + TRP_HEADER_SIZE;
         const size_t name_size = headers.data[at];
         const size_t size = trp_load_le16(headers.data + at + 2);
         at += TRP_HEADER_SIZE + name_size + size;
-        if (at <= headers.size && trp_trace_is_header(name, name_size) &&
+        if (at > headers.size) {
+            break;
+        }
+        if (found == NULL && trp_trace_is_header(name, name_size) &&
             trp_trace_parse(name + name_size, size, ret_context)) {
-            return name + name_size;
+            found = name + name_size;
+        } else if (state.size == 0 && trp_trace_is_state_header(name, name_size)) {
+            state = trp_view_make(name + name_size, size);
         }
     }
-    return NULL;
+    if (found != NULL && state.size > 0) {
+        trp_trace_set_state(ret_context, state.data, state.size);
+    }
+    return found;
+}
+
+/* Drops what W3C Trace Context forbids to pass on: the further fields of a later version of `parent`, or a tracestate if
+ * `parent` is NULL. */
+static inline void trp_headers_trim_trace(trp_headers_t *headers, const uint8_t *parent)
+{
+    for (size_t at = 0; at < headers->size;) {
+        uint8_t *head = headers->data + at;
+        const size_t value_at = TRP_HEADER_SIZE + head[0];
+        const size_t size = value_at + trp_load_le16(head + 2);
+        size_t kept = size;
+        if (head + value_at == parent) {
+            kept = value_at + TRP_TRACE_TEXT_SIZE;
+            trp_store_le16(head + 2, TRP_TRACE_TEXT_SIZE);
+        } else if (parent == NULL && trp_trace_is_state_header(head + TRP_HEADER_SIZE, head[0])) {
+            kept = 0;
+        }
+        if (kept != size) {
+            memmove(head + kept, head + size, headers->size - at - size);
+            headers->size -= size - kept;
+        }
+        at += kept;
+    }
 }
 
 /* Does nothing if the headers are more than half full. The other half is left for what an endpoint adds. */
@@ -36,6 +69,12 @@ static inline void trp_headers_add_trace(trp_headers_t *headers, const trp_trace
         memcpy(out, head, sizeof(head));
         memcpy(out + sizeof(head) - 1, context->text, sizeof(context->text));
         headers->size += sizeof(head) - 1 + TRP_TRACE_TEXT_SIZE;
+        if (context->state_size > 0 &&
+            trp_headers_find(trp_view_make(headers->data, headers->size), TRP_TRACE_STATE_HEADER)
+                    .size == 0) {
+            (void)!trp_headers_add(headers, (troupe_text_t)TROUPE_TEXT(TRP_TRACE_STATE_HEADER),
+                                   trp_trace_state(context));
+        }
     }
 }
 

@@ -56,12 +56,14 @@ static void without_memory_a_span_is_counted_and_its_children_are_not_sampled(vo
 
 static void a_thread_has_a_trace_only_within_its_scope(void)
 {
-    const trp_trace_context_t context = {PARENT};
+    const trp_trace_context_t context = {.text = PARENT, .state = "a=1", .state_size = 3};
     trp_trace_scope_t scope;
     CHECK_NULL(troupe_trace_parent());
     trp_trace_enter(&scope, &context);
     CHECK_STR(troupe_trace_parent(), PARENT);
+    CHECK(troupe_text_equal(troupe_trace_state(), troupe_text_from("a=1")));
     trp_trace_leave(&scope);
+    CHECK_EQ_U64(troupe_trace_state().size, 0);
     CHECK_NULL(troupe_trace_parent());
 }
 

@@ -462,7 +462,7 @@ void trp_sources_answer(trp_dispatcher_t *d, trp_sources_t *sources,
     }
 }
 
-/* The receiver's path, a space and the source's name, escaped. */
+/* The receiver's path, a space and the source's name, escaped. For an entity, a zero and its name follow. */
 static trp_view_t source_describe(const trp_source_t *source, const troupe_actor_t *cell,
                                   troupe_event_t *event)
 {
@@ -473,7 +473,12 @@ static trp_view_t source_describe(const trp_source_t *source, const troupe_actor
         (void)trp_text_escape(event->text + size, sizeof(event->text) - size, source->name,
                               source->name_size);
     }
-    return trp_view_from_string(event->text);
+    char entity[TRP_HANDLER_TEXT_SIZE];
+    size = strlen(event->text);
+    if (trp_cell_entity_name(cell, entity)[0] != '\0' && size + 1 < sizeof(event->text)) {
+        size += 1 + trp_text_copy(event->text + size + 1, sizeof(event->text) - size - 1, entity);
+    }
+    return trp_view_make(event->text, size);
 }
 
 void trp_sources_report_stall(trp_dispatcher_t *d, trp_sources_t *sources,

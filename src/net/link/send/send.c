@@ -279,7 +279,9 @@ static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
     const size_t size = bytes->body != NULL ? bytes->body->headers_size : 0;
     if (size > 0 && envelope->kind == TRP_ENVELOPE_USER && !trp_id_is_caller(what->to.id) &&
         bytes->view.size + size <= TROUPE_BULK_SIZE_MAX &&
-        trp_peer_can(out->peer, TRP_LINK_CAP_REQUESTS)) {
+        trp_peer_can(out->peer, trp_id_slot(what->to.id) == TRP_SLOT_ENTITIES
+                                    ? TRP_LINK_CAP_ENTITY_HEADERS
+                                    : TRP_LINK_CAP_REQUESTS)) {
         envelope->flags |= TRP_ENVELOPE_TOKEN;
         envelope->token = size;
         if (bytes->view.size > TRP_LINK_ORDINARY_SIZE_MAX) {

@@ -42,8 +42,9 @@
 #define TRP_LINK_CAP_REFUSALS UINT64_C(262144)   /* The text of a failed ask. */
 #define TRP_LINK_CAP_RELIABLE UINT64_C(524288)   /* Numbered messages of services. */
 #define TRP_LINK_CAP_RARE_ACKS UINT64_C(2097152) /* An ack for 256 small frames is enough. */
-#define TRP_LINK_CAP_DIRECT_CONTROL UINT64_C(4194304) /* A direct lane for the control stream. */
-#define TRP_LINK_CAP_REFUSE_THREADS UINT64_C(8388608) /* TRP_NOTICE_REFUSE. */
+#define TRP_LINK_CAP_DIRECT_CONTROL UINT64_C(4194304)   /* A direct lane for the control stream. */
+#define TRP_LINK_CAP_REFUSE_THREADS UINT64_C(8388608)   /* TRP_NOTICE_REFUSE. */
+#define TRP_LINK_CAP_ENTITY_HEADERS UINT64_C(268435456) /* Headers on mail for entities. */
 #define TRP_LINK_CAPS                                                                              \
     (TRP_LINK_CAP_RARE_ACKS | TRP_LINK_CAP_DIRECT_CONTROL | TRP_LINK_CAP_REQUESTS |                \
      TRP_LINK_CAP_DRAIN | TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS | TRP_LINK_CAP_TRACE |           \
@@ -51,7 +52,7 @@
      TRP_LINK_CAP_COPIES | TRP_LINK_CAP_LARGE_CHUNKS | TRP_LINK_CAP_ENTITIES |                     \
      TRP_LINK_CAP_CREDITS | TRP_LINK_CAP_MEMBER | TRP_LINK_CAP_REOPEN | TRP_LINK_CAP_RUNS |        \
      TRP_LINK_CAP_BULK_WINDOW | TRP_LINK_CAP_REFUSE_THREADS | TRP_LINK_CAP_TOPIC_SETS |            \
-     TRP_LINK_CAP_RELIABLE | TRP_LINK_CAP_REFUSALS)
+     TRP_LINK_CAP_RELIABLE | TRP_LINK_CAP_REFUSALS | TRP_LINK_CAP_ENTITY_HEADERS)
 
 /* Direct lanes. Only a node that listens for them announces this. */
 #define TRP_LINK_CAP_DIRECT UINT64_C(65536)

@@ -3,6 +3,8 @@
 
 #include "node/modules/trace/export.h"
 
+#include <time.h>
+
 #include <troupe/timer.h>
 
 #include "base/json_writer.h"
@@ -11,13 +13,14 @@
 #include "net/gateway/gateway.h"
 
 #define EXPORT_INTERVAL_MS 200u
-#define EXPORT_ANSWER_MS 10000u
+#define EXPORT_POSTS_MAX 6u /* For one span. */
+#define EXPORT_RETRY_AFTER_MAX_S 300u
+#define EXPORT_VALUE_SIZE 160u /* For a value from an answer. */
 #define EXPORT_FLUSH_MS 1000u
 #define EXPORT_BACKOFF_MAX_MS 5000u
 #define EXPORT_BATCH_LEN 512u
-#define EXPORT_BODY_SIZE_MAX (2u * 1024u * 1024u)
+#define EXPORT_BODY_SIZE_MAX (4u * 1024u * 1024u)
 #define EXPORT_TIMER 1u
-#define EXPORT_STATUS_LINE "HTTP/1."
 #define OTLP_STATUS_ERROR 2u
 
 typedef struct exporter {
@@ -36,6 +39,8 @@ static const struct {
     [TRP_SPAN_SERVER] = {2, "rpc.service", "rpc.method"},
     [TRP_SPAN_CONSUMER] = {5, "messaging.destination.name", "messaging.consumer.group.name"},
     [TRP_SPAN_TIMER] = {1, "troupe.kind", "troupe.timer"},
+    [TRP_SPAN_ASK] = {3, "troupe.subject", "messaging.operation.name"},
+    [TRP_SPAN_REQUEST] = {3, "messaging.destination.name", "messaging.operation.name"},
 };
 
 /* ---- the body -------------------------------------------------------------------------------- */
@@ -69,15 +74,23 @@ static void export_span(trp_json_t *json, const trp_span_t *span)
     if (span->parent[0] != '\0') {
         trp_json_bytes(json, "parentSpanId", span->parent, TRP_SPAN_ID_SIZE);
     }
-    (void)trp_text_format(text, sizeof(text), "%s/%s", span->subject, span->member);
+    if (span->context.state_size > 0) {
+        trp_json_bytes(json, "traceState", span->state, span->context.state_size);
+    }
+    /* OTLP takes only UTF-8. A topic may have any bytes, and a long name may be cut within a character. */
+    char subject[TRP_SPAN_NAME_SIZE];
+    char member[TRP_SPAN_NAME_SIZE];
+    (void)trp_text_printable(subject, sizeof(subject), span->subject);
+    (void)trp_text_printable(member, sizeof(member), span->member);
+    (void)trp_text_format(text, sizeof(text), "%s/%s", subject, member);
     trp_json_text(json, "name", text);
     trp_json_u64(json, "kind", export_kinds[span->kind].number);
     trp_json_text(json, "startTimeUnixNano", export_digits(span->start_ns, text));
     trp_json_text(json, "endTimeUnixNano",
                   export_digits(span->start_ns + span->ended_ns - span->begun_ns, text));
     trp_json_array_begin(json, "attributes");
-    export_attribute(json, export_kinds[span->kind].subject, "stringValue", span->subject);
-    export_attribute(json, export_kinds[span->kind].member, "stringValue", span->member);
+    export_attribute(json, export_kinds[span->kind].subject, "stringValue", subject);
+    export_attribute(json, export_kinds[span->kind].member, "stringValue", member);
     export_attribute(json, "troupe.seq", "intValue",
                      span->seq != 0 ? export_digits(span->seq, text) : NULL);
     export_attribute(json, "troupe.attempts", "intValue",
@@ -93,24 +106,40 @@ static void export_span(trp_json_t *json, const trp_span_t *span)
     trp_json_object_end(json);
 }
 
+static const trp_resource_attribute_t *export_find(const trp_resource_attribute_t *list,
+                                                   const char *key)
+{
+    while (list != NULL && strcmp(list->key, key) != 0) {
+        list = list->next;
+    }
+    return list;
+}
+
+static void export_resource(trp_json_t *json, const trp_tracing_t *tracing)
+{
+    const trp_resource_attribute_t *list = tracing->collector->resource;
+    char uid[sizeof("0123456789abcdef")];
+    for (const trp_resource_attribute_t *at = list; at != NULL; at = at->next) {
+        if (export_find(list, at->key) == at) {
+            export_attribute(json, at->key, "stringValue", at->value);
+        }
+    }
+    if (export_find(list, "service.instance.id") == NULL) {
+        (void)trp_text_format(uid, sizeof(uid), "%016llx", (unsigned long long)tracing->node->uid);
+        export_attribute(json, "service.instance.id", "stringValue", uid);
+    }
+}
+
 static troupe_err_t export_write(const exporter_t *exporter, trp_buf_t *body)
 {
-    const trp_node_t *node = exporter->tracing->node;
-    const troupe_node_options_t *own = &node->settings.values.node;
-    char uid[sizeof("0123456789abcdef")];
     trp_json_t json;
-    (void)trp_text_format(uid, sizeof(uid), "%016llx", (unsigned long long)node->uid);
     trp_json_init(&json, body);
     trp_json_object_begin(&json, NULL);
     trp_json_array_begin(&json, "resourceSpans");
     trp_json_object_begin(&json, NULL);
     trp_json_object_begin(&json, "resource");
     trp_json_array_begin(&json, "attributes");
-    export_attribute(&json, "service.name", "stringValue",
-                     exporter->tracing->collector->service_name);
-    export_attribute(&json, "service.version", "stringValue", own->program_version);
-    export_attribute(&json, "service.instance.id", "stringValue",
-                     own->name != NULL ? own->name : uid);
+    export_resource(&json, exporter->tracing);
     trp_json_array_end(&json);
     trp_json_object_end(&json);
     trp_json_array_begin(&json, "scopeSpans");
@@ -127,16 +156,120 @@ static troupe_err_t export_write(const exporter_t *exporter, trp_buf_t *body)
     return trp_json_finish(&json);
 }
 
+/* ---- answers --------------------------------------------------------------------------------- */
+
+/* Copies what follows `mark` on its line. The case of `mark` does not matter. False: the text lacks it. */
+static bool export_find_value(troupe_text_t text, const char *mark, char out[EXPORT_VALUE_SIZE])
+{
+    const size_t mark_size = strlen(mark);
+    out[0] = '\0';
+    for (size_t at = mark_size; at <= text.size; at++) {
+        if (trp_ascii_ncasecmp(text.data + at - mark_size, mark, mark_size) == 0) {
+            const size_t size = trp_min(text.size - at, EXPORT_VALUE_SIZE - 1);
+            memcpy(out, text.data + at, size);
+            out[size] = '\0';
+            out[strcspn(out, "\r\n")] = '\0';
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The number after `mark`, also in JSON; 0: there is none. */
+static uint64_t export_find_number(troupe_text_t text, const char *mark)
+{
+    char value[EXPORT_VALUE_SIZE];
+    uint64_t number = 0;
+    (void)export_find_value(text, mark, value);
+    char *digits = value + strspn(value, " \t:\"");
+    digits[strspn(digits, "0123456789")] = '\0';
+    return trp_text_parse_u64(digits, UINT64_MAX, &number) == TROUPE_OK ? number : 0;
+}
+
+static uint64_t export_status(troupe_text_t answer)
+{
+    const uint64_t status = export_find_number(answer, "HTTP/1.1 ");
+    return status != 0 ? status : export_find_number(answer, "HTTP/1.0 ");
+}
+
+/* Retry-After has seconds, or a date such as "Sun, 06 Nov 1994 08:49:37 GMT". strptime would read the month in the
+ * program's locale. */
+static uint64_t export_retry_after_s(troupe_text_t head)
+{
+    static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    char value[EXPORT_VALUE_SIZE];
+    struct tm date = {0};
+    (void)export_find_value(head, "\nretry-after:", value);
+    const char *comma = strchr(value, ',');
+    const char *rest = comma != NULL ? strptime(comma, ", %d ", &date) : NULL;
+    const char *month =
+        rest != NULL && strlen(rest) > 3 ? memmem(months, sizeof(months), rest, 3) : NULL;
+    if (month == NULL || strptime(rest + 3, " %Y %H:%M:%S", &date) == NULL) {
+        return export_find_number(head, "\nretry-after:");
+    }
+    date.tm_mon = (int)(month - months) / 3;
+    const int64_t left_s = (int64_t)timegm(&date) - (int64_t)(trp_clock_wall_ms() / 1000);
+    return left_s > 0 ? (uint64_t)left_s : 0;
+}
+
+/* A frame is an answer. Only a success is awaited with its body, because a failure ends the session. */
+static troupe_err_t export_cut(void *context TRP_UNUSED, const void *data, size_t size,
+                               troupe_frame_cut_t *cut)
+{
+    const char *text = data;
+    char value[EXPORT_VALUE_SIZE];
+    const char *end = memmem(text, size, "\r\n\r\n", 4);
+    if (end == NULL) {
+        return TROUPE_EAGAIN;
+    }
+    const troupe_text_t head = {text, (size_t)(end - text)};
+    const bool has_body = export_status(head) / 100 == 2 && export_status(head) != 204;
+    size_t body_size = 0;
+    if (has_body && export_find_value(head, "\ntransfer-encoding:", value)) {
+        const char *last = memmem(end, size - head.size, "\r\n0\r\n", 5);
+        end = last != NULL ? memmem(last, size - (size_t)(last - text), "\r\n\r\n", 4) : NULL;
+    } else if (has_body) {
+        body_size = trp_min(export_find_number(head, "\ncontent-length:"), EXPORT_BODY_SIZE_MAX);
+    }
+    if (end == NULL) {
+        return TROUPE_EAGAIN;
+    }
+    cut->body_size = (size_t)(end - text) + 4 + body_size;
+    return TROUPE_OK;
+}
+
 /* ---- the session ----------------------------------------------------------------------------- */
 
-/* The connector then makes a new session, after its back-off. */
-static troupe_err_t export_fail(troupe_actor_t *self, exporter_t *exporter, const char *text)
+static void export_warn(trp_tracing_t *tracing, const char *text)
 {
-    trp_tracing_t *tracing = exporter->tracing;
     TRP_LOG_LIMITED(&tracing->node->log, &tracing->log_limit, trp_clock_now(), TROUPE_LOG_NODE,
                     TROUPE_LOG_WARN, "trace.export_failed", "address=%s text=%s",
                     tracing->collector->address, text);
-    trp_tracer_release(tracing->tracer, &exporter->batch, false);
+}
+
+/* Counts the batch's first spans as lost. */
+static void export_lose(exporter_t *exporter, uint64_t len)
+{
+    trp_span_t *lost = exporter->batch;
+    trp_span_t **end = &lost;
+    for (; len > 0 && *end != NULL; len--) {
+        end = &(*end)->next;
+    }
+    exporter->batch = *end;
+    *end = NULL;
+    trp_tracer_release(exporter->tracing->tracer, &lost, false);
+}
+
+/* The connector makes a new session after its back-off, and that posts the spans again. */
+static troupe_err_t export_fail(troupe_actor_t *self, exporter_t *exporter, const char *text)
+{
+    uint64_t spent = 0; /* These are the oldest, so they come first. */
+    export_warn(exporter->tracing, text);
+    for (trp_span_t *span = exporter->batch; span != NULL; span = span->next) {
+        spent += ++span->posts >= EXPORT_POSTS_MAX;
+    }
+    export_lose(exporter, spent);
+    trp_tracer_put_back(exporter->tracing->tracer, &exporter->batch);
     troupe_stop(self);
     return TROUPE_OK;
 }
@@ -144,6 +277,9 @@ static troupe_err_t export_fail(troupe_actor_t *self, exporter_t *exporter, cons
 static troupe_err_t export_post(troupe_actor_t *self, exporter_t *exporter)
 {
     trp_tracing_t *tracing = exporter->tracing;
+    if (trp_clock_now() < atomic_load_explicit(&tracing->retry_ns, memory_order_relaxed)) {
+        return TROUPE_OK;
+    }
     exporter->batch = trp_tracer_take(tracing->tracer, EXPORT_BATCH_LEN);
     if (exporter->batch == NULL) {
         return TROUPE_OK;
@@ -161,40 +297,53 @@ static troupe_err_t export_post(troupe_actor_t *self, exporter_t *exporter)
     err = err == TROUPE_OK ? troupe_session_send(self, request.data, request.size) : err;
     trp_buf_fini(&body);
     trp_buf_fini(&request);
-    exporter->deadline_ns = trp_clock_now() + trp_clock_from_ms(EXPORT_ANSWER_MS);
+    exporter->deadline_ns = trp_clock_add(trp_clock_now(), tracing->collector->timeout_ns);
     return err == TROUPE_OK ? TROUPE_OK : export_fail(self, exporter, troupe_err_text(err));
 }
 
-/* A frame ends with an empty line. So it has the head of an answer, behind the body of the answer before, in any
- * encoding. That body is not read, and cannot be an error page, because a failure ends the session. */
-static troupe_err_t export_cut(void *context TRP_UNUSED, const void *data, size_t size,
-                               troupe_frame_cut_t *cut)
+/* OTLP allows a retry only after these four statuses. */
+static troupe_err_t export_on_refusal(troupe_actor_t *self, exporter_t *exporter,
+                                      troupe_text_t head, uint64_t status)
 {
-    const char *end =
-        memmem((const char *)data + cut->searched, size - cut->searched, "\r\n\r\n", 4);
-    if (end == NULL) {
-        cut->searched = size - trp_min(size, 3);
-        return TROUPE_EAGAIN;
+    char text[sizeof("the collector answered 000")];
+    (void)trp_text_format(text, sizeof(text), "the collector answered %u", (unsigned)status);
+    if (status == 429 || status == 502 || status == 503 || status == 504) {
+        const uint64_t wait_s = trp_min(export_retry_after_s(head), EXPORT_RETRY_AFTER_MAX_S);
+        atomic_store_explicit(&exporter->tracing->retry_ns, trp_clock_now() + wait_s * TRP_NS_PER_S,
+                              memory_order_relaxed);
+    } else {
+        export_lose(exporter, EXPORT_BATCH_LEN);
     }
-    cut->body_size = (size_t)(end - (const char *)data);
-    cut->tail_size = 4;
-    return TROUPE_OK;
+    return export_fail(self, exporter, text);
 }
 
-static troupe_err_t export_read(troupe_actor_t *self, exporter_t *exporter, const char *frame,
-                                size_t size)
+/* Rejected spans must not be sent again. The answer does not say which they are. */
+static void export_on_partial_success(exporter_t *exporter, troupe_text_t answer, uint64_t rejected)
 {
-    const size_t status_at = sizeof(EXPORT_STATUS_LINE "1 ") - 1;
-    const char *line = memmem(frame, size, EXPORT_STATUS_LINE, strlen(EXPORT_STATUS_LINE));
-    const size_t left = line != NULL ? size - (size_t)(line - frame) : 0;
-    if (left < status_at + 3 || line[status_at] == '1' || exporter->batch == NULL) {
+    char value[EXPORT_VALUE_SIZE];
+    char shown[EXPORT_VALUE_SIZE];
+    char text[2 * EXPORT_VALUE_SIZE];
+    (void)export_find_value(answer, "\"errorMessage\"", value);
+    const char *reason = value + strspn(value, " :\"");
+    (void)trp_text_format(text, sizeof(text), "the collector rejected %llu spans: %s",
+                          (unsigned long long)rejected,
+                          trp_text_escape(shown, sizeof(shown), reason, strcspn(reason, "\"")));
+    export_warn(exporter->tracing, text);
+    export_lose(exporter, rejected);
+}
+
+static troupe_err_t export_read(troupe_actor_t *self, exporter_t *exporter, troupe_text_t answer)
+{
+    const uint64_t status = export_status(answer);
+    if (status < 200 || exporter->batch == NULL) {
         return TROUPE_OK;
     }
-    if (line[status_at] != '2') {
-        char status[sizeof("the collector answered 000")];
-        (void)trp_text_format(status, sizeof(status), "the collector answered %.3s",
-                              line + status_at);
-        return export_fail(self, exporter, status);
+    if (status >= 300) {
+        return export_on_refusal(self, exporter, answer, status);
+    }
+    const uint64_t rejected = export_find_number(answer, "\"rejectedSpans\"");
+    if (rejected > 0) {
+        export_on_partial_success(exporter, answer, rejected);
     }
     trp_tracer_release(exporter->tracing->tracer, &exporter->batch, true);
     /* The next batch waits for the timer unless it is full, so that the collector may close the connection first. */
@@ -208,14 +357,14 @@ static troupe_err_t export_receive(troupe_actor_t *self, void *state,
 {
     exporter_t *exporter = state;
     if (message->is_frame) {
-        return export_read(self, exporter, message->body, message->size);
+        return export_read(self, exporter, (troupe_text_t){message->body, message->size});
     }
     if (exporter->batch == NULL) {
         return export_post(self, exporter);
     }
     return trp_clock_now() < exporter->deadline_ns
                ? TROUPE_OK
-               : export_fail(self, exporter, "the collector has not answered for 10 s");
+               : export_fail(self, exporter, "the collector has not answered in time");
 }
 
 static troupe_err_t export_init(troupe_actor_t *self, void *state, const void *args)
@@ -243,14 +392,17 @@ static const troupe_behavior_t export_behavior = {
     .stop = export_stop,
 };
 
-troupe_err_t trp_export_start(trp_tracing_t *tracing)
+/* With `is_once`, a further connector that tries once, and ends with its session. */
+static troupe_err_t export_connect(trp_tracing_t *tracing, bool is_once,
+                                   troupe_ref_t *ret_connector)
 {
     const exporter_t exporter = {.tracing = tracing};
-    const troupe_tls_client_options_t tls = {sizeof(tls), .ca_file = tracing->collector->ca_file};
     troupe_connect_options_t options = TROUPE_CONNECT_OPTIONS_INIT;
     options.address = tracing->collector->address;
-    options.name = "trace";
-    options.tls = tracing->collector->is_secure ? &tls : NULL;
+    options.name = is_once ? NULL : "trace";
+    options.is_once = is_once;
+    options.attempts_max = is_once ? 1 : 0;
+    options.tls = tracing->collector->is_secure ? &tracing->collector->tls : NULL;
     options.backoff_max_ms = EXPORT_BACKOFF_MAX_MS;
     options.session.behavior = &export_behavior;
     options.session.args = &exporter;
@@ -260,16 +412,42 @@ troupe_err_t trp_export_start(trp_tracing_t *tracing)
     options.session.framing.cut = export_cut;
     options.session.framing.frame_size_max = EXPORT_BODY_SIZE_MAX; /* In both directions. */
     return trp_gateway_connect_system(tracing->node->base.runtime, &options, &tracing->gate,
-                                      &tracing->connector);
+                                      ret_connector);
 }
 
-void trp_export_flush(trp_tracing_t *tracing, uint64_t deadline_ns)
+troupe_err_t trp_export_start(trp_tracing_t *tracing)
+{
+    return export_connect(tracing, false, &tracing->connector);
+}
+
+static bool export_is_at_work(trp_tracing_t *tracing, troupe_ref_t connector)
 {
     troupe_connector_info_t info = {.size = sizeof(info)};
+    return troupe_connector_get(&tracing->node->base, connector, &info) == TROUPE_OK &&
+           info.state != TROUPE_CONNECTOR_WAITING;
+}
+
+/* A collector that closes idle connections drives the back-off above the time of a flush. So the flush connects by
+ * itself, as long as that brings progress. */
+void trp_export_flush(trp_tracing_t *tracing, uint64_t deadline_ns)
+{
+    troupe_ref_t connector = tracing->connector;
+    uint64_t exported = UINT64_MAX;
     deadline_ns = trp_min(deadline_ns, trp_clock_now() + trp_clock_from_ms(EXPORT_FLUSH_MS));
-    while (trp_tracer_counts(tracing->tracer).queued > 0 &&
-           troupe_connector_get(&tracing->node->base, tracing->connector, &info) == TROUPE_OK &&
-           info.state != TROUPE_CONNECTOR_WAITING &&
-           trp_node_rest(tracing->node, deadline_ns) == TROUPE_OK) {
-    }
+    do {
+        const bool is_at_work =
+            export_is_at_work(tracing, connector) || export_is_at_work(tracing, tracing->connector);
+        const trp_trace_counts_t counts = trp_tracer_counts(tracing->tracer);
+        if (counts.queued == 0 ||
+            atomic_load_explicit(&tracing->retry_ns, memory_order_relaxed) > deadline_ns) {
+            return;
+        }
+        if (!is_at_work) {
+            if (counts.exported == exported ||
+                export_connect(tracing, true, &connector) != TROUPE_OK) {
+                return;
+            }
+            exported = counts.exported;
+        }
+    } while (trp_node_rest(tracing->node, deadline_ns) == TROUPE_OK);
 }

@@ -5,7 +5,10 @@
 
 #include <stdlib.h>
 
+#include <troupe/version.h>
+
 #include "base/memory.h"
+#include "contract/float_text.h"
 #include "net/gateway/connector/resolve.h"
 #include "net/gateway/tls/tls_client.h"
 #include "node/admin/admin_session.h"
@@ -14,6 +17,7 @@
 #include "node/monitor/prometheus.h"
 
 #define TRACING_HEAD_SIZE_MAX 8192u
+#define TRACING_TIMEOUT_MS 10000u
 #define TRACING_PATH "/v1/traces"
 
 static bool tracing_is_on(const troupe_node_options_t *options)
@@ -43,6 +47,51 @@ static tracing_choice_t tracing_choose(const char *key, const char *value, const
         }
     }
     return (tracing_choice_t){key, value};
+}
+
+/* One of the exporter's variables, which each have two names. */
+#define TRACING_OTLP(key, value, name)                                                             \
+    tracing_choose(key, value, "OTEL_EXPORTER_OTLP_TRACES_" name, "OTEL_EXPORTER_OTLP_" name)
+
+static const char *tracing_variable(const char *name, const char *fallback)
+{
+    const char *value = tracing_choose("", NULL, NULL, name).value;
+    return value != NULL ? value : fallback;
+}
+
+static bool tracing_variable_is(const char *name, const char *word)
+{
+    return trp_ascii_casecmp(tracing_variable(name, ""), word) == 0;
+}
+
+/* False: the sampler or its argument is unknown, and `*ratio` stays. */
+static bool tracing_read_sampler(double *ratio)
+{
+    const char *name = tracing_variable("OTEL_TRACES_SAMPLER", "always_on");
+    const char *argument = tracing_variable("OTEL_TRACES_SAMPLER_ARG", "1");
+    double value = 0;
+    if (trp_ascii_ncasecmp(name, "parentbased_", strlen("parentbased_")) == 0) {
+        name += strlen("parentbased_");
+    }
+    if (trp_ascii_casecmp(name, "always_off") == 0 ||
+        (trp_ascii_casecmp(name, "traceidratio") == 0 &&
+         trp_float_text_parse(argument, strlen(argument), &value) && value >= 0 && value <= 1)) {
+        *ratio = value;
+        return true;
+    }
+    return trp_ascii_casecmp(name, "always_on") == 0;
+}
+
+/* False: the variable is malformed, and `*timeout_ns` stays. */
+static bool tracing_read_timeout(uint64_t *timeout_ns)
+{
+    const char *text = TRACING_OTLP("", NULL, "TIMEOUT").value;
+    uint64_t ms = 0;
+    if (text == NULL || trp_text_parse_u64(text, INT32_MAX, &ms) != TROUPE_OK) {
+        return text == NULL;
+    }
+    *timeout_ns = ms > 0 ? trp_clock_from_ms(ms) : TRP_CLOCK_NEVER;
+    return true;
 }
 
 /* Whether the text is printable ASCII, without any of the characters in `refused`. */
@@ -86,8 +135,21 @@ static bool tracing_read_url(const char *url, bool is_whole, trp_collector_t *co
                path, added, (int)size, host) == TROUPE_OK;
 }
 
-/* Appends the headers of "name=value,name=value". The values are percent-encoded. */
-static bool tracing_read_headers(const char *text, trp_buf_t *head)
+typedef bool (*tracing_pair_fn)(void *context, const char *name, const char *value);
+
+/* Decodes in place. False: the result would be no text. */
+static bool tracing_decode(char *text)
+{
+    size_t size = 0;
+    if (trp_text_percent_decode(text, strlen(text), text, strlen(text), &size) != TROUPE_OK) {
+        return false;
+    }
+    text[size] = '\0';
+    return strlen(text) == size && trp_text_is_utf8(text, size);
+}
+
+/* Reads "name=value,name=value", which is percent-encoded. Without `visit`, it only checks the text. */
+static bool tracing_read_pairs(const char *text, tracing_pair_fn visit, void *context)
 {
     char list[TRACING_HEAD_SIZE_MAX];
     if (trp_text_copy(list, sizeof(list), text) != strlen(text)) {
@@ -95,23 +157,81 @@ static bool tracing_read_headers(const char *text, trp_buf_t *head)
     }
     for (char *rest = list; rest != NULL;) {
         char *value = strsep(&rest, ",");
-        const char *name = trp_text_trim(strsep(&value, "="));
-        size_t size = 0;
+        char *name = trp_text_trim(strsep(&value, "="));
         if (name[0] == '\0' && value == NULL) {
             continue;
         }
-        if (name[0] == '\0' || value == NULL || !tracing_is_plain(name, strlen(name), " :")) {
+        if (name[0] == '\0' || value == NULL) {
             return false;
         }
         value = trp_text_trim(value);
-        if (trp_text_percent_decode(value, strlen(value), value, strlen(value), &size) !=
-                TROUPE_OK ||
-            !tracing_is_plain(value, size, "") ||
-            trp_buf_append_format(head, "%s: %.*s\r\n", name, (int)size, value) != TROUPE_OK) {
+        if (!tracing_decode(name) || !tracing_decode(value) ||
+            (visit != NULL && !visit(context, name, value))) {
             return false;
         }
     }
     return true;
+}
+
+static bool tracing_add_header(void *head, const char *name, const char *value)
+{
+    return tracing_is_plain(name, strlen(name), " :") &&
+           tracing_is_plain(value, strlen(value), "") &&
+           trp_buf_append_format(head, "%s: %s\r\n", name, value) == TROUPE_OK;
+}
+
+/* A NULL text stays NULL. False: no memory. */
+static bool tracing_keep(trp_arena_t *arena, const char *text, const char **ret_copy)
+{
+    *ret_copy = text != NULL ? trp_arena_keep(arena, text, strlen(text)) : NULL;
+    return text == NULL || *ret_copy != NULL;
+}
+
+typedef struct tracing_resource {
+    trp_arena_t *arena;
+    const trp_resource_attribute_t **list;
+} tracing_resource_t;
+
+/* Overrides an earlier value, unless `value` is NULL. False: no memory. */
+static bool tracing_add_attribute(void *context, const char *key, const char *value)
+{
+    const tracing_resource_t *resource = context;
+    trp_resource_attribute_t *added =
+        value != NULL ? trp_arena_take(resource->arena, 1, sizeof(*added)) : NULL;
+    if (added == NULL) {
+        return value == NULL;
+    }
+    added->next = *resource->list;
+    *resource->list = added;
+    return tracing_keep(resource->arena, key, &added->key) &&
+           tracing_keep(resource->arena, value, &added->value);
+}
+
+/* OpenTelemetry wants a malformed list to be ignored as a whole. False: no memory. */
+static bool tracing_read_resource(trp_settings_t *settings, trp_collector_t *collector)
+{
+    const troupe_node_options_t *own = &settings->values.node;
+    const char *given = tracing_variable("OTEL_RESOURCE_ATTRIBUTES", "");
+    const char *name = tracing_choose("", own->trace_service_name, NULL, "OTEL_SERVICE_NAME").value;
+    tracing_resource_t resource = {&settings->arena, &collector->resource};
+    return tracing_add_attribute(&resource, "service.name", own->cluster_name) &&
+           (!tracing_read_pairs(given, NULL, NULL) ||
+            tracing_read_pairs(given, tracing_add_attribute, &resource)) &&
+           tracing_add_attribute(&resource, "service.version", own->program_version) &&
+           tracing_add_attribute(&resource, "service.instance.id", own->name) &&
+           tracing_add_attribute(&resource, "service.name", name);
+}
+
+/* False: no memory. */
+static bool tracing_read_tls(trp_settings_t *settings, troupe_tls_client_options_t *tls)
+{
+    trp_arena_t *arena = &settings->arena;
+    const char *ca_file = settings->values.node.trace_ca_file;
+    tls->size = sizeof(*tls);
+    return tracing_keep(arena, TRACING_OTLP("", ca_file, "CERTIFICATE").value, &tls->ca_file) &&
+           tracing_keep(arena, TRACING_OTLP("", NULL, "CLIENT_CERTIFICATE").value,
+                        &tls->certificate_file) &&
+           tracing_keep(arena, TRACING_OTLP("", NULL, "CLIENT_KEY").value, &tls->key_file);
 }
 
 /* A problem never shows the value, which may hold a secret. */
@@ -124,32 +244,69 @@ static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_pr
     const char *const whole_url = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
     const tracing_choice_t url = tracing_choose("trace.endpoint", own->trace_endpoint, whole_url,
                                                 "OTEL_EXPORTER_OTLP_ENDPOINT");
-    const tracing_choice_t headers =
-        tracing_choose("", NULL, "OTEL_EXPORTER_OTLP_TRACES_HEADERS", "OTEL_EXPORTER_OTLP_HEADERS");
-    const char *name = tracing_choose("", own->trace_service_name, NULL, "OTEL_SERVICE_NAME").value;
+    const tracing_choice_t headers = TRACING_OTLP("", NULL, "HEADERS");
     uint8_t bytes[TRACING_HEAD_SIZE_MAX];
     trp_buf_t head = trp_buf_fixed(bytes, sizeof(bytes));
-    if (url.value == NULL) {
+    if (url.value == NULL || tracing_variable_is("OTEL_SDK_DISABLED", "true") ||
+        tracing_variable_is("OTEL_TRACES_EXPORTER", "none") ||
+        tracing_variable_is("OTEL_TRACES_SAMPLER", "always_off")) {
         return TROUPE_OK;
     }
     trp_collector_t *collector = trp_arena_take(&settings->arena, 1, sizeof(*collector));
     if (collector == NULL) {
         return TROUPE_ENOMEM;
     }
+    *collector =
+        (trp_collector_t){.timeout_ns = trp_clock_from_ms(TRACING_TIMEOUT_MS), .sample_ratio = 1};
     if (!tracing_read_url(url.value, url.key == whole_url, collector, &head)) {
         return trp_option_problem(ret_problem, TROUPE_ECONFIG, url.key,
                                   "must be a URL without a user, such as http://127.0.0.1:4318");
     }
-    if (headers.value != NULL && !tracing_read_headers(headers.value, &head)) {
+    if (headers.value != NULL && !tracing_read_pairs(headers.value, tracing_add_header, &head)) {
         return trp_option_problem(ret_problem, TROUPE_ECONFIG, headers.key,
                                   "must be name=value,name=value in ASCII, and below 8 KiB");
     }
-    name = name != NULL ? name : own->cluster_name;
-    collector->ca_file = own->trace_ca_file;
+    if (headers.value == NULL || strcasestr(headers.value, "user-agent") == NULL) {
+        (void)!trp_buf_append_format(&head, "User-Agent: troupe/%s\r\n", troupe_version_text());
+    }
+    (void)tracing_read_timeout(&collector->timeout_ns);
+    if (own->trace_sample_one_in == 1) {
+        (void)tracing_read_sampler(&collector->sample_ratio);
+    }
     collector->head = trp_arena_keep(&settings->arena, (const char *)head.data, head.size);
-    collector->service_name = trp_arena_keep(&settings->arena, name, strlen(name));
     settings->of_modules.collector = collector;
-    return collector->head != NULL && collector->service_name != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    return collector->head != NULL && tracing_read_resource(settings, collector) &&
+                   tracing_read_tls(settings, &collector->tls)
+               ? TROUPE_OK
+               : TROUPE_ENOMEM;
+}
+
+/* A platform sets these variables for all its programs, so a value that Troupe cannot use stops no node. */
+static void tracing_warn_of_options(const trp_settings_t *settings, const trp_problems_t *warnings)
+{
+    if (settings->of_modules.collector == NULL) {
+        return;
+    }
+    const tracing_choice_t protocol = TRACING_OTLP("", NULL, "PROTOCOL");
+    if (protocol.value != NULL &&
+        trp_ascii_ncasecmp(protocol.value, "http/", strlen("http/")) != 0) {
+        warnings->add(warnings, protocol.key,
+                      "is ignored: Troupe sends http/json, so use the collector's HTTP port");
+    }
+    if (!tracing_read_pairs(tracing_variable("OTEL_RESOURCE_ATTRIBUTES", ""), NULL, NULL)) {
+        warnings->add(
+            warnings, "OTEL_RESOURCE_ATTRIBUTES",
+            "is ignored: it must be key=value,key=value, percent-encoded and below 8 KiB");
+    }
+    if (!tracing_read_sampler(&(double){0})) {
+        warnings->add(
+            warnings, "OTEL_TRACES_SAMPLER",
+            "is ignored: use always_on, always_off, or traceidratio with an argument from 0 to 1");
+    }
+    if (!tracing_read_timeout(&(uint64_t){0})) {
+        warnings->add(warnings, TRACING_OTLP("", NULL, "TIMEOUT").key,
+                      "is ignored: it must be a number of milliseconds");
+    }
 }
 
 static bool tracing_check_files(const trp_settings_t *settings, const trp_problems_t *problems)
@@ -158,19 +315,21 @@ static bool tracing_check_files(const trp_settings_t *settings, const trp_proble
     if (collector == NULL || !collector->is_secure) {
         return true;
     }
-    const troupe_tls_client_options_t tls = {sizeof(tls), .ca_file = collector->ca_file};
     char text[TRP_TLS_TEXT_SIZE] = "no memory";
     const char *problem = text;
     trp_tls_client_t *client = NULL;
     trp_tls_client_config_t *config = trp_alloc(sizeof(*config));
-    troupe_err_t err =
-        config != NULL ? trp_tls_client_configure(&tls, config, &problem) : TROUPE_ENOMEM;
+    troupe_err_t err = config != NULL ? trp_tls_client_configure(&collector->tls, config, &problem)
+                                      : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         problem = text;
         err = trp_tls_client_create(config, "collector", text, &client);
     }
     if (err != TROUPE_OK) {
-        problems->add(problems, "trace.ca_file", problem);
+        problems->add(
+            problems,
+            TRACING_OTLP("trace.ca_file", settings->values.node.trace_ca_file, "CERTIFICATE").key,
+            problem);
     }
     trp_tls_client_destroy(&client);
     trp_free(config);
@@ -215,14 +374,18 @@ static const trp_field_t tracing_counters[] = {
 };
 #undef RECORD
 
+static void tracing_write_report(trp_node_t *node, trp_json_t *json)
+{
+    if (node->modules.tracing != NULL) {
+        const trp_trace_counts_t counts = trp_tracer_counts(node->modules.tracing->tracer);
+        trp_counters_write_object(json, "trace", tracing_counters, &counts);
+    }
+}
+
 static troupe_err_t tracing_write_stats(trp_admin_session_t *session,
                                         const trp_admin_request_t *request TRP_UNUSED)
 {
-    const trp_tracing_t *tracing = session->node->modules.tracing;
-    if (tracing != NULL) {
-        const trp_trace_counts_t counts = trp_tracer_counts(tracing->tracer);
-        trp_counters_write_object(&session->json, "trace", tracing_counters, &counts);
-    }
+    tracing_write_report(session->node, &session->json);
     return TROUPE_OK;
 }
 
@@ -259,6 +422,10 @@ static troupe_err_t tracing_create(trp_node_t *node)
     const troupe_err_t err = trp_tracer_create(
         own->trace_sample_one_in, tracing->collector != NULL ? own->trace_spans_per_second_max : 0,
         &tracing->tracer);
+    if (err == TROUPE_OK && tracing->collector != NULL && tracing->collector->sample_ratio < 1) {
+        tracing->tracer->sample_max = (uint64_t)(tracing->collector->sample_ratio * 0x1p64);
+    }
+    node->base.runtime->tracing = &trp_trace_hooks;
     node->base.runtime->tracer = tracing->tracer;
     return err;
 }
@@ -298,11 +465,13 @@ static void tracing_destroy(trp_node_t *node)
 
 const trp_module_t trp_trace_module = {
     .check_options = tracing_check_options,
+    .warn_of_options = tracing_warn_of_options,
     .check_files = tracing_check_files,
     .create = tracing_create,
     .start[TRP_START_BEFORE_LINKS] = tracing_start,
     .phases[TRP_PHASE_CLOSE] = tracing_flush,
     .destroy_after_runtime = tracing_destroy,
     .write_stats = tracing_write_stats,
+    .write_report = tracing_write_report,
     .write_metrics = tracing_write_metrics,
 };
