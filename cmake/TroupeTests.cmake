@@ -71,13 +71,13 @@ endfunction()
 # These tests get the label `gate`, and scripts/test runs them only by name or with --all.
 set(slow_tests "simulator.(budget|judge|cycles|lossy|regressions|replay|seeds|stop)" "sim.(cluster_scale|registry)"
                "cluster.(busy|exit|joining|links|pubsub|seeds)" "edges.rules" "gateway.(hostile|soak)" "nats.cluster"
-               "cli.(backup|bench|bench_long|figures|scripts|states|sweep)" "fuzz.(config|link_session|rpc_client|troupec)"
+               "cli.(backup|bench|bench_long|figures|scripts|states|sweep|typed)" "fuzz.(config|link_session|rpc_client|troupec)"
                "compat.(leases|recovery)" "unit[.].*[.].*[.]direct")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples|sharing)" "contracts.random"
                     "docs.sessions")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers|typescript)" "nats.(clients|conversations|guide|jetstream)"
-                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "docs.three_hosts" "trace.node" "python[.].*")
+                    "monitor.(dashboard|lease|trouble)" "interop.tls" "cluster.netns" "docs.three_hosts" "trace.(asks|node)" "python[.].*")
 
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)
@@ -313,9 +313,17 @@ troupe_contract(troupe-watched "${PROJECT_SOURCE_DIR}/examples/bank/bank.troupe"
 troupe_add_driven_program(troupe-waiting "${PROJECT_SOURCE_DIR}/tests/monitor/waiting.c")
 troupe_contract(troupe-waiting "${PROJECT_SOURCE_DIR}/tests/simulator/load.troupe")
 
-# A service that calls itself, for tests/trace.
+# A service that calls itself, and one that asks, for tests/trace.
 troupe_add_driven_program(troupe-trace-relay "${PROJECT_SOURCE_DIR}/tests/trace/programs/relay.c")
 troupe_contract(troupe-trace-relay "${PROJECT_SOURCE_DIR}/tests/trace/programs/relay.troupe")
+troupe_add_driven_program(troupe-trace-asks "${PROJECT_SOURCE_DIR}/tests/trace/programs/asks.c")
+troupe_contract(troupe-trace-asks "${PROJECT_SOURCE_DIR}/tests/trace/programs/relay.troupe")
+
+# One program with two incompatible versions of its contract, for tests/cli/test_typed.py.
+foreach(version old new)
+    troupe_add_driven_program(troupe-gauge-${version} "${PROJECT_SOURCE_DIR}/tests/cli/gauge/gauge.c")
+    troupe_contract(troupe-gauge-${version} "${PROJECT_SOURCE_DIR}/tests/cli/gauge/${version}/fleet.troupe")
+endforeach()
 
 # Servers for the command line, and for a browser.
 foreach(example "bank bank" "orders shop" "quotes market" "webchat chat" "dashboard stress")

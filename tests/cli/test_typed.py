@@ -1,0 +1,189 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Commands print and take a contract's messages as JSON, and record and replay topics."""
+
+import contextlib
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import time
+
+sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
+from fleet import TOOL, Fleet, Node, are_whole, run, wait  # noqa: E402
+
+TYPE = "--type=fleet.alert"
+OLD, NEW = '{"celsius":95}', '{"place":"roof"}'
+LARGE = '{"celsius":1,"note":"%s"}' % ("é" * 70000)
+
+
+class Member(Node):
+    program = None
+
+    def launch(self, flags, log):
+        path = [f"{os.environ['TROUPE_BUILD_DIR']}/tests/troupe-{self.program}"] if self.program else [TOOL, "node"]
+        self.process = subprocess.Popen([*path, *flags], stdout=log, stderr=log)
+
+    def command(self, words):
+        return [TOOL, *words, "--socket", self.admin, "--timeout", "30000"]
+
+    def tool(self, *words, given="", status=0):
+        """Returns the output, or the complaint if the command is to fail."""
+        done = subprocess.run(self.command(words), capture_output=True,
+                              input=given.encode() if isinstance(given, str) else given)
+        assert done.returncode == status, (words, done.returncode, done.stderr)
+        return (done.stderr if status else done.stdout).decode(errors="surrogateescape").rstrip("\n")
+
+    @contextlib.contextmanager
+    def listening(self, count, *words):
+        """Gives a list, which has the command's lines afterwards."""
+        lines = []
+        with tempfile.TemporaryFile() as out, subprocess.Popen(
+                self.command([*words, f"--count={count}"]), stdout=out, stderr=subprocess.PIPE) as process:
+            assert process.stderr.readline() == b"subscribed\n"
+            yield lines
+            assert (process.stderr.read(), process.wait()) == (b"", 0)
+            out.seek(0)
+            lines += out.read().decode().splitlines()
+
+    @property
+    def gauge(self):
+        return f"troupe://{self.address}/user/gauge"
+
+
+@contextlib.contextmanager
+def cluster(*programs, **options):
+    with Fleet(len(programs), Member, **options) as fleet:
+        for node, program in zip(fleet, programs):
+            node.program = program
+        fleet.start()
+        wait(60, "all are up", lambda: are_whole(fleet.nodes))
+        for node in fleet:
+            node.tool("ready", "--wait=30000")
+        yield fleet
+
+
+def all_commands_take_and_print_json():
+    with cluster("gauge-old", None) as (own, plain):
+        for node, other in (plain, own), (own, plain):  # At first, the plain node has seen no such message.
+            assert node.tool("ask", own.gauge, OLD, TYPE) == OLD
+            packed = node.tool("ask", own.gauge, OLD, TYPE, "--raw").encode(errors="surrogateescape")
+            with node.listening(6, "sub", "seen") as lines:
+                node.tool("pub", "alerts", OLD, TYPE, "--wait=30000")
+                node.tool("pub", "alerts", TYPE, "--lines", given=f"{OLD}\r\n {OLD}\n")
+                node.tool("pub", "alerts", TYPE, given=packed)
+                node.tool("pub", "alerts", TYPE, given=LARGE)
+                node.tool("tell", own.gauge, TYPE, given="\ufeff" + OLD)
+            assert sorted(lines) == [f"seen: {LARGE}"] + [f"seen: {OLD}"] * 5
+            assert node.tool("request", "alerts", TYPE, given=LARGE) == LARGE
+            for body, reply in (['{"celsius":7}', TYPE], '{"celsius":7}'), ([], OLD):
+                with node.listening(2, "reply", "desk", *body, "--header=a=b") as lines:
+                    for asker in node, other:
+                        assert asker.tool("request", "desk", OLD, TYPE, "--headers") == f"> a: b\n{reply}"
+                assert lines == [f"desk: {OLD}"] * 2
+
+
+def wrong_json_names_the_field_and_sends_nothing():
+    with cluster("gauge-old", None) as (own, plain):
+        for node in own, plain:
+            with own.listening(1, "sub", "alerts") as lines:
+                for words in (("pub", "alerts"), ("pub", "alerts", "--lines"), ("request", "alerts"), ("reply", "x"),
+                              ("tell", own.gauge), ("ask", own.gauge)):
+                    for body, name in (('{"celsius":"hot"}', "celsius"), ("{}", "celsius"), ("hot", "fleet.alert"),
+                                       ('{"celsius":1,"noet":""}', "noet")):
+                        assert name in node.tool(*words, body, TYPE, status=2), (words, body)
+                assert "line 2" in node.tool("pub", "alerts", TYPE, "--lines", given=f"{OLD}\n{{}}\n", status=2)
+            assert lines == [f"alerts: {OLD}"]
+            assert "no such message type" in node.tool("pub", "alerts", OLD, "--type=fleet.alarm", status=1)
+
+
+def a_plain_node_speaks_two_incompatible_versions():
+    with cluster("gauge-old", "gauge-new", None, None) as (old, new, plain, watcher):
+        for node, body in (old, OLD), (new, NEW), (old, OLD):
+            assert plain.tool("ask", node.gauge, body, TYPE) == body
+        with watcher.listening(4, "sub", "*", "--pattern") as lines:
+            plain.tool("pub", "alerts", TYPE, "--lines", given=f"{OLD}\n{NEW}\n")
+        assert sorted(lines) == [f"{topic}: {body}" for topic in ("alerts", "seen") for body in (OLD, NEW)]
+        wait(30, "each refuses the other version", lambda: "type.refused" in old.log() and "type.refused" in new.log())
+
+
+def a_program_logs_a_type_that_it_lacks():
+    with cluster("gauge-old", "waiting") as (own, other), other.listening(1, "sub", "x"):
+        own.tool("pub", "x", TYPE, "--lines", given=f"{OLD}\n" * 3)
+        own.tool("pub", "x", "end", "--confirm")
+        assert ["type=fleet.alert" in line for line in other.log().splitlines() if "type.unknown" in line] == [True]
+
+
+def a_durable_topic_takes_json():
+    with tempfile.TemporaryDirectory() as folder, cluster("gauge-old", **{"store.url": f"{folder}/db"}) as (node,):
+        node.tool("pub", "log", OLD, TYPE, "--durable")
+        assert node.tool("sub", "log", "--consumer=c", "--count=1") == f"log: {OLD}"
+
+
+def a_replay_repeats_the_recorded_messages():
+    def essence(lines):
+        return [json.loads(line) | {"time_ms": 0, "sender": ""} for line in lines]
+
+    headers = [{"name": "a=b", "value_hex": "00ff"}]
+    with cluster("gauge-old", None) as (_, node):
+        with node.listening(6, "sub", "r.>", "--pattern", "--json") as recorded:
+            node.tool("pub", "r.a", '{"celsius":18446744073709551615}', TYPE, "--header=zone=utc")
+            node.tool("pub", "r.a", TYPE, given=LARGE)
+            node.tool("pub", "r.b", "")
+            node.tool("pub", "r.c", "--type=troupe.blob", given=bytes(range(256)) * 4096)
+            node.tool("pub", "r.c", "--type=troupe.blob", given="€" * 50000)
+            node.tool("replay", given=json.dumps({"topic": "r.d", "body": "x", "headers": headers}))
+        assert json.loads(recorded[3])["body_hex"] == bytes(range(256)).hex() * 4096
+        assert json.loads(recorded[4])["body"] == "€" * 50000 and json.loads(recorded[5])["headers"] == headers
+        assert abs(json.loads(recorded[0])["time_ms"] / 1000 - time.time()) < 600
+        for text in "\n".join(recorded), "\r\n\r\n".join(["subscribed", *recorded]).encode("utf-16"):
+            with node.listening(6, "sub", "r.>", "--pattern", "--json") as again:
+                assert node.tool("replay", "--fast", given=text) == "messages published: 6"
+            assert essence(again) == essence(recorded)
+
+
+def a_replay_keeps_pauses_and_stops_at_a_wrong_line():
+    def line(**members):
+        return json.dumps({"topic": "t", "body": "x"} | members) + "\n"
+
+    with cluster(None) as (node,):
+        begin = time.monotonic()
+        node.tool("replay", given="".join(line(time_ms=ms) for ms in (5000, 5300, 100, 400)))
+        assert time.monotonic() - begin >= 0.6
+        node.tool("replay", "--fast", given=line(time_ms=0) + line(time_ms=10**12))
+        for wrong, word in (("t: x", "JSON"), (line()[:-3], "JSON"), ("[]", "JSON"), (line(topic=1), "topic"),
+                            (line(body={}), "body"), (line(time_ms="1"), "time_ms"), (line(cut=True), "whole"),
+                            (line(headers=["a"]), "headers"), (line(body="\0"), "zero"), (line(json="{}"), "type")):
+            complaint = node.tool("replay", given=line() + wrong, status=2)
+            assert word in complaint and "line 2" in complaint, complaint
+
+
+def the_rate_counts_each_message_once():
+    with cluster(None) as (node,):
+        assert node.tool("sub", "t", "--rate", "--count=1") == "0 messages/s, 0 bytes/s"
+        assert "--group" in node.tool("sub", "t", "--rate", "--group=g", status=2)
+        with subprocess.Popen(node.command(["sub", "t", "--rate", "--json", "--count=60"]), stdout=subprocess.PIPE,
+                              stderr=subprocess.PIPE) as sub:
+            assert sub.stderr.readline() == b"subscribed\n"
+            node.tool("pub", "t", "--lines", given="abc\n" * 5000)
+            rows = []
+            while sum(row["messages_per_s"] for row in rows) < 5000:
+                rows.append(json.loads(sub.stdout.readline()))
+            sub.kill()
+        assert sum(row["bytes_per_s"] for row in rows) == 15000
+
+
+if __name__ == "__main__":
+    sys.exit(run([
+        all_commands_take_and_print_json,
+        wrong_json_names_the_field_and_sends_nothing,
+        a_plain_node_speaks_two_incompatible_versions,
+        a_program_logs_a_type_that_it_lacks,
+        a_durable_topic_takes_json,
+        a_replay_repeats_the_recorded_messages,
+        a_replay_keeps_pauses_and_stops_at_a_wrong_line,
+        the_rate_counts_each_message_once,
+    ]))
