@@ -52,8 +52,8 @@ TROUPE_API troupe_err_t troupe_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref
                                                const troupe_ask_options_t *options,
                                                troupe_type_t type, const void *body, size_t size);
 
-/* Asks an entity, in order with troupe_inbox_entity_tell. An owner before release 0.6 drops mail with headers, as an
- * unknown type. The first use of a kind waits for a dispatcher, so do not call this in a callback. */
+/* Asks an entity, in order with troupe_inbox_entity_tell. An owner before release 0.6 gets no headers.
+ * The first use of a kind waits for a dispatcher, so do not call this in a callback. */
 TROUPE_API troupe_err_t troupe_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t to,
                                                       const troupe_ask_options_t *options,
                                                       troupe_type_t type, const void *body,
@@ -96,7 +96,7 @@ TROUPE_API troupe_err_t troupe_inbox_tell_with_headers(troupe_inbox_t *inbox, tr
                                                        troupe_header_list_t headers,
                                                        const troupe_message_t *message,
                                                        uint32_t timeout_ms);
-/* The same for troupe_inbox_entity_tell. An owner before release 0.6 drops mail with headers. */
+/* The same for troupe_inbox_entity_tell. An owner before release 0.6 gets no headers. */
 TROUPE_API troupe_err_t troupe_inbox_entity_tell_with_headers(troupe_inbox_t *inbox,
                                                               troupe_entity_t to,
                                                               troupe_header_list_t headers,

@@ -24,7 +24,6 @@
 
 #define ENTITIES_WIRE_TYPE "troupe.entity"
 #define ENTITIES_DELETE_TYPE "troupe.entity.delete"
-#define ENTITIES_HEADERS_TYPE "troupe.entity.headers"
 #define ENTITIES_LOCAL_TYPE "troupe.entity.local"
 #define ENTITIES_PEERS_MAX 8192u /* Members, and the link's other peers. */
 
@@ -127,11 +126,6 @@ static troupe_err_t entities_register(trp_entities_t *entities)
     type.name = ENTITIES_DELETE_TYPE;
     err =
         err == TROUPE_OK ? trp_types_register(&runtime->types, &type, &entities->delete_type) : err;
-    if (err == TROUPE_OK) {
-        type.name = ENTITIES_HEADERS_TYPE;
-        type.fixed_size = 1; /* No such body fits, so trp_envelope_open needs no further test. */
-        err = trp_types_register(&runtime->types, &type, &entities->headers_type);
-    }
     if (err == TROUPE_OK) {
         err = trp_types_register_local(&runtime->types, ENTITIES_LOCAL_TYPE, TROUPE_BULK_SIZE_MAX,
                                        &entities->local_type);

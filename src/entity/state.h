@@ -193,12 +193,11 @@ struct trp_entities {
     trp_quorum_strategy_t strategy;
     troupe_type_t local_type; /* The type of envelopes within this node. */
     troupe_type_t wire_type;
-    troupe_type_t delete_type;  /* The type of a request to delete (state/erase.h). */
-    troupe_type_t headers_type; /* The type of a body with headers (mail/envelope.h). */
-    trp_task_fn step_fn;        /* Placement's. */
-    trp_task_fn lanes_fn;       /* Takes a kind's index: its sets have changed. */
-    trp_task_fn routes_fn;      /* Takes a trp_routes_change_t. */
-    trp_task_fn outbox_fn;      /* These two are set by the module of durable topics. */
+    troupe_type_t delete_type; /* The type of a request to delete (state/erase.h). */
+    trp_task_fn step_fn;       /* Placement's. */
+    trp_task_fn lanes_fn;      /* Takes a kind's index: its sets have changed. */
+    trp_task_fn routes_fn;     /* Takes a trp_routes_change_t. */
+    trp_task_fn outbox_fn;     /* These two are set by the module of durable topics. */
     trp_durable_t *durable;
 
     /* Any thread. */

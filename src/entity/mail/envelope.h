@@ -82,14 +82,6 @@ static inline trp_envelope_view_t trp_envelope_view(trp_message_t *message)
                                  trailer};
 }
 
-/* Mail with headers has the type `headers_type`, and this body:
- *
- *     body | headers | the tag of the body's type 8 | the headers' size 2
- *
- * Appends all but the body. ENOMEM, ETOOBIG. Any thread. */
-troupe_err_t trp_envelope_append_headers(trp_buf_t *out, const trp_type_t *type,
-                                         trp_view_t headers);
-
 /* Makes a local envelope one for another node. False: it was dropped. */
 bool trp_envelope_export(trp_local_t *local, trp_envelope_view_t *envelope);
 

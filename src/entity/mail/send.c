@@ -244,7 +244,7 @@ static troupe_err_t relay_find(troupe_kind_t *kind, uint32_t dispatcher, troupe_
 
 /* Writes the envelope into `out`, and the message for the relay into `ret_letter`. */
 static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *to,
-                                 const trp_typed_body_t *body, trp_view_t headers, trp_buf_t *out,
+                                 const trp_typed_body_t *body, trp_buf_t *out,
                                  trp_letter_spec_t *ret_letter)
 {
     trp_runtime_t *runtime = inbox != NULL ? trp_inbox_runtime(inbox) : NULL;
@@ -255,17 +255,12 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
         return err;
     }
     const trp_entities_t *entities = to->kind->entities;
-    const trp_trailer_t trailer =
-        send_trailer(to, headers.size > 0 ? entities->headers_type : body->type);
+    const trp_trailer_t trailer = send_trailer(to, body->type);
     const size_t end_size = to->key.size + TRP_TRAILER_SIZE;
     if (bytes.data == out->data) { /* An object is encoded there. */
         out->size = bytes.size;
     } else if ((err = trp_buf_reserve(out, bytes.size + end_size)) == TROUPE_OK) {
         err = trp_buf_append(out, bytes.data, bytes.size);
-    }
-    if (err == TROUPE_OK && headers.size > 0) {
-        err =
-            trp_envelope_append_headers(out, trp_types_at(&runtime->types, body->type.id), headers);
     }
     err = err == TROUPE_OK ? trp_buf_reserve(out, end_size) : err;
     if (err != TROUPE_OK) {
@@ -277,6 +272,24 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     return relay_find(to->kind, trp_id_dispatcher(troupe_inbox_ref(inbox).id), &ret_letter->to);
 }
 
+static troupe_err_t send_with_headers(troupe_inbox_t *inbox, const trp_letter_spec_t *letter,
+                                      trp_view_t headers, uint32_t timeout_ms)
+{
+    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    if (trp_runtime_is_inherited(runtime) ||
+        trp_handle_is_closed(trp_inbox_handle(inbox))) { /* For its error. */
+        return troupe_inbox_tell(inbox, letter->to, letter->type, letter->body, letter->size,
+                                 timeout_ms);
+    }
+    trp_body_t *body = trp_body_with_headers(runtime->depot, letter->type.id,
+                                             trp_view_make(letter->body, letter->size), headers);
+    const troupe_err_t err = body != NULL
+                                 ? trp_inbox_send_shared(inbox, letter->to, body, false, timeout_ms)
+                                 : TROUPE_EOVERLOAD;
+    trp_body_unref(body);
+    return err;
+}
+
 troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
                                    const trp_typed_body_t *body, trp_view_t headers,
                                    uint32_t timeout_ms)
@@ -284,13 +297,15 @@ troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
-    troupe_err_t err = send_prepare(inbox, &to, body, headers, &out, &letter);
+    troupe_err_t err = send_prepare(inbox, &to, body, &out, &letter);
     if (err == TROUPE_OK && trp_is_throttled(trp_inbox_runtime(inbox))) {
         const trp_destination_t destination = trp_entity_destination(&to);
         err = trp_external_pace(trp_inbox_runtime(inbox), &destination, 0,
                                 trp_clock_now() + trp_clock_from_ms(timeout_ms));
     }
-    if (err == TROUPE_OK) {
+    if (err == TROUPE_OK && headers.size > 0) {
+        err = send_with_headers(inbox, &letter, headers, timeout_ms);
+    } else if (err == TROUPE_OK) {
         err =
             troupe_inbox_tell(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms);
     }
@@ -312,8 +327,8 @@ troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to, 
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
-    troupe_err_t err = send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size},
-                                    trp_view_make(NULL, 0), &out, &letter);
+    troupe_err_t err =
+        send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
     if (err == TROUPE_OK) {
         err = troupe_inbox_ask(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms,
                                ret_reply);
@@ -329,10 +344,10 @@ troupe_err_t trp_inbox_entity_ask_begin(troupe_inbox_t *inbox, troupe_entity_t t
     trp_buf_t out;
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
-    troupe_err_t err = send_prepare(inbox, &to, body, headers, &out, &letter);
+    troupe_err_t err = send_prepare(inbox, &to, body, &out, &letter);
     if (err == TROUPE_OK) {
         err = trp_inbox_ask_begin(inbox, letter.to, options, letter.type,
-                                  trp_view_make(letter.body, letter.size), trp_view_make(NULL, 0));
+                                  trp_view_make(letter.body, letter.size), headers);
     }
     trp_buf_fini(&out);
     return err;
