@@ -291,7 +291,7 @@ troupe_err_t troupe_inbox_refuse(troupe_inbox_t *inbox, troupe_ref_t to, troupe_
     if (size > 0) {
         task.body = trp_body_new(trp_inbox_runtime(inbox)->depot, sizeof(word) + size, false);
     }
-    if (task.body != NULL) {
+    if (text != NULL && task.body != NULL) {
         memcpy(task.body->data, &word, sizeof(word));
         trp_copy(task.body->data + sizeof(word), text, size);
     }
