@@ -133,7 +133,7 @@ def in_process(name):
                 os.killpg(process.pid, signal.SIGKILL)
             text = Path(output.name).read_text(errors="replace")
             if process.returncode == NOTHING_RAN:
-                raise Skip(text.strip())
+                raise Skip(text.splitlines()[-1])
             is_clean = not any(word in text for word in ("Sanitizer", "runtime error", "Exception in ", "Fatal Python"))
             assert process.returncode == 0 and is_clean, f"exit code {process.returncode}\n{text[-3000:]}"
     run_case.__name__ = name

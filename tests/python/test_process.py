@@ -19,8 +19,7 @@ import threading
 import time
 from pathlib import Path
 
-from harness import (COUNTER, PATIENCE, SEED, case, eventually, free_port, join, main, need_module, raises, script,
-                     take, troupe)
+from harness import COUNTER, PATIENCE, SEED, case, eventually, join, main, need_module, raises, script, take, troupe
 
 
 def interrupt(wait):
@@ -173,6 +172,12 @@ def the_log_reaches_logging_and_counts_what_it_drops():
         assert int(record.troupe["records"]) > 0
 
 
+def is_gone(node, address):
+    with raises(troupe.Error) as caught:
+        node.actor(f"troupe://{address}/user/none").ask(timeout=0.2)
+    return caught[0].code == 9  # TROUPE_ENODE
+
+
 @case
 def a_node_that_was_downed_rejoins_with_its_subscriptions_and_actors():
     processes = [script(code, waits=True) for code in ("""
@@ -194,16 +199,11 @@ def a_node_that_was_downed_rejoins_with_its_subscriptions_and_actors():
                     await message.reply((await node.entity("cart", "a").ask(node.address)).text)
         asyncio.run(main())""", "node = troupe.Node({'node.rejoin': False}, seeds=SEED); print(); node.run()")]
 
-    def is_gone(address):
-        with raises(troupe.Error) as caught:
-            node.actor(f"troupe://{address}/user/none").ask(timeout=0.2)
-        return "no such node" in str(caught[0])
-
     with join() as node:
         addresses = [node.request("p").json()[0], node.request("q").text]
         for process in reversed(processes):
             process.send_signal(signal.SIGSTOP)
-        eventually(lambda: all(map(is_gone, addresses)))
+        eventually(lambda: all(is_gone(node, address) for address in addresses))
         for process in processes[:2]:
             process.send_signal(signal.SIGCONT)
         assert eventually(lambda: node.request("p")).json()[1] == 2 and eventually(lambda: node.request("q"))
@@ -213,17 +213,17 @@ def a_node_that_was_downed_rejoins_with_its_subscriptions_and_actors():
 
 @case
 def killed_scripts_do_not_harm_a_lone_server():
-    address = f"127.0.0.1:{free_port()}"
+    start = "node = troupe.Node(seeds=SEED); node.subscribe('w', lambda m: 2, queue='q')\n"
+    pool = "import concurrent.futures as f; pool = f.ProcessPoolExecutor(2); pool.submit(int).result()\n"
     with join() as node:
         node.subscribe("w", lambda m: 1, queue="q")
         node.actor(COUNTER).tell("add")
-        for process in [script(code, waits=True) for code in (
-                "node = troupe.Node(seeds=SEED); node.subscribe('w', lambda m: 2, queue='q'); print(); node.run()",
-                f"node = troupe.Node({{'cluster.guest': True}}, bind='{address}', seeds=SEED)\n"
-                "import concurrent.futures as f; pool = f.ProcessPoolExecutor(2); print(pool.submit(int).result())\n"
-                "node.run()")]:
+        processes = [script(code + "print(node.address); node.run()") for code in (start, start + pool)]
+        addresses = [process.stdout.readline().strip() for process in processes]
+        for process in processes:
             process.kill()
-        eventually(lambda: all(node.request("w", timeout=0.5).json() == 1 for _ in range(20)))
+        eventually(lambda: all(is_gone(node, address) for address in addresses))
+        eventually(lambda: all(node.request("w", timeout=1).json() == 1 for _ in range(20)))
         with join(timeout=PATIENCE) as late:
             assert late.actor(COUNTER).ask("get").json() == 1
 

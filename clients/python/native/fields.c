@@ -91,8 +91,7 @@ static const char *read_place(const troupe_layout_field_t *field, const char *me
         return at;
     }
     if (field->type.value == TROUPE_VALUE_MESSAGE) {
-        memcpy(&at, at, sizeof(at));
-        return at;
+        return *(const char *const *)(const void *)at;
     }
     return message[field->side_offset] != 0 ? at : NULL;
 }

@@ -148,18 +148,20 @@ static PyObject *inbox_take(py_handle_t *self, PyObject *owner, uint32_t wait_ms
     return message;
 }
 
-static PyObject *inbox_receive(PyObject *object, PyObject *args)
+static PyObject *inbox_receive(PyObject *object, PyObject *const *args, Py_ssize_t len)
 {
     py_handle_t *self = (py_handle_t *)object;
-    PyObject *owner = NULL;
-    unsigned wait_ms = 0;
-    if (!PyArg_ParseTuple(args, "OI", &owner, &wait_ms) || inbox_enter(self) == NULL) {
+    const long wait_ms = len == 2 ? PyLong_AsLong(args[1]) : -1;
+    if (wait_ms < 0) {
+        return py_fail(TROUPE_EINVAL, "receive(owner, wait_ms)");
+    }
+    if (inbox_enter(self) == NULL) {
         return NULL;
     }
     PyObject *message = self->unread;
     self->unread = NULL;
     if (message == NULL) {
-        message = inbox_take(self, owner, wait_ms);
+        message = inbox_take(self, args[0], (uint32_t)wait_ms);
     }
     py_node_leave(self->node);
     /* After a Ctrl-C during the wait, the interpreter would raise before the caller has the message. */
@@ -225,7 +227,7 @@ static PyObject *inbox_dup(PyObject *object, PyObject *Py_UNUSED(args))
 static PyMethodDef handle_methods[] = {
     {"close", inbox_close, METH_NOARGS, NULL},
     {"end_work", inbox_end_work, METH_NOARGS, NULL},
-    {"receive", inbox_receive, METH_VARARGS, NULL},
+    {"receive", (PyCFunction)(void (*)(void))inbox_receive, METH_FASTCALL, NULL},
     {"subscribe", inbox_subscribe, METH_VARARGS, NULL},
     {"watch", inbox_watch, METH_O, NULL},
     {"dup", inbox_dup, METH_NOARGS, NULL},

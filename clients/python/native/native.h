@@ -128,7 +128,7 @@ const void *py_fields_to_struct(const troupe_layout_t *layout, PyObject *fields,
 /* ---- send.c, service.c and durable.c --------------------------------------------------------- */
 
 PyObject *py_send(PyObject *node, PyObject *args);
-PyObject *py_publish(PyObject *node, PyObject *args);
+PyObject *py_publish(PyObject *node, PyObject *const *args, Py_ssize_t len);
 
 PyObject *py_contract_register(PyObject *node, PyObject *description);
 PyObject *py_service_describe(PyObject *node, PyObject *args);

@@ -292,7 +292,7 @@ static PyMethodDef node_methods[] = {
     {"take_log_dropped", node_take_log_dropped, METH_NOARGS, NULL},
     {"lookup", node_lookup, METH_VARARGS, NULL},
     {"open_inbox", py_inbox_open, METH_VARARGS, NULL},
-    {"publish", py_publish, METH_VARARGS, NULL},
+    {"publish", (PyCFunction)(void (*)(void))py_publish, METH_FASTCALL, NULL},
     {"send", py_send, METH_VARARGS, NULL},
     {"describe", py_service_describe, METH_VARARGS, NULL},
     {"open_proxy", py_service_open, METH_O, NULL},

@@ -271,24 +271,19 @@ PyObject *py_send(PyObject *node, PyObject *args)
 }
 
 /* The fast path. It runs no Python code, so it need not enter the node. After False, py_send finds the error. */
-PyObject *py_publish(PyObject *node, PyObject *args)
+PyObject *py_publish(PyObject *node, PyObject *const *args, Py_ssize_t len)
 {
     const py_node_t *self = (py_node_t *)node;
-    PyObject *topic = NULL;
-    PyObject *body = NULL;
     troupe_text_t name;
-    if (!PyArg_UnpackTuple(args, "publish", 2, 2, &topic, &body)) {
-        return NULL;
-    }
-    if (!PyBytes_CheckExact(body) || !PyUnicode_CheckExact(topic)) {
+    if (len != 2 || !PyUnicode_CheckExact(args[0]) || !PyBytes_CheckExact(args[1])) {
         return PyBool_FromLong(false);
     }
-    if (!py_text_read(topic, &name)) {
+    if (!py_text_read(args[0], &name)) {
         return NULL;
     }
-    const size_t size = (size_t)PyBytes_Size(body);
+    const size_t size = (size_t)PyBytes_Size(args[1]);
     return PyBool_FromLong(self->is_running && size <= (size_t)TROUPE_BODY_SIZE_MAX &&
                            strlen(name.data) == name.size && !send_is_too_early(self) &&
                            troupe_port_publish(self->port, name.data, TROUPE_TYPE_BYTES,
-                                               PyBytes_AsString(body), size, 0) == TROUPE_OK);
+                                               PyBytes_AsString(args[1]), size, 0) == TROUPE_OK);
 }

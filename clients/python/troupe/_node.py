@@ -285,7 +285,8 @@ class BaseNode:
             while self._follow() == "down" and not self._is_closing:
                 if self._native.option("node.rejoin") == "false":
                     raise Stopped("the cluster has downed this node, and node.rejoin is false")
-                self._rejoin()
+                self._native.stop(GRACE * 1000)
+                self._start()
         except Error as error:
             self._failure = error
             if self._joined.is_set():
@@ -295,12 +296,13 @@ class BaseNode:
 
     def _follow(self) -> str:
         """Returns the state when this incarnation must end."""
-        poll = select.poll()
+        poll, is_up = select.poll(), False
         poll.register(self._log, select.POLLIN)
         with open(self._session.watcher.dup(), "rb", buffering=0) as signals:
             poll.register(signals, select.POLLIN)
             while not self._is_closing and self.state not in ("down", "left"):
-                if self._native.is_up():
+                if not is_up and (is_up := self._native.is_up()):
+                    self._reopen_mailboxes()
                     self._joined.set()
                 poll.poll()
                 self._forward_log()
@@ -310,14 +312,18 @@ class BaseNode:
                     time.sleep(PAUSE)
         return self.state
 
-    def _rejoin(self) -> None:
-        self._native.stop(GRACE * 1000)
-        self._start()
+    def _reopen_mailboxes(self) -> None:
+        """Only once the node is up, because a handler could not send before."""
         for mailbox in self._open_mailboxes():
-            if mailbox._session is not self._session:
-                with contextlib.suppress(Stopped):  # It was closed meanwhile, or the node is down again.
+            try:
+                if mailbox._session is not self._session:
                     mailbox._open()
                     mailbox._subscribe()
+            except Stopped:
+                pass  # It was closed meanwhile, or the node is down again.
+            except Error as error:
+                log.error("%s ends at the rejoin: %s", mailbox._name or mailbox._topic, error)
+                mailbox.close()
 
     def _forward_log(self) -> None:
         with contextlib.suppress(BlockingIOError):
