@@ -107,8 +107,9 @@ static const path_t paths[] = {
     {"typed-port-tell", WAY_PORT_TELL, 0, 0, 1, 1, .bursts = 5, .object = &reading},
     {"typed-port-remote-publish", WAY_PORT_NAMES, 1, 0, 1, 1, .bursts = PATHS_BURSTS,
      .object = &reading},
-    {"single-among-2", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1},
-    {"single-among-64", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 100, .burst = 1, .node_dispatchers = 64},
+    {"single-among-2", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 1000, .burst = 1},
+    {"single-among-64", WAY_PUBLISH, 1, 0, 1, 1, .bursts = 1000, .burst = 1,
+     .node_dispatchers = 64},
 };
 
 static struct {
