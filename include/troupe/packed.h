@@ -31,6 +31,11 @@ TROUPE_API troupe_err_t troupe_type_register_packed(troupe_node_t *node,
 /* Gives both numbers for either of them. A sender uses `object` if the node has it. Takes no lock. */
 TROUPE_API troupe_type_forms_t troupe_type_forms(troupe_node_t *node, troupe_type_t type);
 
+/* From now on, the node registers each unknown type that another node sends, as bytes. A contract's message gets its
+ * layout. So a binding can read messages without their contract. Register the program's own types first, since an adopted
+ * name is taken. At most 512 versions are adopted. EINVAL; EBUSY: the node has been started. Since 0.6. */
+TROUPE_API troupe_err_t troupe_node_adopt_types(troupe_node_t *node);
+
 TROUPE_END_DECLS
 
 #endif

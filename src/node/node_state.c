@@ -5,6 +5,8 @@
 
 #include <troupe/version.h>
 
+#include <troupe/packed.h>
+
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"
@@ -169,4 +171,16 @@ troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms)
         return reason != TROUPE_OK ? reason : TROUPE_EREFUSED;
     }
     return state == TROUPE_NODE_DOWN ? TROUPE_EUNREACHABLE : TROUPE_ESTOPPED;
+}
+
+troupe_err_t troupe_node_adopt_types(troupe_node_t *node)
+{
+    if (!trp_node_is_usable(node)) {
+        return TROUPE_EINVAL;
+    }
+    if (troupe_node_state(node) != TROUPE_NODE_CREATED) {
+        return TROUPE_EBUSY;
+    }
+    trp_node_runtime(node)->types.adopts = true;
+    return TROUPE_OK;
 }

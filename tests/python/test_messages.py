@@ -129,6 +129,16 @@ def messages_of_a_contract_are_dictionaries():
 
 
 @case
+def a_contracts_message_arrives_without_its_contract():
+    with join() as node:
+        money = node.subscribe("money")
+        node.actor(COUNTER).tell("money")
+        assert money.receive(PATIENCE).json() == {"cents": 42}
+        assert node.call("bank.teller.deposit", {"cents": 3}) == {"cents": 3}
+        assert node.entity("cart", "ann").ask({"cents": 1}, type="bank.money").json() == {"cents": 1}
+
+
+@case
 def a_wrong_field_or_contract_is_named():
     with troupe.Node(contracts=KINDS) as node:
         for field, value in [("u8", 256), ("u64", -1), ("i8", 128), ("i64", 2**63), ("u16", 1.5), ("f32", 1e40),

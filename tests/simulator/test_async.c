@@ -204,6 +204,8 @@ static void wrong_arguments_send_nothing(void)
     CHECK_ERR(troupe_inbox_ask_begin(inbox, own, NULL, TROUPE_TYPE_TEXT, zeros, MIB),
               TROUPE_ETOOBIG);
     CHECK_ERR(troupe_inbox_lookup_begin(inbox, "/user/a", NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_adopt_types(NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_adopt_types(stage_node(0)), TROUPE_EBUSY);
     CHECK_ERR(troupe_inbox_watch(inbox, troupe_ref_none()), TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_refuse(inbox, own, TROUPE_EREFUSED, "no"), TROUPE_ENOENT);
     CHECK_ERR(troupe_inbox_post_answer(inbox, troupe_ref_none(), 1, TROUPE_OK, "", 0),

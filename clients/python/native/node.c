@@ -156,7 +156,10 @@ static PyObject *node_start(PyObject *object, PyObject *Py_UNUSED(args))
 {
     py_node_t *self = (py_node_t *)object;
     PyThreadState *thread = PyEval_SaveThread();
-    troupe_err_t err = troupe_node_start(self->node);
+    troupe_err_t err = troupe_node_adopt_types(self->node);
+    if (err == TROUPE_OK) {
+        err = troupe_node_start(self->node);
+    }
     PyEval_RestoreThread(thread);
     if (err == TROUPE_OK) {
         err = troupe_inbox_open(self->node, NULL, &self->sender);
