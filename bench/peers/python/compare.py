@@ -4,6 +4,13 @@
 """Compares the Python package with pyzmq, between two processes on loopback.
 
 The measure is the processor time for a message, in all threads of both processes. The systems take turns in each round.
+
+Cases:
+  flood          messages of 64 bytes, one way
+  flood-asyncio  the same with asyncio
+  trip           requests of 64 bytes, one at a time
+  trip-asyncio   the same with asyncio
+  array          requests with an array of 4 MiB, of which the receiver reads each page
 """
 
 import argparse
@@ -69,7 +76,7 @@ def compare(python: str, case: str, runs: int) -> list[dict[str, Any]]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--programs", required=True, help="the build, which has the package in python/")
     parser.add_argument("--python", default="/usr/bin/python3", help="an interpreter that has pyzmq and NumPy")
     parser.add_argument("--case", choices=CASES, action="append")
