@@ -111,5 +111,28 @@ async def a_close_lets_other_tasks_read_to_the_end():
     assert await reader == list(range(20))
 
 
+@case
+async def a_close_waits_for_a_readers_job_and_an_actors_close():
+    class Slow(Count):
+        async def close(self):
+            done.append(await asyncio.sleep(2, "close"))
+
+    async def read(subscription):
+        async for _ in subscription:
+            await asyncio.sleep(2)
+            await node.publish("done")
+            done.append("job")
+            break
+        await asyncio.sleep(PATIENCE)
+
+    done = []
+    async with troupe.aio.Node() as node:
+        await node.spawn("slow", Slow)
+        reader = asyncio.create_task(read(await node.subscribe("t")))
+        await asyncio.sleep(0)
+        await node.publish("t")
+    assert done == ["job", "close"] and reader.cancel()
+
+
 if __name__ == "__main__":
     main()

@@ -175,6 +175,40 @@ def durable_entries_come_again_after_an_exception_and_not_after_a_close():
 
 
 @case
+def workers_with_a_batch_of_one_share_a_backlog():
+    barrier = threading.Barrier(4, timeout=PATIENCE)
+    with join() as node:
+        for i in range(3):
+            node.append("slow", i)
+        for _ in range(3):
+            node.consume("slow", "c", lambda _: barrier.wait(), batch=1)
+        assert barrier.wait() in range(4)
+
+
+@case
+def an_entry_comes_only_as_often_as_it_has_tries():
+    got = queue.Queue()
+    with join() as node:
+        node.append("hopeless", "")
+        for tries in 1, 3:
+            node.consume("hopeless", f"c{tries}", lambda _, tries=tries: got.put(tries) or 1 / 0, tries=tries)
+        assert sorted(got.get(timeout=PATIENCE) for _ in range(4)) == [1, 3, 3, 3]
+
+
+@case
+def an_actor_restarts_although_its_close_raises():
+    class Broken(Count):
+        def close(self):
+            raise OSError("closed already")
+
+    with troupe.Node() as node:
+        actor = node.spawn("n", Broken, 10)
+        with raises(troupe.Failed):
+            actor.ask("boom")
+        assert actor.ask().json() == 11
+
+
+@case
 def an_exception_reaches_the_asker_and_restarts_the_actor():
     with join() as a, join() as b:
         b.spawn("n", Count, 10)

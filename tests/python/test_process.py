@@ -273,5 +273,76 @@ def app(environment, start):
             assert server.wait() == 0
 
 
+@case
+async def a_child_does_not_inherit_the_handler_of_run():
+    def end_children(_):
+        eventually(lambda: signal.getsignal(signal.SIGTERM) != signal.SIG_DFL)
+        for _ in range(5):
+            (child := multiprocessing.get_context("fork").Process(target=time.sleep, args=(2,))).start()
+            child.terminate()
+            child.join()
+            codes.append(child.exitcode)
+        os.kill(os.getpid(), signal.SIGTERM)
+
+    codes = []
+    with troupe.Node() as node:
+        node.subscribe("t", end_children)
+        node.publish("t")
+        node.run()
+    async with troupe.aio.Node() as node:
+        await asyncio.gather(node.run(), asyncio.to_thread(end_children, None))
+    assert codes == [-signal.SIGTERM] * 10, codes
+
+
+@case
+def a_close_waits_for_the_job_of_a_thread_that_iterates():
+    def read(jobs):
+        for _ in jobs:
+            time.sleep(2)
+            node.publish("done")
+
+    with join() as other:
+        done = other.subscribe("done")
+        with join() as node:
+            threading.Thread(target=read, args=(node.subscribe("t"),)).start()
+            node.publish("t")
+            time.sleep(0.5)
+        done.receive(5)
+
+
+@case
+def an_exit_or_a_coroutine_is_a_failure_of_the_handler():
+    with join() as node:
+        node.subscribe("t", lambda message: sys.exit(1))
+        for _ in range(2):
+            with raises(troupe.Failed, "SystemExit"):
+                node.request("t")
+        tries = queue.Queue()
+        node.append("d", "tea")
+        node.consume("d", "c", lambda entry: asyncio.sleep(0, tries.put(entry.failures)))
+        assert [tries.get(timeout=PATIENCE) for _ in range(2)] == [0, 1]
+
+
+@case
+def a_reply_that_cannot_leave_does_not_restart_the_actor():
+    class Late:
+        def __init__(self):
+            events.put("new")
+
+        def receive(self, message):
+            eventually(lambda: node.state != "up")
+            return 1
+
+    events = queue.Queue()
+    with join() as node:
+        node.spawn("late", Late, topic="late")
+        with join() as other, raises(troupe.Timeout):
+            other.request("late", timeout=0.5)
+        os.kill(int(os.environ["PEER_PID"]), signal.SIGKILL)
+        eventually(lambda: node.state == "joining")
+        time.sleep(0.5)
+        assert events.qsize() == 1
+
+
 if __name__ == "__main__":
     main()

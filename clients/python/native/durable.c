@@ -50,7 +50,8 @@ PyObject *py_consume(PyObject *node, PyObject *args)
 {
     troupe_consumer_options_t options = TROUPE_CONSUMER_OPTIONS_INIT;
     py_consumer_t consumer = {.node = (py_node_t *)node};
-    if (!PyArg_ParseTuple(args, "ssO", &options.topic, &options.name, &consumer.handler) ||
+    if (!PyArg_ParseTuple(args, "ssIIO", &options.topic, &options.name, &options.batch_len,
+                          &options.tries_max, &consumer.handler) ||
         !py_node_enter(consumer.node)) {
         return NULL;
     }

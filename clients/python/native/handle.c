@@ -80,8 +80,7 @@ PyObject *py_inbox_open(PyObject *node, PyObject *args)
 {
     troupe_inbox_options_t options = TROUPE_INBOX_OPTIONS_INIT;
     PyObject *topic = Py_None;
-    int has_handler = 0;
-    if (!PyArg_ParseTuple(args, "|zOp", &options.name, &topic, &has_handler)) {
+    if (!PyArg_ParseTuple(args, "|zO", &options.name, &topic)) {
         return NULL;
     }
     py_handle_t *self = py_handle_begin(node);
@@ -89,7 +88,6 @@ PyObject *py_inbox_open(PyObject *node, PyObject *args)
         return NULL;
     }
     self->topic = Py_NewRef(topic);
-    self->has_handler = has_handler != 0;
     const troupe_err_t err = troupe_inbox_open(self->node->node, &options, &self->inbox);
     troupe_inbox_keep_refusals(self->inbox);
     return py_handle_end(self, err,
@@ -103,9 +101,13 @@ static PyObject *inbox_close(PyObject *object, PyObject *Py_UNUSED(args))
     return py_none();
 }
 
-static PyObject *inbox_end_work(PyObject *object, PyObject *Py_UNUSED(args))
+static PyObject *inbox_count_work(PyObject *object, PyObject *counts)
 {
-    handle_end_work((py_handle_t *)object);
+    py_handle_t *self = (py_handle_t *)object;
+    self->counts_work = counts == Py_True;
+    if (!self->counts_work) {
+        handle_end_work(self);
+    }
     return py_none();
 }
 
@@ -140,7 +142,7 @@ static PyObject *inbox_take(py_handle_t *self, PyObject *owner, uint32_t wait_ms
     if (err != TROUPE_OK) {
         return err == TROUPE_ESTOPPED ? py_node_fail(self->node) : py_fail(err, NULL);
     }
-    if (self->has_handler && !self->is_working) {
+    if (self->counts_work && !self->is_working) {
         self->is_working = troupe_node_work_begin(self->node->node) == TROUPE_OK;
     }
     PyObject *message = py_message_new(self, owner, &letter);
@@ -226,7 +228,7 @@ static PyObject *inbox_dup(PyObject *object, PyObject *Py_UNUSED(args))
 
 static PyMethodDef handle_methods[] = {
     {"close", inbox_close, METH_NOARGS, NULL},
-    {"end_work", inbox_end_work, METH_NOARGS, NULL},
+    {"count_work", inbox_count_work, METH_O, NULL},
     {"receive", (PyCFunction)(void (*)(void))inbox_receive, METH_FASTCALL, NULL},
     {"subscribe", inbox_subscribe, METH_VARARGS, NULL},
     {"watch", inbox_watch, METH_O, NULL},

@@ -93,7 +93,7 @@ typedef struct py_handle {
     const troupe_service_t *service;
     PyObject *topic;  /* For letters that name none. */
     PyObject *unread; /* A message whose receive a signal has interrupted, or NULL. */
-    bool has_handler; /* A message counts as the node's work until the next receive. */
+    bool counts_work; /* A message counts as the node's work until the next receive. */
     bool is_working;
 } py_handle_t;
 

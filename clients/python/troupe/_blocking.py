@@ -18,10 +18,11 @@ from typing import Any, Self
 
 from ._errors import (EFULL, GRACE, Error, NotFound, Stopped, Timeout, check_key, check_name,
                       check_timeout, make_error)
-from ._handlers import Consumer, Handler, Mailbox, Supervisor, check_handler, log
+from ._handlers import Consumer, Handler, Mailbox, Supervisor, check_handler, check_result, log, logging_failed_close
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REQUEST, TELL, Body, Entry, Headers, Message,
                        Route, encode, flatten, route_publish)
 from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+from ._sigterm import on_sigterm
 
 SLICE_MS = 50
 THREAD_SLICE_MS = 60000  # Other threads get no signals.
@@ -62,7 +63,7 @@ class Subscription(Mailbox):
             wait_ms = slice_ms(end - monotonic())
 
     def __iter__(self) -> Iterator[Message]:
-        self._reader = threading.current_thread()
+        self._set_reader(threading.current_thread())
         try:
             while True:
                 yield self.receive()
@@ -72,7 +73,7 @@ class Subscription(Mailbox):
             if not self._has_handler:
                 self._node._check_failure()
         finally:
-            self._reader = None
+            self._set_reader(None)
 
     def _start(self, handler: Handler | None) -> Self:
         try:
@@ -95,17 +96,21 @@ class Subscription(Mailbox):
             log.exception("the actor %s ends", self._name)
         finally:
             self.close()
-            self._inbox.end_work()
+            self._inbox.count_work(False)
 
     def _handle(self, handler: Handler, message: Message) -> None:
         try:
             result = handler(message)
-            if result is not None and message._is_request:
-                message.reply(result)
-        except Exception as error:
+            if result is not None:
+                check_result(result)
+                if message._is_request:
+                    with contextlib.suppress(Stopped):  # A rejoin must not cost an actor its state.
+                        message.reply(result)
+        except (Exception, SystemExit) as error:
             self._report(message, error)
             if isinstance(handler, Supervisor):
-                handler.close()
+                with logging_failed_close():
+                    handler.close()
                 handler.restart()
 
 
@@ -186,10 +191,7 @@ class Node(BaseNode):
         """Waits for Ctrl-C, SIGTERM, `troupe leave` or a close. Only the main thread gets signals."""
         if self._is_inherited:
             self._native.check()
-        with contextlib.suppress(KeyboardInterrupt), contextlib.ExitStack() as stack:
-            if threading.current_thread() is threading.main_thread():
-                before = signal.signal(signal.SIGTERM, signal.default_int_handler)
-                stack.callback(signal.signal, signal.SIGTERM, before or signal.SIG_DFL)
+        with contextlib.suppress(KeyboardInterrupt), on_sigterm(signal.default_int_handler):
             self._ended.wait()
         self._check_failure()
 
@@ -263,10 +265,14 @@ class Node(BaseNode):
         answer = self._ask(self._session.route_append(topic, id), encode(body, headers, type), timeout)
         return self._session.read_receipt(topic, answer)
 
-    def consume(self, topic: str, name: str, handler: Callable[[Entry], Any]) -> Consumer:
-        """Works for a durable topic's consumer, on its own thread. If the handler raises, the entry comes again."""
+    def consume(self, topic: str, name: str, handler: Callable[[Entry], Any], *, batch: int = 0,
+                tries: int = 0) -> Consumer:
+        """Works for a durable topic's consumer, on its own thread. If the handler raises, the entry comes again.
+
+        The worker takes `batch` entries at a time (0: 64). After `tries` failures (0: 5), an entry is a dead letter.
+        """
         check_blocking(handler)
-        return Consumer(self, topic, name, handler)
+        return Consumer(self, topic, name, handler, batch, tries)
 
     def _send(self, route: Route, body: Body, timeout: float, tag: int = 0, answers: Any = None) -> None:
         left, wait_ms, end = check_timeout(timeout), 0, 0.0

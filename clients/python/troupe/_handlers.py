@@ -8,7 +8,8 @@ from __future__ import annotations
 import contextlib
 import logging
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from types import CoroutineType
 from typing import TYPE_CHECKING, Any, Self
 
 from ._errors import GRACE, Error, Invalid, Stopped, check_integer, check_key, check_name, wrong_type
@@ -27,6 +28,13 @@ log = logging.getLogger("troupe")
 def check_handler(handler: object) -> None:
     if not callable(handler):
         raise wrong_type("handler", "callable", handler)
+
+
+def check_result(result: object) -> None:
+    """A lambda can hide a coroutine function, whose work would count as done."""
+    if isinstance(result, CoroutineType):
+        result.close()
+        raise TypeError("a coroutine function needs troupe.aio.Node")
 
 
 class Supervisor:
@@ -55,6 +63,15 @@ class Supervisor:
         self.instance = self.make()
 
 
+@contextlib.contextmanager
+def logging_failed_close() -> Iterator[None]:
+    """A failed instance must be replaced, even if its `close` raises too."""
+    try:
+        yield
+    except Exception:
+        log.exception("an actor's close has raised")
+
+
 class Mailbox:
     """An inbox that is opened again when its node rejoins. It closes with its last reference."""
 
@@ -75,7 +92,8 @@ class Mailbox:
 
     def _open(self) -> None:
         session = self._node._session
-        self._inbox = self._node._native.open_inbox(self._name, None if self._name else self._topic, self._has_handler)
+        self._inbox = self._node._native.open_inbox(self._name, None if self._name else self._topic)
+        self._inbox.count_work(self._reader is not None)
         self._session, self._stopped_at = session, 0.0
         if self._is_closed:
             self._inbox.close()
@@ -97,6 +115,11 @@ class Mailbox:
         self._stopped_at = self._stopped_at or time.monotonic()
         return time.monotonic() < self._stopped_at + GRACE
 
+    def _set_reader(self, reader: object) -> None:
+        """A stop waits until the reader has finished with its message, and asks for the next."""
+        self._reader = reader
+        self._inbox.count_work(reader is not None)
+
     def _is_read(self, closer: object) -> bool:
         return self._reader not in (None, closer)
 
@@ -111,6 +134,8 @@ class Mailbox:
         """Ends the subscription. Unread jobs go to other members, and other unread messages are dropped."""
         self._is_closed = True
         self._inbox.close()
+        if not self._has_handler:
+            self._inbox.count_work(False)
 
     def __enter__(self) -> Self:
         return self
@@ -122,10 +147,12 @@ class Mailbox:
 class Consumer:
     """A worker of a durable topic, from `Node.consume`. It runs until it or its node is closed."""
 
-    def __init__(self, node: BaseNode, topic: str, name: str, handler: Callable[[Entry], Any]) -> None:
+    def __init__(self, node: BaseNode, topic: str, name: str, handler: Callable[[Entry], Any], batch: int,
+                 tries: int) -> None:
         for what, value in ("topic", topic), ("name", name):
             check_key(what, check_name(what, value))
         check_handler(handler)
+        self._batch, self._tries = check_integer("batch", batch, 32), check_integer("tries", tries, 7)
         node._native.check()
         self._node, self._topic, self._name, self._handler = node, topic, name, handler
         self._is_closed = False
@@ -137,7 +164,7 @@ class Consumer:
     def _run(self) -> None:
         while not self._is_over():
             try:
-                self._node._native.consume(self._topic, self._name, self._handle)
+                self._node._native.consume(self._topic, self._name, self._batch, self._tries, self._handle)
             except Error as error:
                 if not isinstance(error, Stopped):
                     log.error("the consumer %s of %s cannot read: %s", self._name, self._topic, error)
@@ -147,12 +174,12 @@ class Consumer:
         entry.seq, entry.failures, entry.id = seq, failures, id
         try:
             return None if self._is_over() else self._call(entry)
-        except Exception:
+        except (Exception, SystemExit):
             log.exception("the consumer %s of %s has raised", self._name, self._topic)
             return False
 
     def _call(self, entry: Entry) -> bool | None:
-        self._handler(entry)
+        check_result(self._handler(entry))
         return True
 
     def close(self) -> None:

@@ -18,10 +18,8 @@ import contextlib
 import inspect
 import itertools
 import os
-import signal
-import threading
 import weakref
-from collections.abc import Callable, Generator
+from collections.abc import AsyncIterator, Callable, Generator
 from time import monotonic
 from typing import Any, Self
 
@@ -32,6 +30,7 @@ from ._handlers import Handler, Mailbox, Supervisor, check_handler, log
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REPLY, REQUEST, TELL, Body, Entry, Headers,
                        Message, Route, encode, flatten, route_publish)
 from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+from ._sigterm import on_sigterm
 
 __all__ = ["Actor", "Consumer", "Entry", "Error", "Failed", "Invalid", "Message", "Node", "NotFound", "Ref", "Stopped",
            "Subscription", "Timeout"]
@@ -102,6 +101,23 @@ class _Answers:
                 _wake(waiter, Stopped(str(error)))
 
 
+class _Iteration:
+    """Lives as long as an `async for`. A generator would not survive a cancelled `anext`."""
+
+    def __init__(self, subscription: Subscription) -> None:
+        self.subscription = subscription
+        subscription._set_reader(asyncio.current_task())
+
+    def __del__(self) -> None:
+        self.subscription._set_reader(None)
+
+    def __aiter__(self) -> Self:
+        return self
+
+    def __anext__(self) -> Any:
+        return self.subscription.__anext__()
+
+
 class Subscription(Mailbox):
     """The messages of a topic. Iterating ends when the subscription or its node is closed."""
 
@@ -140,9 +156,8 @@ class Subscription(Mailbox):
                 return message
         raise Timeout(f"no message on {self._topic} within {timeout} s")
 
-    def __aiter__(self) -> Self:
-        self._reader = asyncio.current_task()
-        return self
+    def __aiter__(self) -> AsyncIterator[Message]:
+        return _Iteration(self)
 
     def _is_read(self, closer: object) -> bool:
         return isinstance(self._reader, asyncio.Task) and self._reader is not closer and not self._reader.done()
@@ -174,29 +189,32 @@ class Subscription(Mailbox):
             log.exception("the actor %s ends", self._name)
         finally:
             self.close()
-            self._inbox.end_work()
+            self._inbox.count_work(False)
 
     async def _handle(self, handler: Handler, message: Message) -> None:
         try:
             result = await _resolve(handler(message))
             if result is not None and message._is_request:
-                await message.reply(result)
+                with contextlib.suppress(Stopped):  # A rejoin must not cost an actor its state.
+                    await message.reply(result)
         except (Exception, asyncio.CancelledError) as error:
             # The handler may have awaited another task that was cancelled, which is only a failure.
             if isinstance(error, asyncio.CancelledError) and (task := asyncio.current_task()) and task.cancelling():
                 raise
             self._report(message, error)
             if isinstance(handler, Supervisor):
-                await _resolve(handler.close())
+                with _handlers.logging_failed_close():
+                    await _resolve(handler.close())
                 handler.restart()
 
 
 class Consumer(_handlers.Consumer):
     """As `troupe.Consumer`. A thread fetches the entries, and the handler runs in the loop. Awaiting it is optional."""
 
-    def __init__(self, node: Node, topic: str, name: str, handler: Callable[[Entry], Any]) -> None:
+    def __init__(self, node: Node, topic: str, name: str, handler: Callable[[Entry], Any], batch: int,
+                 tries: int) -> None:
         self._loop, self._tasks = asyncio.get_running_loop(), node._tasks
-        super().__init__(node, topic, name, handler)
+        super().__init__(node, topic, name, handler, batch, tries)
 
     def __await__(self) -> Generator[None, None, Self]:
         yield from ()
@@ -298,13 +316,14 @@ class Node(BaseNode):
     async def close(self, timeout: float = CLOSE_TIMEOUT) -> None:
         """As `troupe.Node.close`. Handlers that have not finished in time are cancelled."""
         timeout = check_timeout(timeout)
+        end = monotonic() + timeout
         self._begin_close(timeout, asyncio.current_task())
         if self._is_inherited or asyncio.current_task() in self._tasks:
             return
         try:
             await _in_background(lambda: self._finish_close(timeout))
             if self._tasks:
-                await asyncio.wait(self._tasks, timeout=GRACE)
+                await asyncio.wait(self._tasks, timeout=max(end - monotonic(), GRACE))
         finally:
             for task in self._tasks:
                 task.cancel()
@@ -314,12 +333,11 @@ class Node(BaseNode):
         if self._is_inherited:
             self._native.check()
         ended = asyncio.wrap_future(in_background(self._ended.wait))
-        with contextlib.ExitStack() as stack:
-            stack.callback(ended.cancel)
-            if threading.current_thread() is threading.main_thread():
-                ended.get_loop().add_signal_handler(signal.SIGTERM, ended.cancel)
-                stack.callback(ended.get_loop().remove_signal_handler, signal.SIGTERM)
-            await asyncio.wait([ended])
+        try:
+            with on_sigterm(lambda *_: ended.get_loop().call_soon_threadsafe(ended.cancel)):
+                await asyncio.wait([ended])
+        finally:
+            ended.cancel()
         self._check_failure()
 
     async def publish(self, topic: str, body: Any = b"", *, headers: Headers = None, type: str | None = None,
@@ -385,9 +403,13 @@ class Node(BaseNode):
         answer = await self._ask(self._session.route_append(topic, id), encode(body, headers, type), timeout)
         return self._session.read_receipt(topic, answer)
 
-    def consume(self, topic: str, name: str, handler: Callable[[Entry], Any]) -> Consumer:
-        """Works for a durable topic's consumer. If the handler raises, the entry comes again."""
-        return Consumer(self, topic, name, handler)
+    def consume(self, topic: str, name: str, handler: Callable[[Entry], Any], *, batch: int = 0,
+                tries: int = 0) -> Consumer:
+        """Works for a durable topic's consumer. If the handler raises, the entry comes again.
+
+        The worker takes `batch` entries at a time (0: 64). After `tries` failures (0: 5), an entry is a dead letter.
+        """
+        return Consumer(self, topic, name, handler, batch, tries)
 
     async def _serve(self, subscription: Subscription, handler: Handler | None) -> Subscription:
         try:
