@@ -66,5 +66,5 @@ bool trp_blocked_has_asks(const trp_runtime_t *runtime, uint32_t index)
 
 const trp_channel_set_t *trp_dispatcher_channel_set(const trp_dispatcher_t *d)
 {
-    return &trp_core(d)->channel_set;
+    return &blocked_core(d)->channel_set;
 }
