@@ -25,6 +25,7 @@
 typedef struct type_record {
     trp_type_t type;
     troupe_contract_t *contract; /* Has an adopted type's layout; otherwise NULL. */
+    bool is_adopted;             /* Under the mutex. Only peers have defined the type. */
     uint16_t first_id;
     _Atomic uint16_t current_id;
     bool
@@ -314,6 +315,7 @@ static troupe_err_t types_register(trp_types_t *types, const troupe_type_options
         found->is_replaceable = takes_struct;
     } else if (type_equals(&found->type, options)) {
         found->is_replaceable = found->is_replaceable && takes_struct;
+        found->is_adopted = false;
     } else if (!takes_struct || !type_is_struct_of(&found->type, type)) {
         err = TROUPE_EEXIST;
     }
@@ -366,12 +368,26 @@ troupe_err_t troupe_type_register_packed(troupe_node_t *node, const troupe_layou
     return types_register(&trp_node_runtime(node)->types, &options, TYPE_PACKED, ret_type);
 }
 
+static troupe_err_t types_find(trp_types_t *types, const char *name, size_t size,
+                               bool takes_adopted, troupe_type_t *ret_type)
+{
+    pthread_mutex_lock(&types->mutex);
+    const type_record_t *found = types_named(types, name, size);
+    const bool is_found = found != NULL && (takes_adopted || !found->is_adopted);
+    pthread_mutex_unlock(&types->mutex);
+    if (!is_found) {
+        return TROUPE_ENOENT;
+    }
+    ret_type->id = found->type.id;
+    return TROUPE_OK;
+}
+
 troupe_err_t troupe_type_find(troupe_node_t *node, const char *name, troupe_type_t *ret_type)
 {
     if (!trp_node_is_usable(node) || name == NULL || ret_type == NULL) {
         return TROUPE_EINVAL;
     }
-    return trp_types_find(&trp_node_runtime(node)->types, name, strlen(name), ret_type);
+    return types_find(&trp_node_runtime(node)->types, name, strlen(name), true, ret_type);
 }
 
 troupe_type_t troupe_type_resolve(troupe_node_t *node, troupe_type_fn fn)
@@ -429,17 +445,11 @@ troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size
     return TROUPE_OK;
 }
 
+/* Finds no adopted type: a name does not tell the version, and the result would depend on the node's past traffic. */
 troupe_err_t trp_types_find(trp_types_t *types, const char *name, size_t size,
                             troupe_type_t *ret_type)
 {
-    pthread_mutex_lock(&types->mutex);
-    const type_record_t *found = types_named(types, name, size);
-    pthread_mutex_unlock(&types->mutex);
-    if (found == NULL) {
-        return TROUPE_ENOENT;
-    }
-    ret_type->id = found->type.id;
-    return TROUPE_OK;
+    return types_find(types, name, size, false, ret_type);
 }
 
 troupe_err_t trp_types_check(trp_types_t *types, troupe_type_t type, size_t size)
@@ -507,6 +517,7 @@ static troupe_err_t types_adopt(trp_types_t *types, const troupe_type_options_t 
         return TROUPE_ENOMEM;
     }
     type->is_variant = is_variant;
+    TRP_CONTAINER_OF(type, type_record_t, type)->is_adopted = true;
     troupe_err_t err = type_load_layout(type, description);
     err = err == TROUPE_OK ? types_add(types, type, NULL) : err;
     if (err != TROUPE_OK) {

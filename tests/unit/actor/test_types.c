@@ -264,6 +264,7 @@ static void adopted_types_are_bounded_and_the_last_defined_version_comes_first(v
         (void)trp_memory_fail_off();
     }
     REQUIRE_OK(adopt("a", 1, 1024 * 1024));
+    CHECK_ERR(trp_types_find(&types, "a", 1, found), TROUPE_ENOENT);
     CHECK_ERR(adopt("a", 2, 1), TROUPE_EFULL);
     for (uint64_t version = 2; version <= TRP_TYPES_ADOPTED_MAX; version++) {
         REQUIRE_OK(adopt("a", version, 0));
