@@ -43,10 +43,14 @@ reaches bob --via bob
 kill -KILL "$ann"
 ended 137 "$ann"
 run 3 "$TROUPE" info
-has ERR "unclear which node"
+has ERR "troupe ps"
 run 0 "$TROUPE" leave --via eve
 ended 0 "$eve"
-reaches bob
+
+# No command goes on to the only node that is left.
+reaches bob --via bob
+run 3 "$TROUPE" ready
+run 3 "$TROUPE" pub orders tea
 run 3 "$TROUPE" leave
 run 3 env "TROUPE_ADMIN_SOCKET=$WORK/troupe.sock" "$TROUPE" info
 start joe

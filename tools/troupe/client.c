@@ -62,7 +62,8 @@ void tool_client_complain(const tool_client_t *client)
         tool_complain(
             "it is unclear which node is meant; choose one of `troupe ps` with --via PID");
     } else if (client_address(client->args, &address)) {
-        tool_complain("no node answers at %s (%s); is it running? another one: --socket PATH",
+        tool_complain("no node answers at %s (%s); is it running? another one: --socket PATH, "
+                      "or --via with a node of `troupe ps`",
                       address.sun_path, trp_text_of_errno(cause));
     } else {
         tool_complain("the path of the admin socket is longer than %zu bytes",
@@ -108,16 +109,15 @@ static tool_exit_t client_open_at(tool_client_t *client, const struct sockaddr_u
     return TOOL_OK;
 }
 
-/* Opens the node of --via, or else the only one. A repeated `leave` must not go on to the next node. */
-static tool_exit_t client_open_found(tool_client_t *client, int cause)
+static tool_exit_t client_open_via(tool_client_t *client)
 {
     const tool_args_t *args = client->args;
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const size_t len = tool_local_nodes_find(args->via, address.sun_path, sizeof(address.sun_path));
-    if (len == 1 && (args->via != NULL || strcmp(args->command->name, "leave") != 0)) {
+    if (len == 1) {
         return client_open_at(client, &address);
     }
-    errno = len > 0 ? ENOTUNIQ : cause;
+    errno = len > 0 ? ENOTUNIQ : ESRCH;
     return TOOL_UNREACHABLE;
 }
 
@@ -128,16 +128,13 @@ tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
     client->fd = -1;
     client->args = args;
     if (args->via != NULL) {
-        return client_open_found(client, ESRCH);
+        return client_open_via(client);
     }
     if (!client_address(args, &address)) {
         errno = ENAMETOOLONG;
         return TOOL_UNREACHABLE;
     }
-    const char *given = getenv("TROUPE_ADMIN_SOCKET"); /* NOLINT(concurrency-mt-unsafe) */
-    const bool is_named = args->socket != NULL || (given != NULL && given[0] != '\0');
-    const tool_exit_t code = client_open_at(client, &address);
-    return code == TOOL_UNREACHABLE && !is_named ? client_open_found(client, errno) : code;
+    return client_open_at(client, &address);
 }
 
 void tool_client_close(tool_client_t *client)

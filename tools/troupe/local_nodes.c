@@ -78,7 +78,7 @@ static cJSON *local_nodes_list(void)
 static bool local_nodes_match(const cJSON *row, const char *who)
 {
     static const char *const keys[] = {"pid", "program", "name", "address"};
-    bool is_match = who == NULL;
+    bool is_match = false;
     for (size_t i = 0; i < TRP_ARRAY_LEN(keys) && !is_match; i++) {
         char *cell = print_cell(row, keys[i]);
         is_match = cell != NULL && cell[0] != '\0' && strcmp(cell, who) == 0;

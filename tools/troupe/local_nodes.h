@@ -8,8 +8,8 @@
 
 #include <stddef.h>
 
-/* Counts the nodes that have `who` as their process id, program, name or address. NULL matches all. If there is exactly
- * one, writes the path of its socket. */
+/* Counts the nodes that have `who` as their process id, program, name or address. If there is exactly one,
+ * writes the path of its socket. */
 size_t tool_local_nodes_find(const char *who, char *ret_path, size_t capacity);
 
 #endif
