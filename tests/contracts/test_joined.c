@@ -106,6 +106,11 @@ static void a_failed_join_says_why(void)
     const char *address = troupe_node_address(server->node);
     trp_text_format(taken, sizeof(taken), QUIET "node.bind: %s", address);
     check_fails(NULL, taken, TROUPE_EADDRINUSE, address);
+    trp_text_format(taken, sizeof(taken), SERVER "link.direct: true\nlink.direct_port: %s",
+                    strchr(address, ':') + 1);
+    check_fails(NULL, taken, TROUPE_EADDRINUSE, "change link.direct_port");
+    trp_text_format(taken, sizeof(taken), QUIET "monitor.address: %s", address);
+    check_fails(address, taken, TROUPE_EADDRINUSE, "change monitor.address");
     check_fails(address, QUIET "cluster.name: shop", TROUPE_ECLUSTER, "yours is shop");
     check_fails("127.0.0.1:1", QUIET "node.join_timeout_ms: 200", TROUPE_ETIMEOUT,
                 "seed 127.0.0.1:1: ");
@@ -115,6 +120,29 @@ static void a_failed_join_says_why(void)
     CHECK_ERR(troupe_join(NULL, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_join(&(troupe_join_options_t){0}, &guest), TROUPE_EINVAL);
     CHECK_OK(troupe_leave(&server));
+}
+
+static void a_guest_avoids_its_servers_direct_port_and_socket(void)
+{
+    static const char *const locks[] = {"a.lock", "a.2.lock"};
+    char folder[] = "/tmp/troupe-joined-XXXXXX";
+    char text[256];
+    REQUIRE(mkdtemp(folder) != NULL);
+    const size_t size =
+        trp_text_format(text, sizeof(text), "node.bind: 127.0.0.1:0\nadmin.socket: %s/a\n", folder);
+    REQUIRE_OK(join(NULL, text, &server));
+    check_fails(NULL, text, TROUPE_EADDRINUSE, "change admin.socket");
+    const char *address = troupe_node_address(server->node);
+    trp_text_format(text + size, sizeof(text) - size, "link.direct: true\nlink.direct_port: %s",
+                    strchr(address, ':') + 1);
+    CHECK_OK(join(address, text, &guest));
+    CHECK_OK(troupe_leave(&guest));
+    CHECK_OK(troupe_leave(&server));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(locks); i++) {
+        trp_text_format(text, sizeof(text), "%s/%s", folder, locks[i]);
+        unlink(text);
+    }
+    CHECK(rmdir(folder) == 0);
 }
 
 static void a_join_without_memory_leaks_nothing(void)
@@ -243,6 +271,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_later_source_wins),
     CHECK_CASE(a_join_needs_no_folder_for_its_admin_socket),
     CHECK_CASE(a_failed_join_says_why),
+    CHECK_CASE(a_guest_avoids_its_servers_direct_port_and_socket),
     CHECK_CASE(a_join_without_memory_leaks_nothing),
     CHECK_CASE(typed_messages_cross_nodes_that_number_them_differently),
     CHECK_CASE(a_type_whose_name_is_taken_is_not_sent),

@@ -108,7 +108,12 @@ static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_
 
 static troupe_err_t settings_take_guest(trp_settings_t *settings, char *ret_problem)
 {
-    return trp_guest_settings_apply(&settings->values.node, &settings->arena, ret_problem);
+    troupe_node_options_t *node = &settings->values.node;
+    const troupe_err_t err = trp_guest_settings_apply(node, &settings->arena, ret_problem);
+    if (node->guest && settings->bind.port == 0) {
+        node->link_direct_port = 0; /* A server with the same file may run on this host. */
+    }
+    return err;
 }
 
 static troupe_err_t settings_check_exposure(trp_settings_t *settings, char *ret_problem)

@@ -107,6 +107,37 @@ static troupe_err_t join_configure(troupe_config_t *config, const troupe_join_op
                                                : TROUPE_OK;
 }
 
+/* Names the addresses that may have failed the start. If there are several, an earlier record says which one has. */
+static void join_name_addresses(const trp_node_t *node, troupe_err_t err, char text[JOIN_TEXT_SIZE])
+{
+    const troupe_node_options_t *own = &node->settings.values.node;
+    const bool is_link = node->link != NULL && !node->has_link_started;
+    char port[sizeof("65535")];
+    trp_text_format(port, sizeof(port), "%u", own->link_direct_port);
+    const struct {
+        const char *key, *value;
+        bool is_suspect;
+    } addresses[] = {
+        {"node.bind", own->bind,
+         is_link && (err != TROUPE_EADDRINUSE || node->settings.bind.port != 0)},
+        {"link.direct_port", port, is_link && own->link_direct && own->link_direct_port != 0},
+        {"endpoint.address", own->endpoint_address, !is_link},
+        {"monitor.address", own->monitor_address, !is_link},
+        {"nats.address", own->nats_address, !is_link},
+        {"nats.websocket_address", own->nats_websocket_address, !is_link},
+        {"admin.socket", own->admin_socket, !is_link && node->admin_choice == TRP_ADMIN_EXACT},
+    };
+    const char *joint = "; change";
+    size_t size = trp_text_format(text, JOIN_TEXT_SIZE, "cannot listen (%s)", troupe_err_text(err));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(addresses) && size + 1 < JOIN_TEXT_SIZE; i++) {
+        if (addresses[i].is_suspect && addresses[i].value != NULL) {
+            size += trp_text_format(text + size, JOIN_TEXT_SIZE - size, "%s %s (%s)", joint,
+                                    addresses[i].key, addresses[i].value);
+            joint = " or";
+        }
+    }
+}
+
 static troupe_err_t join_start(troupe_config_t *config, troupe_node_t **node)
 {
     char text[JOIN_TEXT_SIZE];
@@ -117,16 +148,18 @@ static troupe_err_t join_start(troupe_config_t *config, troupe_node_t **node)
     }
     TROUPE_TRY(join_report_config(config, troupe_node_create_from_config(config, node)));
     trp_node_t *own = trp_node_of(*node);
-    own->admin_choice = has_default_socket ? TRP_ADMIN_OPTIONAL : TRP_ADMIN_EXACT;
+    if (has_default_socket) {
+        own->admin_choice = TRP_ADMIN_OPTIONAL;
+    } else if (own->settings.values.node.guest) { /* It may share a server's file or environment. */
+        own->admin_choice = TRP_ADMIN_FIRST_FREE;
+    }
     const troupe_err_t err = troupe_node_start(*node);
     text[0] = '\0';
     if (own->failed_option != NULL) {
         trp_text_format(text, sizeof(text), "%s: %s", own->failed_option,
                         own->start_problem[0] != '\0' ? own->start_problem : troupe_err_text(err));
-    } else if (own->link != NULL && !own->has_link_started) {
-        trp_text_format(text, sizeof(text),
-                        "node.bind: cannot listen on %s (%s); choose a free address of this host",
-                        own->settings.values.node.bind, troupe_err_text(err));
+    } else if (err == TROUPE_EADDRINUSE || (own->link != NULL && !own->has_link_started)) {
+        join_name_addresses(own, err, text);
     }
     return join_report(config, err, text);
 }
