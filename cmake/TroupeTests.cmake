@@ -319,8 +319,8 @@ troupe_contract(troupe-trace-relay "${PROJECT_SOURCE_DIR}/tests/trace/programs/r
 troupe_add_driven_program(troupe-trace-asks "${PROJECT_SOURCE_DIR}/tests/trace/programs/asks.c")
 troupe_contract(troupe-trace-asks "${PROJECT_SOURCE_DIR}/tests/trace/programs/relay.troupe")
 
-# One program with two incompatible versions of its contract, for tests/cli/test_typed.py.
-foreach(version old new)
+# One program with three versions of its contract, for tests/cli/test_typed.py. Only old and next are compatible.
+foreach(version old next new)
     troupe_add_driven_program(troupe-gauge-${version} "${PROJECT_SOURCE_DIR}/tests/cli/gauge/gauge.c")
     troupe_contract(troupe-gauge-${version} "${PROJECT_SOURCE_DIR}/tests/cli/gauge/${version}/fleet.troupe")
 endforeach()

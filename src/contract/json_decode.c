@@ -22,6 +22,7 @@
 #define DECODE_SHOWN_SIZE 48u
 /* The buffer for unescaping a member's name. No field's name is longer. */
 #define DECODE_NAME_SIZE 512u
+#define DECODE_COMMENT_TEXT "a comment, which JSON does not allow"
 
 typedef struct decoder {
     trp_json_reader_t json;
@@ -29,7 +30,8 @@ typedef struct decoder {
     uint32_t depth;
     troupe_err_t err;
     troupe_problem_t *problem;
-    bool has_unknown; /* The problem names an unknown member or value of an enum. */
+    bool has_unknown;        /* The problem names an unknown member or value of an enum. */
+    bool has_unknown_choice; /* It is the latter, which gets the path of its field. */
 } decoder_t;
 
 static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message);
@@ -42,7 +44,7 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
     char shown[DECODE_SHOWN_SIZE];
     size_t size = 0;
     if (trp_json_is_at_comment(decoder->json)) {
-        return trp_problem_set(decoder->problem, "a comment, which JSON does not allow");
+        return trp_problem_set(decoder->problem, DECODE_COMMENT_TEXT);
     }
     while (at + size < decoder->json.end && size < sizeof(shown) &&
            (size == 0 || strchr(",}]", at[size]) == NULL)) {
@@ -154,7 +156,10 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
     }
     const troupe_layout_choice_t *choice = trp_enum_find_name(type->choices, name.raw);
     if (choice == NULL && !decoder->has_unknown) {
-        (void)decode_wrong(decoder, from, type->choices->name);
+        char shown[DECODE_SHOWN_SIZE];
+        (void)trp_problem_set(decoder->problem, "%s has no value \"%s\"", type->choices->name,
+                              trp_text_escape(shown, sizeof(shown), name.raw.data, name.raw.size));
+        decoder->has_unknown_choice = true;
         decoder->has_unknown = true;
     }
     trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice != NULL ? choice->number : 0);
@@ -415,6 +420,7 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
                decode_wrong(decoder, decoder->json.at, "value");
     }
     size_t index = (size_t)(field - layout->fields);
+    const bool had_unknown_choice = decoder->has_unknown_choice;
     bool is_good = false;
     if ((seen[index / 64] >> index % 64 & 1) != 0) {
         (void)trp_problem_set(decoder->problem, "there twice");
@@ -424,7 +430,7 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
         is_good = decode_field(decoder, field, message);
     }
     seen[index / 64] |= (uint64_t)1 << index % 64;
-    if (!is_good) {
+    if (!is_good || decoder->has_unknown_choice != had_unknown_choice) {
         trp_problem_in(decoder->problem, field->name);
     }
     return is_good;
@@ -488,11 +494,13 @@ troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char
         return TROUPE_EINVAL;
     }
     const char *from = size > 0 ? text : "";
-    decoder_t decoder = {{from, from + size}, memory, 0, TROUPE_EBODY, problem, false};
+    decoder_t decoder = {{from, from + size}, memory, 0, TROUPE_EBODY, problem, false, false};
     bool is_good = trp_text_is_utf8(from, size) || trp_problem_set(problem, "not UTF-8");
     is_good = is_good && decode_message(&decoder, layout, ret_message);
     if (is_good && (trp_json_peek(&decoder.json) != '\0' || decoder.json.at < decoder.json.end)) {
-        is_good = decode_wrong(&decoder, decoder.json.at, "end of the text");
+        is_good = trp_problem_set(problem, trp_json_is_at_comment(decoder.json)
+                                               ? DECODE_COMMENT_TEXT
+                                               : "more text follows the message");
     }
     trp_problem_end(problem);
     return is_good ? TROUPE_OK : decoder.err;

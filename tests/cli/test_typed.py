@@ -7,16 +7,18 @@
 import contextlib
 import json
 import os
+import socket
 import subprocess
 import sys
 import tempfile
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import TOOL, Fleet, Node, are_whole, run, wait  # noqa: E402
+from fleet import TOOL, Fleet, Node, are_whole, free_port, run, wait  # noqa: E402
 
 TYPE = "--type=fleet.alert"
 OLD, NEW = '{"celsius":95}', '{"place":"roof"}'
+NEXT = '{"celsius":0,"unit":"F"}'
 LARGE = '{"celsius":1,"note":"%s"}' % ("é" * 70000)
 
 
@@ -93,11 +95,15 @@ def wrong_json_names_the_field_and_sends_nothing():
                 for words in (("pub", "alerts"), ("pub", "alerts", "--lines"), ("request", "alerts"), ("reply", "x"),
                               ("tell", own.gauge), ("ask", own.gauge)):
                     for body, name in (('{"celsius":"hot"}', "celsius"), ("{}", "celsius"), ("hot", "fleet.alert"),
-                                       ('{"celsius":1,"noet":""}', "noet")):
+                                       ('{"celsius":1,"noet":""}', "noet"), ("é", "fleet.alert"),
+                                       ('{"celsius":1,"level":"zz"}', 'level: fleet.level has no value'),
+                                       (OLD + OLD, "more text follows")):
                         assert name in node.tool(*words, body, TYPE, status=2), (words, body)
                 assert "line 2" in node.tool("pub", "alerts", TYPE, "--lines", given=f"{OLD}\n{{}}\n", status=2)
             assert lines == [f"alerts: {OLD}"]
-            assert "no such message type" in node.tool("pub", "alerts", OLD, "--type=fleet.alarm", status=1)
+            complaint = node.tool("pub", "alerts", OLD, "--type=fleet.alarm", status=1)
+            assert "fleet.alarm: no such message type" in complaint
+            assert ("must be running" in complaint) == (node is plain)
 
 
 def a_plain_node_speaks_two_incompatible_versions():
@@ -121,6 +127,54 @@ def a_durable_topic_takes_json():
     with tempfile.TemporaryDirectory() as folder, cluster("gauge-old", **{"store.url": f"{folder}/db"}) as (node,):
         node.tool("pub", "log", OLD, TYPE, "--durable")
         assert node.tool("sub", "log", "--consumer=c", "--count=1") == f"log: {OLD}"
+
+
+def pull(port, topic):
+    """Returns the headers and the body of the topic's first entry, as a JetStream worker gets them."""
+    config = {"stream_name": topic, "config": {"durable_name": "w", "ack_policy": "explicit"}}
+    with socket.create_connection(("127.0.0.1", port), 30) as client, client.makefile("rb") as stream:
+        client.sendall(b'CONNECT {"headers":true,"verbose":false}\r\nSUB i 1\r\n')
+        for verb, body in ("DURABLE.CREATE", json.dumps(config)), ("MSG.NEXT", '{"batch":1}'):
+            client.sendall(f"PUB $JS.API.CONSUMER.{verb}.{topic}.w i {len(body)}\r\n{body}\r\n".encode())
+            head = next(line for line in stream if line.startswith((b"MSG", b"HMSG")))
+            answer = stream.read(int(head.split()[-1]))
+    return answer
+
+
+def an_entry_keeps_its_fields_beside_two_compatible_versions():
+    with tempfile.TemporaryDirectory() as folder, Fleet(3, Member) as fleet:
+        plain, old, later = fleet
+        port = free_port()
+        plain.options |= {"store.url": f"{folder}/db", "nats.address": f"127.0.0.1:{port}"}
+        for node, program in (plain, None), (old, "gauge-old"), (later, "gauge-next"):
+            node.program, node.seeds = program, [plain.address]
+            node.options["cluster.guest"] = "true" if program else "false"
+            node.start()
+            node.tool("ready", "--wait=30000")
+        packed = later.tool("ask", later.gauge, NEXT, TYPE, "--raw").encode(errors="surrogateescape")
+        plain.tool("pub", "log", NEXT, TYPE, "--durable")
+        for i in range(10):
+            assert plain.tool("sub", "log", f"--consumer=c{i}", "--count=1") == f"log: {NEXT}"
+            assert "unit: " in plain.tool("pub", "x", '{"celsius":1,"unit":5}', TYPE, status=2)
+        entry = pull(port, "log")
+        assert b"Troupe-Type: fleet.alert" in entry and entry.endswith(packed), entry
+
+
+def a_body_that_cannot_be_encoded_is_not_called_too_long():
+    with cluster("gauge-old", "gauge-next") as (old, later), subprocess.Popen(
+            old.command(["sub", "x", "--count=1"]), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as sub:
+        later.tool("pub", "x", '{"celsius":1,"level":"high"}', TYPE, "--wait=30000")
+        assert b"cannot encode" in sub.stderr.read()
+
+
+def a_replay_ends_although_its_file_grows():
+    with cluster(None) as (node,), tempfile.NamedTemporaryFile("a") as file:
+        print(*(json.dumps({"topic": "t", "body": "x", "time_ms": 9e12 + ms}) for ms in (0, 300)), sep="\n",
+              file=file, flush=True)
+        with subprocess.Popen(node.command(["sub", "t", "--json", "--count=2"]), stdout=file,
+                              stderr=subprocess.PIPE) as sub:
+            assert sub.stderr.readline() == b"subscribed\n"
+            assert node.tool("replay", file.name) == "messages published: 2"
 
 
 def a_replay_repeats_the_recorded_messages():
@@ -183,6 +237,9 @@ if __name__ == "__main__":
         a_plain_node_speaks_two_incompatible_versions,
         a_program_logs_a_type_that_it_lacks,
         a_durable_topic_takes_json,
+        an_entry_keeps_its_fields_beside_two_compatible_versions,
+        a_body_that_cannot_be_encoded_is_not_called_too_long,
+        a_replay_ends_although_its_file_grows,
         a_replay_repeats_the_recorded_messages,
         a_replay_keeps_pauses_and_stops_at_a_wrong_line,
         the_rate_counts_each_message_once,

@@ -17,7 +17,7 @@ OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUI
 BOTH_ORDERS = ((OLD, NEW), (NEW, OLD))
 os.environ.update(TROUPE_TOOL=str(NEW / "troupe"), TROUPE_PUPPET=str(NEW / "tests" / "troupe-puppet"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from fleet import Fleet, Puppets, are_whole, hexed, quiet, run, wait  # noqa: E402
+from fleet import Fleet, Node, Puppets, are_whole, hexed, quiet, run, wait  # noqa: E402
 
 MESSAGES = 1000
 
@@ -144,6 +144,29 @@ def a_server_of_the_release_outlives_its_guests():
         wait(30, "the server to be alone", lambda: server.members() == alone)
 
 
+def a_plain_node_prefers_the_version_that_the_release_takes():
+    class Program(Node):
+        def launch(self, flags, log):
+            self.process = subprocess.Popen([*self.words, *flags], stdout=log, stderr=log)
+
+    def start(node, *words):
+        node.words, node.seeds = words, [fleet[0].address]
+        node.start()
+        wait(20, "one cluster", lambda: are_whole(fleet.nodes[:node.index + 1]))
+
+    def complaint(node, *words):
+        return subprocess.run([NEW / "troupe", *words, "--socket", node.admin], check=True, capture_output=True).stderr
+
+    with Fleet(4, Program) as fleet:
+        start(fleet[0], NEW / "troupe", "node")
+        start(fleet[1], OLD / "troupe", "node")
+        for node, version in (fleet[2], "old"), (fleet[3], "next"):
+            start(node, NEW / "tests" / f"troupe-gauge-{version}")
+            complaint(node, "ready", "--wait=20000")
+            assert complaint(fleet[0], "pub", "x", '{"celsius":1}', "--type=fleet.alert") == b""
+        assert b"before 0.6" in complaint(fleet[0], "pub", "x", '{"celsius":1,"unit":"F"}', "--type=fleet.alert")
+
+
 CASES = [
     publishes_arrive_in_both_directions,
     asks_and_watches_work_in_both_directions,
@@ -154,6 +177,8 @@ if OLD.parent.name != "0.1.0":
     CASES.append(a_receiver_that_holds_loses_nothing_in_both_directions)
 if OLD.parent.name not in ("0.1.0", "0.2.0", "0.3.0"):
     CASES.append(a_server_of_the_release_outlives_its_guests)
+if OLD.parent.name == "0.5.0":
+    CASES.append(a_plain_node_prefers_the_version_that_the_release_takes)
 
 if __name__ == "__main__":
     sys.exit(run(CASES))

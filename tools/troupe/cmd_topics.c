@@ -169,7 +169,11 @@ static bool sub_print(const tool_args_t *args, cJSON *reply)
     }
     if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut")) &&
         !sub_shows_fields(args, reply)) {
-        tool_complain("the next body is too long, and not shown whole");
+        const char *body = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "body"));
+        tool_complain(body != NULL && body[0] == '\0'
+                          ? "the node cannot encode the next body, which may have a newer enum "
+                            "value; a plain `troupe node` can show it"
+                          : "the next body is too long, and not shown whole");
     }
     if (!args->is_json && tool_flag(args, "headers") != NULL) {
         sub_print_headers(reply);

@@ -4,6 +4,7 @@
 #include "recording.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 #include <troupe/publish.h>
 
@@ -25,6 +26,9 @@ void tool_recording_init(tool_recording_t *recording, FILE *stream)
                                     .type.limit = TROUPE_TYPE_NAME_SIZE_MAX,
                                     .body.limit = TROUPE_BULK_SIZE_MAX,
                                     .headers.limit = TROUPE_PUBLISH_HEADERS_SIZE_MAX};
+    struct stat file;
+    recording->size =
+        fstat(fileno(stream), &file) == 0 && S_ISREG(file.st_mode) ? file.st_size : -1;
     tool_input_init(&recording->input, stream, true);
 }
 
@@ -137,6 +141,10 @@ static const char *recording_parse(tool_recording_t *recording, const char *line
 /* Reads a line, with a zero behind it. False: the end, or a problem. */
 static bool recording_read_line(tool_recording_t *recording, trp_buf_t *line)
 {
+    /* A recorder that still runs appends each replayed message to the file. */
+    if (recording->size >= 0 && ftello(recording->input.stream) >= recording->size) {
+        return false;
+    }
     int byte = 0;
     trp_buf_clear(line);
     recording->line++;

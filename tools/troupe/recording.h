@@ -13,6 +13,7 @@
 
 typedef struct tool_recording {
     tool_input_t input;
+    int64_t size;        /* A regular file's size at the start, or -1. */
     size_t line;         /* The number of the current one. */
     const char *problem; /* Why the reading has ended early, or NULL. Static. */
     uint64_t time_ms;    /* The last time that was read; UINT64_MAX: none. */

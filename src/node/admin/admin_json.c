@@ -3,15 +3,61 @@
 
 #include "node/admin/admin_json.h"
 
+#include <string.h>
+
 #include "base/hash.h"
+#include "base/memory.h"
 #include "base/text.h"
+#include "contract/unknown.h"
 #include "contract/value.h"
+#include "net/link/link.h"
 #include "node/lookup.h"
 #include "node/node_private.h"
 
 #define ADMIN_JSON_MEMORY_MAX (16u << 20)
 #define ADMIN_JSON_MESSAGE_SIZE_MAX (1u << 20) /* With six bytes for each, it still fits a reply. */
 #define ADMIN_JSON_BOM "\xef\xbb\xbf"
+
+/* Both have a layout. The order does not depend on which member has announced its version last. */
+static bool admin_json_is_older(const trp_type_t *a, const trp_type_t *b)
+{
+    if (a->layout->revision != b->layout->revision) {
+        return a->layout->revision < b->layout->revision;
+    }
+    if (a->layout->field_len != b->layout->field_len) {
+        return a->layout->field_len < b->layout->field_len;
+    }
+    return a->version < b->version;
+}
+
+static troupe_err_t admin_json_validate(const troupe_layout_t *layout, trp_view_t packed,
+                                        troupe_problem_t *problem)
+{
+    void *message = NULL;
+    const troupe_err_t err =
+        troupe_layout_unpack_copy(layout, packed.data, packed.size,
+                                  ADMIN_JSON_MEMORY_MAX + 2 * packed.size, &message, problem);
+    troupe_layout_free(message);
+    return err;
+}
+
+/* Returns the oldest version that knows all fields of the message, or NULL. */
+static const trp_type_t *admin_json_version_of(trp_types_t *types, const char *name,
+                                               trp_view_t packed)
+{
+    troupe_type_t versions[TRP_TYPES_ADOPTED_MAX];
+    const size_t len = trp_types_find_versions(types, name, versions, TRP_ARRAY_LEN(versions));
+    const trp_type_t *oldest = NULL;
+    for (size_t i = 0; i < len; i++) {
+        const trp_type_t *type = trp_types_at(types, versions[i].id);
+        if (type->layout != NULL && (oldest == NULL || admin_json_is_older(type, oldest)) &&
+            admin_json_validate(type->layout, packed, NULL) == TROUPE_OK &&
+            trp_unknown_find(type->layout, packed) == TRP_UNKNOWN_NONE) {
+            oldest = type;
+        }
+    }
+    return oldest;
+}
 
 /* ---- showing --------------------------------------------------------------------------------- */
 
@@ -37,11 +83,27 @@ static bool admin_json_write(trp_admin_session_t *session, troupe_type_t type, t
 bool trp_admin_write_json(trp_admin_session_t *session, troupe_text_t type_name,
                           troupe_text_t packed, size_t size_max)
 {
-    char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
     troupe_type_t type;
-    (void)trp_text_escape(name, sizeof(name), type_name.data, type_name.size);
-    return trp_admin_find_type(session, name, &type) == TROUPE_OK &&
+    return trp_types_find(&session->node->base.runtime->types, type_name.data, type_name.size,
+                          &type) == TROUPE_OK &&
            admin_json_write(session, type, trp_view_make(packed.data, packed.size), size_max);
+}
+
+void trp_admin_write_entry_json(trp_admin_session_t *session, troupe_text_t type_name,
+                                troupe_text_t packed, size_t size_max)
+{
+    const trp_view_t bytes = trp_view_make(packed.data, packed.size);
+    char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
+    (void)trp_text_escape(name, sizeof(name), type_name.data, type_name.size);
+    if (trp_admin_write_json(session, type_name, packed, size_max) ||
+        trp_admin_find_type(session, name, &(troupe_type_t){0}) != TROUPE_OK) {
+        return;
+    }
+    const trp_type_t *type =
+        admin_json_version_of(&session->node->base.runtime->types, name, bytes);
+    if (type != NULL) {
+        (void)admin_json_write(session, (troupe_type_t){type->id}, bytes, size_max);
+    }
 }
 
 void trp_admin_write_message_json(trp_admin_session_t *session, troupe_type_t type,
@@ -71,6 +133,21 @@ troupe_err_t trp_admin_find_type(trp_admin_session_t *session, const char *name,
     return trp_types_find_versions(types, name, ret_type, 1) > 0 ? TROUPE_OK : TROUPE_ETYPE;
 }
 
+troupe_err_t trp_admin_refuse_type(trp_admin_session_t *session, const char *name)
+{
+    char shown[TROUPE_TYPE_NAME_SIZE_MAX + 1];
+    char text[sizeof(shown) + TROUPE_PROBLEM_SIZE];
+    if (name == NULL) {
+        return trp_admin_refuse(session, TROUPE_ETYPE, TRP_ADMIN_NO_TYPE_TEXT);
+    }
+    (void)trp_text_format(text, sizeof(text), "%s: " TRP_ADMIN_NO_TYPE_TEXT "%s",
+                          trp_text_escape(shown, sizeof(shown), name, strlen(name)),
+                          session->node->base.runtime->types.adopts
+                              ? "; a program with that type must be running"
+                              : "");
+    return trp_admin_refuse(session, TROUPE_ETYPE, text);
+}
+
 void trp_admin_body_fini(trp_admin_body_t *body)
 {
     troupe_memory_free(&body->memory);
@@ -88,9 +165,7 @@ static troupe_err_t admin_json_pack(const trp_type_t *type, trp_view_t json, trp
     void *packed = NULL;
     size_t size = 0;
     troupe_memory_free(&body->memory);
-    troupe_err_t err = type->layout != NULL
-                           ? troupe_memory_take(&body->memory, type->layout->size, &message)
-                           : TROUPE_ETYPE;
+    troupe_err_t err = troupe_memory_take(&body->memory, type->layout->size, &message);
     if (err == TROUPE_OK) {
         err = troupe_layout_unpack_json(type->layout, json.size > 0 ? (const char *)json.data : "",
                                         json.size, &body->memory, message, problem);
@@ -109,24 +184,61 @@ static troupe_err_t admin_json_pack(const trp_type_t *type, trp_view_t json, trp
                : err;
 }
 
-/* If no version fits, the problem is that of the first. */
-static troupe_err_t admin_json_pack_any(trp_types_t *types, const trp_type_t *first,
-                                        trp_view_t json, trp_admin_body_t *body,
-                                        troupe_problem_t *problem)
+/* Makes the body a message of this version. */
+static troupe_err_t admin_json_take(const trp_type_t *type, trp_view_t given,
+                                    trp_admin_body_t *body, troupe_problem_t *problem)
 {
-    troupe_type_t versions[TRP_TYPES_ADOPTED_MAX];
-    const troupe_err_t err = admin_json_pack(first, json, body, problem);
-    const size_t len = err != TROUPE_OK ? trp_types_find_versions(types, first->name, versions,
-                                                                  TRP_ARRAY_LEN(versions))
-                                        : 0;
-    for (size_t i = 0; i < len; i++) {
-        if (versions[i].id != first->id &&
-            admin_json_pack(trp_types_at(types, versions[i].id), json, body,
-                            &(troupe_problem_t){0}) == TROUPE_OK) {
+    /* A packed message begins as a map or an array of MessagePack, and no JSON does. */
+    if (given.size == 0 || given.data[0] < 0x80 || given.data[0] > 0xdf) {
+        return admin_json_pack(type, given, body, problem);
+    }
+    body->message = (troupe_message_t){.type = {type->id}, .body = given.data, .size = given.size};
+    const bool is_checked_later = type->decode != NULL || type->fixed_size != 0;
+    return is_checked_later ? TROUPE_OK : admin_json_validate(type->layout, given, problem);
+}
+
+/* Whether a member before 0.6 is linked, which takes only the version that was adopted first. */
+static bool admin_json_has_old_peer(trp_link_t *link)
+{
+    const size_t capacity = trp_link_peers(link, NULL, 0);
+    trp_link_peer_info_t *peers = capacity > 0 ? trp_calloc(capacity, sizeof(*peers)) : NULL;
+    const size_t len = peers != NULL ? trp_link_peers(link, peers, capacity) : 0;
+    bool has_old = false;
+    for (size_t i = 0; i < len && i < capacity; i++) {
+        const char *release = peers[i].release;
+        has_old |= strncmp(release, "0.", 2) == 0 && release[2] < '6' && release[3] == '.';
+    }
+    trp_free(peers);
+    return has_old;
+}
+
+/* If no version fits, the problem is that of the newest. */
+static troupe_err_t admin_json_take_any(trp_node_t *node, const char *name, trp_view_t given,
+                                        trp_admin_body_t *body, troupe_problem_t *problem)
+{
+    trp_types_t *types = &node->base.runtime->types;
+    troupe_type_t versions[1 + TRP_TYPES_ADOPTED_MAX]; /* The first place is for old peers. */
+    const size_t len = trp_types_find_versions(types, name, versions + 1, TRP_TYPES_ADOPTED_MAX);
+    const bool has_old_peer = len > 1 && admin_json_has_old_peer(node->link) &&
+                              troupe_type_find(&node->base, name, versions) == TROUPE_OK;
+    const trp_type_t *newest = NULL;
+    for (size_t i = has_old_peer ? 0 : 1; i <= len; i++) {
+        const trp_type_t *type = trp_types_at(types, versions[i].id);
+        if (type->layout == NULL) {
+            continue;
+        }
+        if (admin_json_take(type, given, body, &(troupe_problem_t){0}) == TROUPE_OK) {
+            if (has_old_peer && type->is_variant) {
+                body->warning = "members before 0.6 drop this version of the type; publish "
+                                "through a program's node";
+            }
             return TROUPE_OK;
         }
+        if (newest == NULL || admin_json_is_older(newest, type)) {
+            newest = type;
+        }
     }
-    return err;
+    return newest != NULL ? admin_json_take(newest, given, body, problem) : TROUPE_ETYPE;
 }
 
 troupe_err_t trp_admin_body_read(trp_admin_session_t *session, troupe_type_t type, trp_view_t given,
@@ -143,15 +255,12 @@ troupe_err_t trp_admin_body_read(trp_admin_session_t *session, troupe_type_t typ
         return TROUPE_OK;
     }
     troupe_problem_t problem = {0};
-    troupe_err_t err = TROUPE_OK;
     if (given.size >= bom_size && memcmp(given.data, ADMIN_JSON_BOM, bom_size) == 0) {
         given = trp_view_make(given.data + bom_size, given.size - bom_size);
     }
-    /* A packed message begins as a map or an array of MessagePack, and no JSON does. */
-    const bool is_packed = given.size > 0 && given.data[0] >= 0x80 && given.data[0] <= 0xdf;
-    if (!is_packed) {
-        err = admin_json_pack_any(types, found, given, body, &problem);
-    }
+    troupe_err_t err = types->adopts
+                           ? admin_json_take_any(session->node, found->name, given, body, &problem)
+                           : admin_json_take(found, given, body, &problem);
     if (err == TROUPE_OK && found->decode != NULL) {
         void *object = NULL;
         err = found->decode(body->message.body, body->message.size, &object);

@@ -14,10 +14,14 @@
 #define TRP_ADMIN_JSON_SIZE_MAX 65536u /* For a message that is shown beside its bytes. */
 #define TRP_ADMIN_JSON_INPUT_MAX (16u << 20)
 
-/* Adds the member "json" to the reply, and returns true, if this node knows the type as a contract's message, and the
+/* Adds the member "json" to the reply, and returns true, if the type is a registered contract's message, and the
  * JSON has at most `size_max` bytes. The member is a string, because readers of JSON would round large numbers. */
 bool trp_admin_write_json(trp_admin_session_t *session, troupe_text_t type_name,
                           troupe_text_t packed, size_t size_max);
+
+/* The same for a durable entry, whose type may also be adopted. It takes the oldest version that knows all its fields. */
+void trp_admin_write_entry_json(trp_admin_session_t *session, troupe_text_t type_name,
+                                troupe_text_t packed, size_t size_max);
 
 /* The same for a message that has arrived, by the version that it has, and up to 1 MiB. */
 void trp_admin_write_message_json(trp_admin_session_t *session, troupe_type_t type,
@@ -27,10 +31,14 @@ void trp_admin_write_message_json(trp_admin_session_t *session, troupe_type_t ty
 troupe_err_t trp_admin_find_type(trp_admin_session_t *session, const char *name,
                                  troupe_type_t *ret_type);
 
+/* Answers with ETYPE. NULL is text. */
+troupe_err_t trp_admin_refuse_type(trp_admin_session_t *session, const char *name);
+
 /* A client's body, in the form that this node sends. It begins zeroed. */
 typedef struct trp_admin_body {
     troupe_message_t message; /* Its size may be TROUPE_SIZE_OBJECT. */
     troupe_memory_t memory;
+    const char *warning; /* Static, or NULL. It stays set after further reads. */
     void *object;
     troupe_free_fn free_object;
     char problem[TROUPE_TYPE_NAME_SIZE_MAX +

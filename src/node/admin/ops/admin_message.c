@@ -35,7 +35,7 @@ troupe_err_t trp_admin_tell(trp_admin_session_t *session, const trp_admin_reques
     troupe_type_t type;
     troupe_err_t err = trp_admin_find_type(session, request->type, &type);
     if (err != TROUPE_OK) {
-        return message_refuse(session, err);
+        return trp_admin_refuse_type(session, request->type);
     }
     if (trp_admin_body_read(session, type, request->body, &given) != TROUPE_OK) {
         return trp_admin_refuse(session, TROUPE_EINVAL, given.problem);

@@ -36,7 +36,7 @@ static troupe_err_t topics_refuse(trp_admin_session_t *session, const trp_admin_
         err = TROUPE_EINVAL;
         text = "headers are NAME=VALUE: at most 32, of 8,192 bytes in all, with names of up to 255";
     } else if (err == TROUPE_ETYPE) {
-        text = TRP_ADMIN_NO_TYPE_TEXT;
+        return trp_admin_refuse_type(session, request->type);
     } else if (err == TROUPE_ETOOBIG) {
         text = "the body is larger than its type allows";
     } else if (err == TROUPE_ENOTREADY) {
@@ -266,6 +266,9 @@ static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_req
         }
     } else if (request->is_lines) {
         trp_json_u64(&session->json, "lines", len);
+    }
+    if (what->body.warning != NULL && report->missed_len == 0) {
+        trp_json_text(&session->json, "warning", what->body.warning);
     }
     return err == TROUPE_ENOSUBSCRIBER ? TROUPE_OK : err; /* That is an answer, not an error. */
 }

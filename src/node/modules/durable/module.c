@@ -194,7 +194,7 @@ static troupe_err_t durable_send(const durable_sub_t *sub, const troupe_entry_t 
     trp_json_u64(json, "time_ms", entry->time_ms);
     trp_json_bytes(json, "type", entry->type_name.data, entry->type_name.size);
     trp_json_bytes(json, "body", entry->bytes.data, entry->bytes.size);
-    (void)trp_admin_write_json(sub->session, entry->type_name, entry->bytes,
+    trp_admin_write_entry_json(sub->session, entry->type_name, entry->bytes,
                                TRP_ADMIN_JSON_SIZE_MAX);
     durable_write_extras(json, entry);
     return trp_admin_reply_send(sub->session, true);
