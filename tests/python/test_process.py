@@ -197,10 +197,14 @@ def a_node_that_was_downed_rejoins_with_its_subscriptions_and_actors():
                 print()
                 async for message in subscription:
                     await message.reply((await node.entity("cart", "a").ask(node.address)).text)
-        asyncio.run(main())""", "node = troupe.Node({'node.rejoin': False}, seeds=SEED); print(); node.run()")]
+        asyncio.run(main())""", """
+        node = troupe.Node({"node.rejoin": False}, seeds=SEED)
+        node.subscribe("r", lambda _: node.address)
+        print()
+        node.run()""")]
 
     with join() as node:
-        addresses = [node.request("p").json()[0], node.request("q").text]
+        addresses = [node.request("p").json()[0], node.request("q").text, node.request("r").text]
         for process in reversed(processes):
             process.send_signal(signal.SIGSTOP)
         eventually(lambda: all(is_gone(node, address) for address in addresses))
