@@ -121,8 +121,7 @@ static bool has_majority_stopped(const life_t *founder)
     for (uint32_t i = 0; i < record.lives_len && before != NULL; i++) {
         const life_t *life = record.lives[i];
         bool has_stopped = life->has_lost_split && !life->is_voted_out;
-        bool counts = !life->is_guest && before->opinions[i].is_up &&
-                      (!before->opinions[i].is_down || has_stopped);
+        bool counts = before->opinions[i].is_up && (!before->opinions[i].is_down || has_stopped);
         members += counts;
         stopped += counts && has_stopped;
     }

@@ -17,7 +17,7 @@ fi
 
 # A store that fails in a blackout excuses a restart. These plans need no excuse, because all nodes have the same fault.
 "$program" --strict needless-down --count "$schedules" --plans \
-    <(grep -E '^seed=(495000185|505003336|507002335) ' "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt")
+    <(grep -E '^seed=(495000185|505003337|507002335) ' "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt")
 
 # The seeds found a cluster beside a majority that is out of sight. The two merge, and no durable entity has two
 # owners meanwhile.
