@@ -73,6 +73,8 @@ def all_commands_take_and_print_json():
         for node, other in (plain, own), (own, plain):  # At first, the plain node has seen no such message.
             assert node.tool("ask", own.gauge, OLD, TYPE) == OLD
             packed = node.tool("ask", own.gauge, OLD, TYPE, "--raw").encode(errors="surrogateescape")
+            # A script that sends packed bytes gets packed bytes, as with 0.5.0.
+            assert node.tool("ask", own.gauge, TYPE, given=packed).encode(errors="surrogateescape") == packed
             with node.listening(6, "sub", "seen") as lines:
                 node.tool("pub", "alerts", OLD, TYPE, "--wait=30000")
                 node.tool("pub", "alerts", TYPE, "--lines", given=f"{OLD}\r\n {OLD}\n")
@@ -81,6 +83,7 @@ def all_commands_take_and_print_json():
                 node.tool("tell", own.gauge, TYPE, given="\ufeff" + OLD)
             assert sorted(lines) == [f"seen: {LARGE}"] + [f"seen: {OLD}"] * 5
             assert node.tool("request", "alerts", TYPE, given=LARGE) == LARGE
+            assert node.tool("request", "alerts", TYPE, given=packed).encode(errors="surrogateescape") == packed
             for body, reply in (['{"celsius":7}', TYPE], '{"celsius":7}'), ([], OLD):
                 with node.listening(2, "reply", "desk", *body, "--header=a=b") as lines:
                     for asker in node, other:

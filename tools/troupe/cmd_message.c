@@ -13,7 +13,7 @@
 #define MESSAGE_BODY_SIZE_MAX (64u * 1024u)
 
 /* A request with the body, type and time-out of the arguments; NULL, with words, when it can't be made. */
-static cJSON *message_request(const tool_args_t *args, const char *op)
+static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret_allows_json)
 {
     char *body = NULL;
     size_t size = 0;
@@ -23,6 +23,7 @@ static cJSON *message_request(const tool_args_t *args, const char *op)
     cJSON *request = tool_request(op);
     if (request != NULL) {
         const char *type = tool_flag(args, "type");
+        *ret_allows_json = print_allows_json_answer(type, body, size);
         tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
         tool_request_add(request, "body", body, size);
         cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
@@ -47,18 +48,20 @@ static tool_exit_t message_finish(const tool_args_t *args, cJSON *request)
 
 tool_exit_t tool_run_tell(const tool_args_t *args)
 {
-    return message_finish(args, message_request(args, "tell"));
+    bool allows_json = false;
+    return message_finish(args, message_request(args, "tell", &allows_json));
 }
 
 tool_exit_t tool_run_ask(const tool_args_t *args)
 {
-    cJSON *request = message_request(args, "ask");
+    bool allows_json = false;
+    cJSON *request = message_request(args, "ask", &allows_json);
     cJSON *reply = NULL;
     tool_exit_t code = request != NULL ? tool_call(args, request, &reply) : TOOL_FAILED;
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);
     } else if (code == TOOL_OK) {
-        if (tool_flag(args, "raw") != NULL || !print_message_json(reply)) {
+        if (!allows_json || tool_flag(args, "raw") != NULL || !print_message_json(reply)) {
             print_raw(reply, "body");
         }
         putchar('\n');

@@ -203,6 +203,7 @@ typedef struct pub {
     tool_client_t client;
     int fd;           /* Of the input, if its lines are gathered. */
     bool is_batching; /* Lines wait in `batch` until it is full, or the input pauses. */
+    bool allows_json; /* For the replies to a request. */
     tool_exit_t code; /* Of a batch that was sent while the input was read. */
     size_t sent;      /* Messages. */
     size_t batch_size;
@@ -296,9 +297,17 @@ static tool_exit_t pub_exchange(pub_t *pub, cJSON *request, bool is_first, cJSON
 static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_last)
 {
     cJSON *answer = NULL;
+    if (is_first && topics_is(pub->args, "request")) {
+        pub->allows_json =
+            pub->args->is_json ||
+            print_allows_json_answer(tool_flag(pub->args, "type"), part.data, part.size);
+    }
     tool_exit_t code = pub_exchange(pub, pub_request(pub->args, part, is_last ? NULL : "parts"),
                                     is_first, &answer);
     while (code == TOOL_OK && cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "more"))) {
+        if (!pub->allows_json) {
+            cJSON_DeleteItemFromObjectCaseSensitive(answer, "json");
+        }
         if (sub_is_continued(answer) && sub_shows_fields(pub->args, answer) &&
             (code = sub_join(&pub->client, answer)) != TOOL_OK) {
             break;

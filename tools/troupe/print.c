@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/number.h"
 #include "base/text.h"
 
 #define PRINT_COLUMNS_MAX 16
@@ -59,6 +60,18 @@ bool print_message_json(const cJSON *answer)
         print_json_text(text, strlen(text));
     }
     return text != NULL;
+}
+
+bool print_allows_json_answer(const char *type, const void *question, size_t size)
+{
+    static const char blanks[] = " \t\r\n\xef\xbb\xbf"; /* With a byte order mark. */
+    char start[256] = "";
+    if (type != NULL && size > 0) {
+        memcpy(start, question, trp_min(size, sizeof(start) - 1));
+    }
+    const char *at = start + strspn(start, blanks);
+    const char *next = *at == '{' ? at + 1 + strspn(at + 1, blanks) : "";
+    return *next == '"' || *next == '}' || isatty(STDOUT_FILENO);
 }
 
 /* ---- bytes ------------------------------------------------------------------------------------- */

@@ -46,4 +46,8 @@ void print_raw(const cJSON *row, const char *key);
 /* Prints a contract's message as JSON. False: the answer has none. */
 bool print_message_json(const cJSON *answer);
 
+/* Whether the answer to a question of that type, or NULL, may be printed as JSON: on a terminal, or if the question is
+ * typed JSON. Other scripts expect the packed bytes. */
+bool print_allows_json_answer(const char *type, const void *question, size_t size);
+
 #endif
