@@ -26,7 +26,11 @@ done
 run 0 "$TROUPE" keygen --out "$WORK/key"
 key=--security.secret_key_file=$WORK/key
 refused "trusts no key" "$key" --node.bind=127.0.0.1:7002 --cluster.seeds=127.0.0.1:7001
-refused "trusts no key" "$key" --node.bind=192.0.2.77:7001 --security.allowed_keys_file=/dev/null
+lone=("$key" --node.bind=192.0.2.77:7001 --security.allowed_keys_file=/dev/null)
+refused "trusts no key" "${lone[@]}" --cluster.seeds=192.0.2.77:7001,192.0.2.78:7001
+run 0 "$TROUPE" node --check "${lone[@]}" --cluster.seeds=192.0.2.77:7001
+run 0 "$TROUPE" node --check "${lone[@]}"
+has ERR "warning: the node trusts no key"
 run 0 "$TROUPE" node --check "$key" --node.bind=127.0.0.1:7001
 has ERR "warning: the node trusts no key"
 run 0 "$TROUPE" node --check "$key" --node.bind=192.0.2.77:7001 "--security.allowed_keys_file=$WORK/key.pub"

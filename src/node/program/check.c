@@ -52,14 +52,21 @@ static bool check_admin_socket(const char *name, const char *path, const char *l
     return error == 0;
 }
 
-/* A node that is alone on loopback may need no peer. */
+static bool check_has_other_seeds(const trp_settings_t *settings)
+{
+    const troupe_node_options_t *node = &settings->values.node;
+    const char *own = node->advertise != NULL ? node->advertise : node->bind;
+    return trp_seeds_may_change(settings) || node->seeds.len > 1 ||
+           (node->seeds.len == 1 && (own == NULL || strcmp(node->seeds.items[0], own) != 0));
+}
+
+/* A node without other seeds may need no peer. */
 static bool check_keys(const char *name, const trp_settings_t *settings)
 {
     if (!trp_settings_trust_no_key(settings)) {
         return true;
     }
-    const bool is_alone = settings->values.node.seeds.len == 0 && !trp_seeds_may_change(settings) &&
-                          trp_node_address_is_loopback(&settings->bind);
+    const bool is_alone = !check_has_other_seeds(settings);
     trp_program_complain(name, "%s" TRP_SETTINGS_TRUST_NO_KEY, is_alone ? "warning: " : "");
     return is_alone;
 }
