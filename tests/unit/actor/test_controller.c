@@ -167,6 +167,23 @@ static void a_backlog_that_drains_lets_its_senders_go(void)
     for_each_model(check_lift);
 }
 
+static void a_half_full_inbox_grants_most_credit_while_its_batch_is_handled(void)
+{
+    const trp_controller_params_t params = {
+        .len = 1024, .size = MIB, .fresh_len = 1024, .size_cap = MIB, .stall_ns = STALL_NS};
+    trp_controller_sample_t sample = {.backlog = {.len = 9000, .size = 9 * MIB, .taken = 1000},
+                                      .now = TRP_NS_PER_S,
+                                      .is_limiting = true,
+                                      .is_inbox = true,
+                                      .is_half_full = true};
+    trp_controller_t controller = {0};
+    trp_controller_start(&controller, &params, (trp_backlog_t){.len = 10000, .size = 10 * MIB}, 0);
+    CHECK_EQ_U64(trp_controller_step(&controller, &params, &sample).credits, 250);
+    sample.now += TRP_NS_PER_S;
+    sample.freed = 1000;
+    CHECK_EQ_U64(trp_controller_step(&controller, &params, &sample).credits, 750);
+}
+
 static void a_wait_for_memory_stalls_only_without_a_new_low(void)
 {
     trp_budget_clock_t clock = {0};
@@ -184,6 +201,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(credit_never_raises_a_backlog_above_its_limit),
     CHECK_CASE(a_receiver_stalls_on_time_unless_it_waits_for_another),
     CHECK_CASE(a_backlog_that_drains_lets_its_senders_go),
+    CHECK_CASE(a_half_full_inbox_grants_most_credit_while_its_batch_is_handled),
     CHECK_CASE(a_wait_for_memory_stalls_only_without_a_new_low),
 };
 

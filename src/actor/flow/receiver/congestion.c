@@ -173,6 +173,7 @@ static trp_controller_decision_t congestion_sample(trp_dispatcher_t *d,
         .now = trp_dispatcher_now(d),
         .tick_ns = congestion->tick_ns,
         .is_limiting = !trp_sources_is_empty(&congestion->sources),
+        .is_inbox = trp_congestion_is_inbox(cell),
         .is_half_full = trp_limit_is_half_full(cell),
         .was_busy = congestion->is_busy,
     };

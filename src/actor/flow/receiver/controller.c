@@ -81,16 +81,28 @@ void trp_controller_start(trp_controller_t *controller, const trp_controller_par
 
 /* ---- decisions ------------------------------------------------------------------------------- */
 
+/* The quarters of a credit that the work has earned. A reader of batches earns three when it takes a letter, and one when
+ * it frees the letter. A half-full inbox reverses that, because it forgives no debt: one burst would otherwise pause its
+ * sender for a whole batch. */
+static uint64_t controller_earned(const trp_controller_sample_t *sample, uint64_t taken,
+                                  bool is_in_batch)
+{
+    if (sample->is_inbox && sample->is_half_full) {
+        return is_in_batch ? 3 * sample->freed : taken + 2 * trp_min(sample->freed, taken);
+    }
+    return is_in_batch ? sample->freed : 3 * taken;
+}
+
 /* Grants half of the space below the limit, or else three quarters of the work that was done for the
  * sources, so that a backlog above the limit shrinks. In a mailbox that is half full, only a net
- * decrease counts. A reader that is still working off an earlier batch earns the last quarter. */
+ * decrease counts. */
 static uint64_t controller_credits(trp_controller_t *controller,
                                    const trp_controller_sample_t *sample, uint64_t taken)
 {
     const trp_backlog_t backlog = sample->backlog;
     const uint64_t before =
         controller->sample.len + (sample->is_half_full ? 0 : controller->arrived);
-    const uint64_t freed = taken == 0 ? sample->freed : 0;
+    const bool is_in_batch = taken == 0;
     uint64_t space = 0;
     taken = trp_min(taken, before - trp_min(before, backlog.len));
     if (!trp_controller_has_reached(controller, backlog, 1)) {
@@ -98,7 +110,7 @@ static uint64_t controller_credits(trp_controller_t *controller,
             controller->len_max - backlog.len,
             (trp_controller_size_max(controller) - backlog.size) / (controller->mean_size + 1) + 1);
     }
-    const uint64_t quarters = controller->quarters + 3 * taken + freed;
+    const uint64_t quarters = controller->quarters + controller_earned(sample, taken, is_in_batch);
     controller->quarters = quarters % 4;
     return trp_max(quarters / 4, (space + 1) / 2);
 }

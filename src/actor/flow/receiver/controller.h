@@ -46,6 +46,7 @@ typedef struct trp_controller_sample {
     uint64_t now;
     uint64_t tick_ns; /* The planned time since the last sample. */
     bool is_limiting; /* Some senders need credit. */
+    bool is_inbox;
     bool is_half_full;
     bool is_waiting; /* For another receiver or a link, which has a deadline of its own. */
     bool was_busy;
