@@ -97,6 +97,7 @@ def a_headline_names_the_faster_side():
     assert report.winner("NATS", "p50", 2) == "NATS is 2.0 times as fast"
     assert "about equal" in report.keys_headlines({figure["name"]: 1.01 for figure in TABLE})
     assert "about equal" in report.headlines({figure["name"]: 1.01 for figure in TABLE})
+    assert "| 330,000 | 330,000 |" in report.summary({figure["name"]: 332372 for figure in TABLE})
 
 
 def each_value_that_is_named_needs_a_row_that_was_measured():
