@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include <troupe/ask.h>
 #include <troupe/endpoint.h>
 #include <troupe/send.h>
 #include <troupe/timer.h>
@@ -49,7 +50,6 @@ typedef struct endpoint_rules {
 
 _Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args are copied");
 
-#define GREET_TIMER 2u
 #define GREET_RETRY_MS 500u
 
 typedef struct endpoint_session {
@@ -59,7 +59,7 @@ typedef struct endpoint_session {
     trp_login_times_t login; /* Zero: the client has not logged in yet. */
     /* The headers that `greet` has read for the principal, as blocks: name and a zero, value, name and a zero, ... */
     trp_buf_t credentials;
-    bool awaits_greet; /* Frames wait in the stash until GREET_TIMER fires. */
+    uint64_t postponed_ns; /* Since when one-way calls wait for `greet`; 0: it has admitted one. */
     uint32_t refusals;
     uint64_t taken_size; /* While the client is behind: the bytes that it has taken, */
     uint64_t taken_ns;   /* and when it took the last. */
@@ -262,6 +262,7 @@ static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *sess
     if (err == TROUPE_OK) {
         session->login = times;
         session->refusals = 0;
+        session->postponed_ns = 0;
     }
     if (err == TROUPE_OK && principal.size > 0) {
         trp_buf_fini(&session->credentials);
@@ -312,13 +313,26 @@ static void session_refuse_call(troupe_actor_t *self, endpoint_session_t *sessio
     }
 }
 
-/* Nobody would repeat a one-way call. So if its new token cannot be checked, the call waits, and all frames behind it. */
+static troupe_err_t session_retry(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                  void *context)
+{
+    (void)state, (void)reply, (void)context;
+    troupe_unstash_all(self);
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+/* Nobody would repeat a one-way call. So if its new token cannot be checked, the call waits. The hold keeps the later
+ * frames, the client's close and a drain's goaway behind it. The client may have gone, so the wait is bounded. */
 static bool session_postpone(troupe_actor_t *self, endpoint_session_t *session)
 {
-    session->awaits_greet =
-        session->awaits_greet || troupe_timer_once(self, GREET_TIMER, GREET_RETRY_MS,
-                                                   TROUPE_TYPE_BYTES, NULL, 0) == TROUPE_OK;
-    return session->awaits_greet && troupe_stash(self) == TROUPE_OK;
+    const uint64_t now = self->dispatcher->now;
+    if (session->postponed_ns == 0) {
+        session->postponed_ns = now;
+    }
+    return now - session->postponed_ns < trp_clock_from_ms(session->rules.idle_ms) &&
+           troupe_sleep(self, GREET_RETRY_MS, session_retry, NULL) == TROUPE_OK &&
+           troupe_hold(self, 0) == TROUPE_OK && troupe_stash(self) == TROUPE_OK;
 }
 
 /* Whether the client may make this request. Any connected client may request descriptions. */
@@ -329,9 +343,6 @@ static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t
     trp_request_t request;
     trp_view_t headers;
     trp_view_t body;
-    if (session->awaits_greet && session_postpone(self, session)) {
-        return false;
-    }
     if (trp_request_get(frame, &request, &headers, &body) != TROUPE_OK) {
         return true;
     }
@@ -379,10 +390,6 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
 {
     endpoint_session_t *session = state;
     if (!message->is_frame) {
-        if (session->awaits_greet && !troupe_timer_is_active(self, GREET_TIMER)) {
-            session->awaits_greet = false;
-            troupe_unstash_all(self);
-        }
         return session->guest.is_behind ? session_check_behind(self, session) : TROUPE_OK;
     }
     trp_view_t frame = trp_view_make(message->body, message->size);

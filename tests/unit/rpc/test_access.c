@@ -4,6 +4,7 @@
 /* Who may call what: an endpoint's list and logins, `permit_key`, and what a refused call leaves behind. */
 
 #include <netinet/in.h>
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -25,6 +26,9 @@ static struct scene {
     _Atomic int starts;
     _Atomic bool is_slow; /* A start waits meanwhile. */
     _Atomic int open_calls;
+    _Atomic int notes;
+    _Atomic int greetings;
+    _Atomic bool is_outage;
     _Atomic uint64_t expires_ms;
 } scene;
 
@@ -41,6 +45,7 @@ static troupe_err_t on_note(troupe_actor_t *self, void *state, troupe_call_t *ca
 {
     (void)self, (void)call;
     ((calc_sum_t *)state)->value = ((calc_sum_t *)state)->value * 10 + pair->a;
+    scene.notes++;
     return TROUPE_OK;
 }
 
@@ -398,6 +403,87 @@ static void one_way_calls_wait_until_their_new_token_is_checked(void)
     node_end(&scene.node);
 }
 
+static troupe_err_t greet_unless_outage(void *context, const troupe_guest_t *guest,
+                                        troupe_text_t *ret_principal)
+{
+    (void)context;
+    const troupe_err_t err = greet_by_prefix(&scene.greetings, guest, ret_principal);
+    return scene.is_outage ? TROUPE_EAGAIN : err;
+}
+
+/* Logs in, and sends the one-way call "2" with a token that cannot be checked while `is_outage` is set. */
+static troupe_proxy_t *outage_begin(uint32_t idle_ms, troupe_ref_t *ret_endpoint)
+{
+    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
+    options.greet = greet_unless_outage;
+    options.idle_ms = idle_ms;
+    scene_open((troupe_serve_options_t){0});
+    *ret_endpoint = node_endpoint(scene.node, options, scene.url);
+    troupe_proxy_t *proxy = client_open();
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann1", ""), "1");
+    scene.is_outage = true;
+    const troupe_header_t token = {troupe_text_from("token"), troupe_text_from("ann2")};
+    const troupe_call_options_t with = {.size = sizeof(with), .headers = &token, .header_len = 1};
+    troupe_request_t note = calc_request(proxy, CALC_NOTE, &(calc_pair_t){2, 0});
+    note.options = &with;
+    CHECK_OK(troupe_proxy_send(&note));
+    return proxy;
+}
+
+static void outage_await_retry(void)
+{
+    const int before = scene.greetings;
+    CHECK_EVENTUALLY(scene.greetings >= before + 2, PATIENCE_MS);
+}
+
+static void a_call_that_waits_for_its_check_outlives_its_client(void)
+{
+    troupe_proxy_t *proxy = outage_begin(0, &(troupe_ref_t){0});
+    troupe_proxy_close(&proxy); /* It gives up. */
+    outage_await_retry();
+    scene.is_outage = false;
+    CHECK_EVENTUALLY(scene.notes == 1, PATIENCE_MS);
+    node_end(&scene.node);
+}
+
+static void *outage_end_later(void *unused)
+{
+    outage_await_retry();
+    scene.is_outage = false;
+    return unused;
+}
+
+/* If the goaway left out a call that runs later, the client would send that call again. */
+static void a_drain_answers_the_calls_that_wait_for_a_check(void)
+{
+    troupe_ref_t endpoint;
+    troupe_proxy_t *proxy = outage_begin(0, &endpoint);
+    const troupe_request_t add = calc_request(proxy, CALC_ADD, &(calc_pair_t){1, 0});
+    troupe_slot_t *slot = NULL;
+    pthread_t thread;
+    REQUIRE_OK(troupe_proxy_begin(&add, &slot));
+    outage_await_retry();
+    REQUIRE(pthread_create(&thread, NULL, outage_end_later, NULL) == 0);
+    CHECK_OK(troupe_listener_drain(scene.node, endpoint, PATIENCE_MS, NULL));
+    (void)pthread_join(thread, NULL);
+    CHECK_OK(troupe_slot_take(&slot, NULL));
+    troupe_proxy_close(&proxy);
+    (void)scene_listen(NULL);
+    CHECK_EQ_STR(call_once(CALC_ADD, "ann", ""), "14");
+    node_end(&scene.node);
+}
+
+static void a_check_that_never_decides_does_not_keep_a_session(void)
+{
+    troupe_ref_t endpoint;
+    troupe_proxy_t *proxy = outage_begin(2000, &endpoint);
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "ann2", ""), "EAGAIN");
+    CHECK_OK(troupe_listener_drain(scene.node, endpoint, PATIENCE_MS, NULL));
+    CHECK_EQ_I64(scene.notes, 0);
+    troupe_proxy_close(&proxy);
+    node_end(&scene.node);
+}
+
 static void an_anonymous_client_may_change_its_token(void)
 {
     scene_open((troupe_serve_options_t){0});
@@ -519,6 +605,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_login_ends_unless_it_is_renewed),
     CHECK_CASE(another_token_passes_only_for_the_same_user),
     CHECK_CASE(one_way_calls_wait_until_their_new_token_is_checked),
+    CHECK_CASE(a_call_that_waits_for_its_check_outlives_its_client),
+    CHECK_CASE(a_drain_answers_the_calls_that_wait_for_a_check),
+    CHECK_CASE(a_check_that_never_decides_does_not_keep_a_session),
     CHECK_CASE(an_anonymous_client_may_change_its_token),
     CHECK_CASE(a_refused_call_leaves_no_instance),
     CHECK_CASE(only_a_permitted_call_that_expires_keeps_its_instance),
