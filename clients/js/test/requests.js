@@ -151,3 +151,12 @@ scene("an unread request that never leaves again has not run", {}, async (stage)
     await stage.clock.pass(30_000);
     await rejects(request, { phase: "wait", sent: false });
 });
+
+scene("a tracestate is sent only with a traceparent", {}, async (stage) => {
+    held(stage.client.request("a", 1, { traceparent: "parent", tracestate: "shop=a" }));
+    held(stage.client.request("b", 1, { tracestate: "shop=a" }));
+    const [traced, plain] = (await stage.accept()).hear("a", "b");
+    equal(traced.traceparent, "parent");
+    equal(traced.tracestate, "shop=a");
+    equal(plain.tracestate, undefined);
+});

@@ -207,6 +207,51 @@ static void a_call_ends_when_its_client_cancels_or_leaves(void)
     scene_close();
 }
 
+static troupe_err_t on_echo_tracestate(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                       const calc_line_t *line)
+{
+    (void)self, (void)state, (void)line;
+    return troupe_call_reply(call, &(calc_line_t){troupe_call_header(call, "tracestate")});
+}
+
+/* Returns the tracestate that the servant has got. `state` is JSON. */
+static const char *ask_traced(const char *parent, const char *state)
+{
+    char request[256];
+    trp_text_format(request, sizeof(request),
+                    "{\"id\":\"x\",\"action\":\"calc.desk:echo\",\"data\":{\"text\":\"\"},"
+                    "\"traceparent\":\"%s\",\"tracestate\":%s}",
+                    parent, state);
+    CHECK_OK(troupe_hub_probe_send(scene.guest, request));
+    return hear(scene.guest);
+}
+
+static void a_valid_tracestate_reaches_the_servant(void)
+{
+    static const char parent[] = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    static const char none[] = "{\"text\":\"\"}";
+    static const calc_desk_methods_t methods = {.echo = on_echo_tracestate};
+    const troupe_servant_t servant = calc_desk_servant(&methods, NULL);
+    const troupe_hub_options_t hub = TROUPE_HUB_OPTIONS_INIT;
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.trace_enabled = true;
+    scene = (struct scene){0};
+    REQUIRE_OK(troupe_node_create(&options, &scene.front));
+    REQUIRE_OK(troupe_node_start(scene.front));
+    REQUIRE_OK(troupe_serve(scene.front, &servant, NULL, &(troupe_ref_t){0}));
+    REQUIRE_OK(troupe_hub_open(scene.front, &hub, &scene.hub));
+    CHECK_OK(EXPOSE(.methods = "echo", .is_anonymous = true));
+    REQUIRE_OK(troupe_hub_probe_open(scene.hub, NULL, &scene.guest));
+    CHECK_EQ_STR(ask_traced(parent, "\"ot=th:8,shop=a\""), "{\"text\":\"ot=th:8,shop=a\"}");
+    CHECK_EQ_STR(ask_traced(parent, "\"shop\\u003db\""), "{\"text\":\"shop=b\"}");
+    CHECK_EQ_STR(ask(scene.guest, "calc.desk:echo", none), none);
+    CHECK_EQ_STR(ask_traced(parent, "\"shop\""), none);
+    CHECK_EQ_STR(ask_traced(parent, "7"), none);
+    CHECK_EQ_STR(ask_traced("malformed", "\"shop=a\""), none);
+    troupe_hub_probe_close(&scene.guest);
+    node_end(&scene.front);
+}
+
 static void a_topic_reaches_the_group_of_its_name(void)
 {
     static const char *const published[][2] = {
@@ -280,6 +325,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(anonymous_connections_share_no_session),
     CHECK_CASE(a_call_ends_when_its_client_cancels_or_leaves),
     CHECK_CASE(a_missing_service_rejects_no_login),
+    CHECK_CASE(a_valid_tracestate_reaches_the_servant),
     CHECK_CASE(a_topic_reaches_the_group_of_its_name),
 };
 CHECK_MAIN("rpc.exposed", cases)
