@@ -306,6 +306,58 @@ static void guests_that_reach_both_sides_hide_no_split(void)
     end();
 }
 
+/* Cuts the servers from `first` to `last` off from the later servers, but not from the guests. */
+static void split_servers(uint32_t first, uint32_t last)
+{
+    for (uint32_t i = first; i <= last; i++) {
+        for (uint32_t other = last + 1; other < world.servers; other++) {
+            REQUIRE_OK(troupe_sim_cut(world.sim, i, other, true));
+            REQUIRE_OK(troupe_sim_cut(world.sim, other, i, true));
+        }
+    }
+}
+
+/* With down-all there are two sides, and otherwise three, of which none has a majority. */
+static void guests_that_reach_all_sides_save_no_loser(void)
+{
+    for (uint64_t seed = 0; seed < check_count(8, 200); seed++) {
+        const bool downs_all = seed % 2 == 0;
+        begin((world_t){.servers = downs_all ? 3 + seed % 4 : 7,
+                        .guests = 2,
+                        .policy = downs_all ? TROUPE_SPLIT_DOWN_ALL : TROUPE_SPLIT_KEEP_MAJORITY,
+                        .seed = seed});
+        split_servers(0, downs_all ? 1 : 2);
+        if (!downs_all) {
+            split_servers(3, 4);
+        }
+        pass(45000);
+        for (uint32_t i = 0; i < nodes_len(); i++) {
+            if (world.downs[i] == 0) {
+                CHECK_FAIL("node %u lives on in round %u", i, (unsigned)seed);
+            }
+        }
+        mend();
+        check_recovery(60000);
+        end();
+    }
+}
+
+static void an_operator_can_down_servers_through_a_guest(void)
+{
+    begin((world_t){.servers = 3, .guests = 1});
+    const uint64_t uids[] = {troupe_node_uid(node_at(1)), troupe_node_uid(node_at(2))};
+    hit(PAUSE, 1u << 1 | 1u << 2);
+    pass(10000);
+    CHECK_OK(troupe_cluster_down(node_at(3), uids[0]));
+    pass(1000);
+    CHECK_OK(troupe_cluster_down(node_at(3), uids[1]));
+    pass(40000);
+    CHECK_EQ_U64(world.downs[0], 0);
+    CHECK_EQ_U64(members_at(0), 2);
+    mend();
+    end();
+}
+
 static void a_missing_link_or_a_blackout_restarts_no_guest(void)
 {
     begin((world_t){.servers = 3, .guests = 3});
@@ -557,6 +609,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(random_faults_stop_no_healthy_server),
     CHECK_CASE(lost_guests_delay_no_verdict_on_a_server),
     CHECK_CASE(guests_that_reach_both_sides_hide_no_split),
+    CHECK_CASE(guests_that_reach_all_sides_save_no_loser),
+    CHECK_CASE(an_operator_can_down_servers_through_a_guest),
     CHECK_CASE(a_missing_link_or_a_blackout_restarts_no_guest),
     CHECK_CASE(guests_come_back_after_all_servers_have_restarted),
     CHECK_CASE(a_guest_ends_by_itself_after_a_long_pause),

@@ -110,6 +110,10 @@ void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item)
     ret_item->incarnation = member->incarnation;
     ret_item->up_number = member->up_number;
     ret_item->flags = member->flags;
+    if (member->reported_state != 0) {
+        ret_item->state = (uint32_t)member->reported_state;
+        ret_item->flags &= ~TRP_FLAG_GONE;
+    }
     if (member->reach == TRP_UNREACHABLE) {
         ret_item->flags |= TRP_FLAG_UNREACHABLE;
     }

@@ -362,6 +362,12 @@ void trp_view_set_flags(trp_cluster_core_t *core, trp_member_t *member, uint32_t
     if ((member->flags | flags) == member->flags) {
         return;
     }
+    /* A guest may reach all sides of a split. If it told one side that the others have given up, that side would live
+     * on without having won, while the others found a new cluster. */
+    if ((flags & ~member->flags & TRP_FLAG_GONE) != 0 && trp_member_is_guest(core->self) &&
+        !trp_member_is_guest(member) && core->strategy != TRP_QUORUM_KEEP_ALL) {
+        member->reported_state = member->state;
+    }
     view_edit_begin(core, member);
     member->flags |= flags;
     view_edit_end(core, member);
