@@ -175,6 +175,10 @@ typedef struct trp_proof {
     uint64_t witness; /* The member that was asked last. */
     uint64_t ask_at;
     uint64_t denied_by; /* The older member that misses this node's writer; 0: none. */
+    uint64_t
+        store_id; /* This node's store, as of the last step. Members hear of it only after that check. */
+    uint64_t
+        older_store_id; /* The store of the older members, which may all have left; 0: unknown. */
 } trp_proof_t;
 
 /* See placement/notice.h. */

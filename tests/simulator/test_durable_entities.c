@@ -5,6 +5,8 @@
 
 #include "node/monitor/readiness.h"
 #include "simulator/counter.h"
+#include "testkit/store/memory_store.h"
+#include "testkit/world.h"
 
 static void restart(uint32_t nodes, uint64_t pause_ms)
 {
@@ -274,6 +276,31 @@ static void a_node_that_joins_with_a_copy_never_owns_a_shard(void)
     troupe_sim_sleep(scene.sim, 15000);
     CHECK_EQ_U64(scene_info(1).shards, 0);
     scene_end();
+}
+
+/* Node 1 has another database, which answers only when that node is the oldest. If no member is left on the first
+ * database by then, the cluster has moved. */
+static void a_wrong_database_that_answers_late_takes_nothing_over(void)
+{
+    for (uint32_t has_moved = 0; has_moved < 2; has_moved++) {
+        scene_prepare(3, true);
+        REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+        REQUIRE_OK(trp_memory_store_create(77, &trp_world.hosts[1].store_copy));
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, true));
+        for (uint32_t node = 0; node < 3 - has_moved; node++) {
+            REQUIRE_OK(troupe_sim_start(scene.sim, node));
+            troupe_sim_sleep(scene.sim, 10000);
+        }
+        (void)scene_do(0, "ann", "add?");
+        scene_stop(0);
+        troupe_sim_sleep(scene.sim, 5000);
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, false));
+        troupe_sim_sleep(scene.sim, 20000);
+        CHECK(store_info(1).has_failed == !has_moved);
+        CHECK_EQ_U64(scene_info(has_moved ? 1 : 2).shards, TROUPE_KIND_SHARDS);
+        CHECK_EQ_U64(scene_do(1, "ann", "get?").count, has_moved ? 0 : 1);
+        scene_end();
+    }
 }
 
 static void a_member_whose_database_becomes_a_copy_is_refused(void)
@@ -832,6 +859,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_option_resumes_after_lost_commits),
     CHECK_CASE(a_restore_does_not_undo_a_takeover),
     CHECK_CASE(a_node_that_joins_with_a_copy_never_owns_a_shard),
+    CHECK_CASE(a_wrong_database_that_answers_late_takes_nothing_over),
     CHECK_CASE(a_member_whose_database_becomes_a_copy_is_refused),
     CHECK_CASE(a_cluster_of_another_name_is_refused_while_the_first_is_stopped),
     CHECK_CASE(the_epoch_rises_when_a_kind_becomes_durable_and_back),

@@ -23,13 +23,31 @@ static void proof_refuse(trp_entities_t *entities, const trp_entity_peer_t *peer
     }
 }
 
+static void proof_note_older_store(trp_entities_t *entities)
+{
+    const trp_entity_peer_t *oldest = &entities->self;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->up_number != 0 && peer->store_id != 0 && trp_peer_is_older(peer, oldest)) {
+            oldest = peer;
+            entities->proof.older_store_id = peer->store_id;
+        }
+    }
+}
+
+/* If this node reaches its database late, a younger member stands in for the older ones whose store it has. */
+static bool proof_yields_to(const trp_entities_t *entities, const trp_entity_peer_t *peer)
+{
+    return trp_peer_is_older(peer, &entities->self) ||
+           (!entities->proof.is_admitted && peer->store_id == entities->proof.older_store_id);
+}
+
 /* The oldest member that is older than this node and can answer, or may turn out to. NULL: there is none. */
 static const trp_entity_peer_t *proof_find_witness(trp_entities_t *entities, uint64_t store_id)
 {
     const uint8_t needed = TRP_STATUS_WRITES | TRP_STATUS_PROVES;
     const trp_entity_peer_t *witness = &entities->self;
     TRP_PEERS_FOREACH (peer, entities) {
-        if (peer->up_number == 0 || !trp_peer_is_older(peer, &entities->self)) {
+        if (peer->up_number == 0 || !proof_yields_to(entities, peer)) {
             continue;
         }
         if (peer->store_id != 0 && peer->store_id != store_id) {
@@ -64,6 +82,10 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     trp_proof_t *proof = &entities->proof;
     trp_writer_t *writer = atomic_load(&entities->writer);
     const uint64_t store_id = atomic_load(&entities->store.store_id);
+    proof->store_id = store_id;
+    if (writer != NULL && store_id == 0) {
+        proof_note_older_store(entities);
+    }
     if (writer == NULL || store_id == 0 ||
         (entities->link != NULL && entities->self.up_number == 0)) {
         return TRP_CLOCK_NEVER;

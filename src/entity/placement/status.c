@@ -80,7 +80,7 @@ static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
                             .serial = entities->status_serial,
                             .flags =
                                 status_writes(entities) ? TRP_STATUS_WRITES | TRP_STATUS_PROVES : 0,
-                            .id = is_refused ? 0 : atomic_load(&entities->store.store_id)};
+                            .id = is_refused ? 0 : entities->proof.store_id};
     status.flags |= TRP_STATUS_YIELDS;
     status.flags |= status.id != 0 ? TRP_STATUS_TELLS_WRITE : 0;
     status.flags |= atomic_load(&entities->store.has_failed) ? TRP_STATUS_STOPPED : 0;
