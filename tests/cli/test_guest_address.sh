@@ -32,6 +32,8 @@ run 1 "${guest[@]}" --cluster.seeds=a..invalid:7001
 has ERR "no seed can be reached (a..invalid:7001: "
 run 1 "${guest[@]}" --cluster.seeds_file=/dev/null
 has ERR "no seed can be reached"
+run 1 "${guest[@]}" "--cluster.seeds=127.0.0.1:$port" "--monitor.address=127.0.0.1:$port"
+has ERR "a guest that shares a server's configuration"
 run 2 "${guest[@]}"
 has ERR "a guest founds no cluster"
 

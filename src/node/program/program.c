@@ -397,6 +397,12 @@ static trp_exit_t node_complain_start(const node_program_t *program, troupe_err_
                              "names, is in use by another process",
                              options->bind != NULL ? options->bind : "-",
                              options->admin_socket != NULL ? options->admin_socket : "-");
+        if (options->guest) {
+            trp_program_complain(
+                program->name,
+                "a guest that shares a server's configuration needs other addresses for these; an "
+                "empty one, as in --monitor.address=, turns a listener off");
+        }
     } else {
         trp_program_complain(program->name, "the node can't be started: %s", troupe_err_text(err));
     }
