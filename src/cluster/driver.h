@@ -76,6 +76,8 @@ void trp_cluster_destroy(trp_cluster_t **cluster_p);
 /* ---- any thread; ENOTREADY before start ------------------------------------------------------- */
 
 troupe_err_t trp_cluster_leave(trp_cluster_t *cluster);
+/* See trp_cluster_core_expect_leave. */
+void trp_cluster_expect_leave(trp_cluster_t *cluster);
 /* See trp_cluster_core_knows_settled. */
 bool trp_cluster_knows_settled(trp_cluster_t *cluster);
 /* A member that was held may become up. */

@@ -390,6 +390,15 @@ troupe_err_t trp_cluster_leave(trp_cluster_t *cluster)
     return driver_command(cluster, trp_cluster_core_leave);
 }
 
+void trp_cluster_expect_leave(trp_cluster_t *cluster)
+{
+    trp_cluster_core_t *core = driver_enter(cluster);
+    if (core != NULL) {
+        trp_cluster_core_expect_leave(core);
+        driver_leave(cluster);
+    }
+}
+
 troupe_err_t trp_cluster_ready(trp_cluster_t *cluster)
 {
     return driver_command(cluster, trp_cluster_core_ready);

@@ -136,6 +136,7 @@ static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit,
     if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
+    gather->gather.skips_named_groups = visit != drain_visit_work;
     gather->look.wants_work = progress != NULL;
     gather->look.work = (trp_work_t){.waiter = pthread_self(),
                                      .owed_until_ns = UINT64_MAX,
@@ -464,16 +465,20 @@ static troupe_err_t drain_outgoing(trp_node_t *node, uint64_t deadline_ns)
     return drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns);
 }
 
+static bool drain_log_lost_jobs(trp_node_t *node, const char *reason)
+{
+    const uint64_t lost = trp_pubsub_take_lost_jobs(node->pubsub);
+    TRP_LOG(lost > 0 ? &node->log : NULL, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.jobs_lost",
+            "count=%llu reason=%s", (unsigned long long)lost, reason);
+    return lost > 0;
+}
+
 static troupe_err_t drain_report_jobs(trp_node_t *node, uint64_t deadline_ns)
 {
     (void)deadline_ns;
-    const uint64_t lost = trp_pubsub_take_lost_jobs(node->pubsub);
-    if (lost == 0) {
-        return TROUPE_OK;
-    }
-    TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.jobs_lost", "count=%llu reason=%s",
-            (unsigned long long)lost, "no member of their group was left to take them");
-    return TROUPE_ETIMEOUT;
+    return drain_log_lost_jobs(node, "no member of their group was left to take them")
+               ? TROUPE_ETIMEOUT
+               : TROUPE_OK;
 }
 
 /* The socket's subscribers have had their backlog. */
@@ -606,6 +611,9 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
     if (node->has_link_started) {
         trp_link_expect_stop(node->link);
     }
+    if (node->cluster != NULL) {
+        trp_cluster_expect_leave(trp_node_cluster_driver(node->cluster));
+    }
     for (size_t i = 0; i < TRP_ARRAY_LEN(drain_phases); i++) {
         const struct drain_phase *phase = &drain_phases[i];
         if ((phase->conditions & ~(reason | drain_conditions(node, timeout_ms))) != 0) {
@@ -627,7 +635,11 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
 
 troupe_err_t trp_node_shut_down(trp_node_t *node, uint32_t timeout_ms)
 {
-    return drain_run_phases(node, IF_STOP, timeout_ms);
+    const troupe_err_t err = drain_run_phases(node, IF_STOP, timeout_ms);
+    if (err != TROUPE_OK) { /* Otherwise the mail that was left belongs to endless work. */
+        (void)drain_log_lost_jobs(node, "the stop's time was over before a member took them");
+    }
+    return err;
 }
 
 static void *drain_leave_main(void *context)

@@ -132,13 +132,11 @@ void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reas
     trp_children_tell(d, cell, TRP_SYSTEM_KILL, NULL, 0);
 }
 
-/* Offers an unread job to another member of its group. `parent` is 0 while the dispatcher shuts down, when nothing
- * can be sent. */
+/* Offers an unread job to another member of its group. */
 static bool end_hand_over(trp_dispatcher_t *d, const troupe_actor_t *cell, trp_message_t *message)
 {
     const trp_topic_hooks_t *topics = &d->runtime->topics;
-    return topics->unread != NULL && cell->parent != 0 &&
-           (message->flags & TRP_MESSAGE_SYSTEM) == 0 &&
+    return topics->unread != NULL && (message->flags & TRP_MESSAGE_SYSTEM) == 0 &&
            topics->unread(topics->context, d, cell->id, message);
 }
 

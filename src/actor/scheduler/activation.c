@@ -4,6 +4,7 @@
 #include "actor/scheduler/activation.h"
 
 #include "actor/api/budget.h"
+#include "actor/api/flow.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/behavior/hold.h"
 #include "actor/behavior/stash.h"
@@ -243,6 +244,10 @@ static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_a
         activation_take(d, cell, message);
         if (TRP_UNLIKELY(d->attention)) {
             activation_attend(d, cell);
+            if (TRP_UNLIKELY(trp_is_blocked(d->runtime, d->index))) {
+                cell->flags |= TRP_CELL_TIMED; /* That also ends the round. */
+                return false;
+            }
             if ((cell->flags & TRP_CELL_BLOCKED) != 0 || cell->urgent != NULL ||
                 d->park_on != NULL) {
                 return false;

@@ -476,6 +476,11 @@ troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now)
     return TROUPE_OK;
 }
 
+void trp_cluster_core_expect_leave(trp_cluster_core_t *core)
+{
+    core->split.expects_leave = true;
+}
+
 void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid)
 {
     if (core->phase == TRP_PHASE_SEEKING && core_begin(core, now)) {

@@ -204,6 +204,7 @@ typedef struct trp_split {
     trp_uids_t asked;
     trp_uids_t votes;
     trp_uids_t targets;
+    bool expects_leave;    /* The node finishes its work, and then leaves. */
     uint64_t orphan_since; /* Since when no settled member is known to be alive, or NEVER. */
     uint64_t voted_for;    /* A uid, or 0. */
     uint64_t voted_until;  /* Raw. */

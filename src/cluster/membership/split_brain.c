@@ -513,7 +513,8 @@ static bool split_brain_is_orphaned(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
     if (trp_uids_has(&core->settle.settled, core->self->uid) || trp_voters_leader(core) != NULL ||
-        core->self->state >= TROUPE_MEMBER_LEAVING) {
+        core->self->state >= TROUPE_MEMBER_LEAVING ||
+        (split->expects_leave && trp_member_is_guest(core->self))) {
         split->orphan_since = TRP_CLOCK_NEVER;
         return false;
     }

@@ -5,6 +5,7 @@
 
 #include "actor/flow/receiver/congestion.h"
 
+#include "actor/api/flow.h"
 #include "actor/api/send.h"
 #include "actor/behavior/stash.h"
 #include "actor/delivery/mailbox.h"
@@ -224,7 +225,9 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_congestion_arm(
         d, congestion,
         trp_controller_next_tick(&congestion->controller, &decision, congestion->tick_ns));
-    if (decision.delay_ns >= TRP_CONTROLLER_BUSY_NS) {
+    /* After a first callback that has blocked, the pace is still unknown. */
+    if (decision.delay_ns >= TRP_CONTROLLER_BUSY_NS ||
+        decision.ns >= TRP_BLOCKED_NS * trp_max(decision.taken, 1)) {
         congestion_shed(d, congestion);
     }
 }
