@@ -141,6 +141,8 @@ the_documents_name_one_last_release() {
     version=$(printf '%s\n' tests/compat/*/commit | cut -d / -f 3 | sort -V | tail -n 1)
     next=$(sed -n 's/^#define TROUPE_VERSION_\(MAJOR\|MINOR\|PATCH\) //p' include/troupe/version.h | paste -sd .)
     printf '%s\n' "$version" "$next" | sort -CuV || fail "version.h has $next, which is not above the release $version"
+    # The commit of a release cannot record its own hash.
+    grep -qx '## Unreleased' CHANGELOG.md || version=$next
     grep -qF "last release is $version" README.md && grep -qF "| $version |" SECURITY.md &&
         grep -q "^## $version - " CHANGELOG.md || fail "the README, SECURITY.md or the changelog lacks $version"
 }
