@@ -104,6 +104,7 @@ static trp_ask_trace_t *asks_keep(const trp_trace_context_t *parent,
     return trace;
 }
 
+/* Any thread may call this with any dispatcher, so it reads only members that never change. */
 static trp_ask_trace_t *asks_begin(trp_dispatcher_t *d, const trp_traced_question_t *question)
 {
     const bool is_request = question->topic.size > 0;
@@ -123,7 +124,8 @@ static trp_ask_trace_t *asks_begin(trp_dispatcher_t *d, const trp_traced_questio
     if (subject.size == 0) {
         return NULL;
     }
-    if (d->current != NULL && trp_handler_since(d->current) == TRP_CLOCK_NEVER) {
+    const troupe_actor_t *self = *trp_here;
+    if (self != NULL && trp_handler_since(self) == TRP_CLOCK_NEVER) {
         parent.replies++; /* An open handler needs no bound, because it ends by itself. */
     }
     trp_trace_context_t inner = parent;

@@ -170,6 +170,26 @@ def a_body_that_cannot_be_encoded_is_not_called_too_long():
         assert b"cannot encode" in sub.stderr.read()
 
 
+def ask_says_that_it_cuts_a_large_reply():
+    with cluster("gauge-old") as (node,):
+        words = "ask", node.gauge, "x", "--type=troupe.blob"
+        assert b"not shown whole" in subprocess.run(node.command(words), capture_output=True).stderr
+        assert json.loads(node.tool(*words, "--json"))["cut"]
+        assert "cut" not in json.loads(node.tool("ask", node.gauge, OLD, TYPE, "--json"))
+
+
+def a_replay_says_how_to_pass_a_renamed_field():
+    with cluster("gauge-old") as (node,):
+        with node.listening(1, "sub", "x", "--json") as recorded:
+            node.tool("pub", "x", OLD, TYPE)
+        line = json.loads(recorded[0].replace("celsius", "degrees"))
+        assert 'remove "json"' in node.tool("replay", given=json.dumps(line), status=2)
+        del line["json"]
+        with node.listening(1, "sub", "x") as lines:
+            node.tool("replay", given=json.dumps(line))
+        assert lines == [f"x: {OLD}"]
+
+
 def a_replay_ends_although_its_file_grows():
     with cluster(None) as (node,), tempfile.NamedTemporaryFile("a") as file:
         print(*(json.dumps({"topic": "t", "body": "x", "time_ms": 9e12 + ms}) for ms in (0, 300)), sep="\n",
@@ -242,6 +262,8 @@ if __name__ == "__main__":
         a_durable_topic_takes_json,
         an_entry_keeps_its_fields_beside_two_compatible_versions,
         a_body_that_cannot_be_encoded_is_not_called_too_long,
+        ask_says_that_it_cuts_a_large_reply,
+        a_replay_says_how_to_pass_a_renamed_field,
         a_replay_ends_although_its_file_grows,
         a_replay_repeats_the_recorded_messages,
         a_replay_keeps_pauses_and_stops_at_a_wrong_line,

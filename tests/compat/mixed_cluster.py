@@ -8,6 +8,7 @@
 TROUPE_BUILD_DIR today's."""
 
 import contextlib
+import json
 import os
 import subprocess
 import sys
@@ -165,6 +166,16 @@ def a_plain_node_prefers_the_version_that_the_release_takes():
             complaint(node, "ready", "--wait=20000")
             assert complaint(fleet[0], "pub", "x", '{"celsius":1}', "--type=fleet.alert") == b""
         assert b"before 0.6" in complaint(fleet[0], "pub", "x", '{"celsius":1,"unit":"F"}', "--type=fleet.alert")
+        body, kind = '{"celsius":1,"unit":"F"}', "--type=fleet.alert"
+        gauge = f"troupe://{fleet[3].address}/user/gauge"
+        line = json.dumps({"topic": "x", "type": "fleet.alert", "json": body})
+        for given, *words in ((f"{body}\n" * 3, "pub", "x", "--lines", kind), (f"{line}\n" * 3, "replay"),
+                              (body, "tell", gauge, kind), (body, "ask", gauge, kind), (body, "request", "x", kind),
+                              (body, "request", "alerts", kind),
+                              ("", "reply", "x", body, kind, "--count=1", "--timeout=1000")):
+            done = subprocess.run([NEW / "troupe", *words, "--socket", fleet[0].admin], input=given, text=True,
+                                  capture_output=True)
+            assert done.stderr.count("before 0.6") == 1, (words, done.stderr)
 
 
 CASES = [

@@ -112,6 +112,21 @@ def a_thread_passes_its_trace_on_and_only_a_request_begins_one():
         assert {span["name"] for span in collector.spans if "parentSpanId" not in span} == {"prices/request"}
 
 
+def the_command_request_begins_a_trace_unless_it_is_given_one():
+    with cluster("one") as (collector, node, _):
+        for headers in [], [f"--header=h{i}=x" for i in range(32)]:
+            before = len(node.contexts("asks.asked"))
+            node.tool("request", "prices", "x", *headers)
+            parent = node.contexts("asks.asked")[before][0]
+            assert parent
+            wait(30, "its span", lambda: any(span["spanId"] == parent[36:52] and span["name"] == "prices/request"
+                                             and "status" not in span for span in collector.spans))
+        trace, _ = node.traced("request", "prices", "x")
+        assert node.contexts("asks.asked")[-1] == (f"00-{trace}-{SPAN}-01", STATE)
+        node.tool("request", "nobody", "x")
+        wait(30, "a failure", lambda: any(s["name"] == "nobody/request" and "status" in s for s in collector.spans))
+
+
 def top_lists_deferred_calls_and_lost_spans():
     with cluster("one", **{"trace.spans_per_second_max": 1}) as (_, node, _):
         with node.calling("never"):
@@ -135,6 +150,7 @@ if __name__ == "__main__":
         a_tracestate_is_cut_between_members_or_ignored,
         a_loop_of_asks_leaves_its_trace,
         a_thread_passes_its_trace_on_and_only_a_request_begins_one,
+        the_command_request_begins_a_trace_unless_it_is_given_one,
         top_lists_deferred_calls_and_lost_spans,
         the_log_names_entities_by_kind_and_key,
     ]))

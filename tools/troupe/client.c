@@ -296,8 +296,23 @@ tool_exit_t tool_client_take(tool_client_t *client, uint64_t deadline_ns, cJSON 
         return err == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_UNREACHABLE;
     }
     *ret_answer = cJSON_ParseWithLength((const char *)client->in.data, client->in.size);
+    const cJSON *notice = cJSON_GetObjectItemCaseSensitive(*ret_answer, "notice");
+    if (cJSON_IsString(notice)) {
+        tool_complain("%s", notice->valuestring);
+    }
     errno = EPROTO;
     return *ret_answer != NULL ? TOOL_OK : TOOL_FAILED;
+}
+
+void tool_complain_if_cut(const cJSON *reply)
+{
+    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut"))) {
+        const char *body = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "body"));
+        tool_complain(body != NULL && body[0] == '\0'
+                          ? "the node cannot encode the next body, which may have a newer enum "
+                            "value; a plain `troupe node` can show it"
+                          : "the next body is too long, and not shown whole");
+    }
 }
 
 tool_exit_t tool_client_judge(const cJSON *answer)

@@ -62,6 +62,7 @@ tool_exit_t tool_run_ask(const tool_args_t *args)
         print_json(reply);
     } else if (code == TOOL_OK) {
         if (!allows_json || tool_flag(args, "raw") != NULL || !print_message_json(reply)) {
+            tool_complain_if_cut(reply);
             print_raw(reply, "body");
         }
         putchar('\n');

@@ -167,13 +167,8 @@ static bool sub_print(const tool_args_t *args, cJSON *reply)
     if (cJSON_IsNumber(lost)) {
         tool_complain("too slow: %.0f messages were dropped", lost->valuedouble);
     }
-    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut")) &&
-        !sub_shows_fields(args, reply)) {
-        const char *body = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "body"));
-        tool_complain(body != NULL && body[0] == '\0'
-                          ? "the node cannot encode the next body, which may have a newer enum "
-                            "value; a plain `troupe node` can show it"
-                          : "the next body is too long, and not shown whole");
+    if (!sub_shows_fields(args, reply)) {
+        tool_complain_if_cut(reply);
     }
     if (!args->is_json && tool_flag(args, "headers") != NULL) {
         sub_print_headers(reply);
@@ -505,6 +500,9 @@ static tool_exit_t replay_send(pub_t *pub, const tool_recording_t *recording)
         cJSON_Delete(answer);
         at += size;
     } while (code == TOOL_OK && at < body->size);
+    if (code == TOOL_USAGE && recording->has_both_forms) {
+        tool_complain("if a field was renamed since the recording, remove \"json\" from its lines");
+    }
     pub->sent += code == TOOL_OK;
     return code;
 }

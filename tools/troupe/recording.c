@@ -90,6 +90,8 @@ static bool recording_read_time(tool_recording_t *recording, const cJSON *time)
 static const char *recording_read_message(tool_recording_t *recording, const cJSON *message)
 {
     const bool has_json = cJSON_GetObjectItemCaseSensitive(message, "json") != NULL;
+    recording->has_both_forms =
+        has_json && cJSON_GetObjectItemCaseSensitive(message, "body_hex") != NULL;
     trp_buf_clear(&recording->topic);
     trp_buf_clear(&recording->type);
     trp_buf_clear(&recording->body);

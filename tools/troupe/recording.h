@@ -20,9 +20,10 @@ typedef struct tool_recording {
     /* The current message. */
     uint64_t pause_ms;
     trp_buf_t topic;
-    trp_buf_t type;    /* Empty: text. */
-    trp_buf_t body;    /* JSON, if the line has that. */
-    trp_buf_t headers; /* As the admin protocol's `packed_headers`. */
+    trp_buf_t type;      /* Empty: text. */
+    trp_buf_t body;      /* JSON, if the line has that. */
+    trp_buf_t headers;   /* As the admin protocol's `packed_headers`. */
+    bool has_both_forms; /* The line has the packed bytes beside the JSON. */
 } tool_recording_t;
 
 /* The stream is borrowed. */

@@ -213,9 +213,11 @@ static bool admin_json_has_old_peer(trp_link_t *link)
 }
 
 /* If no version fits, the problem is that of the newest. */
-static troupe_err_t admin_json_take_any(trp_node_t *node, const char *name, trp_view_t given,
-                                        trp_admin_body_t *body, troupe_problem_t *problem)
+static troupe_err_t admin_json_take_any(trp_admin_session_t *session, const char *name,
+                                        trp_view_t given, trp_admin_body_t *body,
+                                        troupe_problem_t *problem)
 {
+    trp_node_t *node = session->node;
     trp_types_t *types = &node->base.runtime->types;
     troupe_type_t versions[1 + TRP_TYPES_ADOPTED_MAX]; /* The first place is for old peers. */
     const size_t len = trp_types_find_versions(types, name, versions + 1, TRP_TYPES_ADOPTED_MAX);
@@ -229,8 +231,8 @@ static troupe_err_t admin_json_take_any(trp_node_t *node, const char *name, trp_
         }
         if (admin_json_take(type, given, body, &(troupe_problem_t){0}) == TROUPE_OK) {
             if (has_old_peer && type->is_variant) {
-                body->warning = "members before 0.6 drop this version of the type; publish "
-                                "through a program's node";
+                session->notice = "members before 0.6 drop this version of the type; send "
+                                  "through a program's node";
             }
             return TROUPE_OK;
         }
@@ -259,7 +261,7 @@ troupe_err_t trp_admin_body_read(trp_admin_session_t *session, troupe_type_t typ
         given = trp_view_make(given.data + bom_size, given.size - bom_size);
     }
     troupe_err_t err = types->adopts
-                           ? admin_json_take_any(session->node, found->name, given, body, &problem)
+                           ? admin_json_take_any(session, found->name, given, body, &problem)
                            : admin_json_take(found, given, body, &problem);
     if (err == TROUPE_OK && found->decode != NULL) {
         void *object = NULL;

@@ -38,7 +38,6 @@ troupe_err_t trp_admin_refuse_type(trp_admin_session_t *session, const char *nam
 typedef struct trp_admin_body {
     troupe_message_t message; /* Its size may be TROUPE_SIZE_OBJECT. */
     troupe_memory_t memory;
-    const char *warning; /* Static, or NULL. It stays set after further reads. */
     void *object;
     troupe_free_fn free_object;
     char problem[TROUPE_TYPE_NAME_SIZE_MAX +

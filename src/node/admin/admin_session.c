@@ -41,12 +41,22 @@ static troupe_err_t session_write(trp_admin_session_t *session)
                                  session->out.data, session->out.size);
 }
 
+/* A session sends one notice at most, because it may take thousands of lines. */
+static void session_end_answer(trp_admin_session_t *session)
+{
+    if (session->notice != NULL && !session->has_sent_notice) {
+        trp_json_text(&session->json, "notice", session->notice);
+        session->has_sent_notice = true;
+    }
+    trp_json_object_end(&session->json);
+}
+
 troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more)
 {
     if (has_more) {
         trp_json_bool(&session->json, "more", true);
     }
-    trp_json_object_end(&session->json);
+    session_end_answer(session);
     troupe_err_t err = trp_json_finish(&session->json);
     return err == TROUPE_OK ? session_write(session) : trp_admin_refuse(session, err, NULL);
 }
@@ -60,7 +70,7 @@ troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, co
     trp_json_bool(&session->json, "ok", false);
     trp_json_text(&session->json, "error", troupe_err_name(err));
     trp_json_text(&session->json, "text", text != NULL ? text : troupe_err_text(err));
-    trp_json_object_end(&session->json);
+    session_end_answer(session);
     troupe_err_t written = trp_json_finish(&session->json);
     return written == TROUPE_OK ? session_write(session) : written;
 }

@@ -39,8 +39,10 @@ typedef struct trp_admin_session {
     troupe_port_t *port; /* Made when first needed. */
     trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
     const troupe_message_t *entry; /* While `pub` runs the module of durable topics. */
-    trp_map_t fetched; /* Hashes of the types that the session has asked the members for. */
-    bool is_patient;   /* The client may take any time to read. */
+    trp_map_t fetched;  /* Hashes of the types that the session has asked the members for. */
+    const char *notice; /* For the next answer. Static, or NULL. */
+    bool has_sent_notice;
+    bool is_patient; /* The client may take any time to read. */
 } trp_admin_session_t;
 
 /* Lets the module that has `op` answer. If this build has none, the refusal names `command`. */

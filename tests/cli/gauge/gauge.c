@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The actor /user/gauge answers each fleet.alert with itself, and publishes the others to "seen". */
+/* The actor /user/gauge answers each fleet.alert with itself, and publishes the others to "seen". It answers a blob
+ * with a large one. */
 
 #include <troupe/troupe.h>
 
@@ -18,6 +19,10 @@ static troupe_err_t init(troupe_actor_t *self, void *state, const void *args)
 static troupe_err_t receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     (void)state;
+    if (message->type.id == TROUPE_TYPE_BLOB.id) {
+        static const char large[70000] = "";
+        return troupe_reply(self, TROUPE_TYPE_BLOB, large, sizeof(large));
+    }
     if (message->type.id != alert.id) {
         return TROUPE_OK;
     }

@@ -66,6 +66,9 @@ troupe_err_t trp_admin_tell(trp_admin_session_t *session, const trp_admin_reques
         trp_json_text(&session->json, "type", troupe_type_name(node, message->type));
         trp_json_bytes(&session->json, "body", body.data,
                        is_encoded ? trp_min(body.size, TRP_ADMIN_BODY_SIZE_MAX) : 0);
+        if (!is_encoded || body.size > TRP_ADMIN_BODY_SIZE_MAX) {
+            trp_json_bool(&session->json, "cut", true);
+        }
         if (is_encoded) {
             trp_admin_write_message_json(session, message->type, body);
         }

@@ -13,6 +13,7 @@
 #include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "node/admin/admin_frame.h"
@@ -54,12 +55,14 @@ typedef struct topics_message {
     troupe_type_t type;
     trp_admin_body_t body;
     troupe_publish_options_t options;
-    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
+    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX + 1]; /* One more for a new trace. */
+    trp_ask_trace_t *trace; /* NULL, or the owner of the headers' texts. */
 } topics_message_t;
 
 static void topics_message_fini(topics_message_t *what)
 {
     trp_admin_body_fini(&what->body);
+    trp_free(what->trace);
 }
 
 /* Reads all but the body. ETYPE; EBODY: the headers are wrong. */
@@ -267,10 +270,39 @@ static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_req
     } else if (request->is_lines) {
         trp_json_u64(&session->json, "lines", len);
     }
-    if (what->body.warning != NULL && report->missed_len == 0) {
-        trp_json_text(&session->json, "warning", what->body.warning);
-    }
     return err == TROUPE_ENOSUBSCRIBER ? TROUPE_OK : err; /* That is an answer, not an error. */
+}
+
+/* Begins a trace, unless the client's headers name one. A port's request begins none by itself. */
+static void topics_begin_trace(trp_runtime_t *runtime, trp_view_t topic, topics_message_t *what)
+{
+    uint8_t encoded[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_traced_question_t question = {.topic = topic};
+    if (runtime->tracer == NULL ||
+        trp_publish_headers_encode(what->headers, what->options.headers_len, encoded,
+                                   &question.headers) != TROUPE_OK ||
+        runtime->tracing->read(question.headers, &(trp_trace_context_t){0})) {
+        return;
+    }
+    what->trace = runtime->tracing->begin_ask(runtime->dispatchers[0], &question);
+    if (what->trace == NULL) {
+        return;
+    }
+    trp_view_t rest = what->trace->headers;
+    size_t len = 0;
+    while (len < TRP_ARRAY_LEN(what->headers) &&
+           trp_publish_headers_next(&rest, &what->headers[len])) {
+        len++;
+    }
+    what->options.headers_len = len;
+}
+
+/* Only the first call has an effect. */
+static void topics_end_span(const trp_runtime_t *runtime, topics_message_t *what, troupe_err_t err)
+{
+    if (what->trace != NULL) {
+        runtime->tracing->end_span(&what->trace->span, err);
+    }
 }
 
 /* Waits for slow subscribers, within the request's own time. */
@@ -301,11 +333,13 @@ static troupe_err_t topics_ask(trp_admin_session_t *session, const trp_admin_req
 /* Passes `limit` replies on, or with 0 all that come in time. Begins the last answer, unless it fails. The
  * receivers may fail a request with any error, so that is `ret_failure`, and says nothing of the session. */
 static troupe_err_t topics_request(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                   const topics_message_t *what, troupe_err_t *ret_failure)
+                                   topics_message_t *what, troupe_err_t *ret_failure)
 {
+    trp_runtime_t *runtime = session->node->base.runtime;
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(request->timeout_ms);
     troupe_inbox_t *inbox = NULL;
     uint32_t len = 0;
+    topics_begin_trace(runtime, request->topic, what);
     troupe_err_t err = troupe_inbox_open(&session->node->base, NULL, &inbox);
     err = err == TROUPE_OK ? topics_ask(session, request, what, inbox, deadline_ns) : err;
     while (err == TROUPE_OK && *ret_failure == TROUPE_OK &&
@@ -313,11 +347,13 @@ static troupe_err_t topics_request(trp_admin_session_t *session, const trp_admin
         troupe_letter_t *letter = NULL;
         err = topics_receive(session, inbox, deadline_ns, &letter);
         if (troupe_letter_answer(letter, NULL, ret_failure) && *ret_failure == TROUPE_OK) {
+            topics_end_span(runtime, what, TROUPE_OK);
             err = topics_send(session, letter, true, 0);
             len++;
         }
         troupe_letter_free(&letter);
     }
+    topics_end_span(runtime, what, err != TROUPE_OK ? err : *ret_failure);
     troupe_port_close(&session->port); /* It ends the request. */
     troupe_inbox_close(&inbox);
     trp_admin_reply_begin(session);
@@ -360,6 +396,7 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
         err = trp_admin_body_read(session, what.type, trp_buf_view(&session->parts), &what.body);
     }
     if (err == TROUPE_OK && request->is_durable) {
+        session->notice = NULL; /* An entry does not name its version. */
         session->entry = &what.body.message;
         err = trp_admin_run_module(session, request, TRP_ADMIN_PUB, "pub --durable");
         session->entry = NULL;
