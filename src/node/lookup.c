@@ -130,7 +130,8 @@ static void lookup_serve(trp_node_t *node, uint64_t uid, const trp_lookup_messag
     trp_store_le64(reply + 9, (uint64_t)err);
     trp_store_le64(reply + 17, id);
     /* If the reply cannot be sent, the lookup times out. */
-    (void)!trp_link_control_send(node->link, uid, TRP_SERVICE_LOOKUP, reply, sizeof(reply));
+    (void)!trp_link_control_send_reliably(node->link, uid, TRP_SERVICE_LOOKUP, reply,
+                                          sizeof(reply));
 }
 
 /* Only a program gives a definition, because an adopted version may be out of date. */
@@ -235,7 +236,8 @@ troupe_err_t trp_lookup_ask_to_leave(trp_node_t *node, uint64_t uid)
     trp_link_peer_info_t peer;
     bool can_ask = trp_link_peer(node->link, uid, &peer) == TROUPE_OK &&
                    peer.state == TRP_LINK_UP && peer.takes_requests;
-    return can_ask ? trp_link_control_send(node->link, uid, TRP_SERVICE_LOOKUP, &wish, sizeof(wish))
+    return can_ask ? trp_link_control_send_reliably(node->link, uid, TRP_SERVICE_LOOKUP, &wish,
+                                                    sizeof(wish))
                    : TROUPE_EUNREACHABLE;
 }
 
@@ -270,19 +272,25 @@ static void lookup_answer(troupe_actor_t *self, const lookup_t *lookup, troupe_r
     }
 }
 
-/* Asks the member; its answer comes by the service. */
+/* Asks the member; its answer comes by the service. Both must outlast their session, because a second session
+ * often replaces the first when two nodes have just dialled each other. */
 static troupe_err_t lookup_ask_member(lookup_t *lookup, uint64_t uid, const char *path,
                                       troupe_ref_t asker)
 {
     uint8_t request[LOOKUP_REQUEST_SIZE_MAX];
     size_t size = strlen(path);
     TRP_ASSERT(size < TROUPE_PATH_SIZE_MAX);
+    trp_link_peer_info_t peer;
+    TROUPE_TRY(trp_link_peer(lookup->node->link, uid, &peer));
+    if (peer.state != TRP_LINK_UP) {
+        return TROUPE_EUNREACHABLE;
+    }
     lookup->token_last += 1;
     request[0] = TRP_LOOKUP_REQUEST;
     trp_store_le64(request + 1, lookup->token_last);
     memcpy(request + 9, path, size); /* NOLINT(bugprone-not-null-terminated-result): by size. */
-    troupe_err_t err =
-        trp_link_control_send(lookup->node->link, uid, TRP_SERVICE_LOOKUP, request, 9 + size);
+    troupe_err_t err = trp_link_control_send_reliably(lookup->node->link, uid, TRP_SERVICE_LOOKUP,
+                                                      request, 9 + size);
     if (err == TROUPE_OK) {
         lookup->waiting[lookup->token_last % TRP_LOOKUP_WAITING_MAX] =
             (lookup_waiting_t){lookup->token_last, asker, uid};

@@ -131,6 +131,27 @@ static void a_thread_finds_an_actor_and_learns_of_its_end(void)
     stage_end();
 }
 
+static void a_lookup_outlasts_a_broken_connection(void)
+{
+    char address[128];
+    stage_begin(2, 0);
+    troupe_inbox_t *inbox = stage_inbox(0, NULL);
+    const troupe_ref_t wanted = stage_spawn(1, &echo, "wanted");
+    (void)snprintf(address, sizeof(address), "troupe://%s/user/wanted",
+                   troupe_node_address(stage_node(1)));
+    CHECK_OK(troupe_sim_delay(stage.sim, 0, 1, 20));
+    CHECK_OK(troupe_sim_delay(stage.sim, 1, 0, 20));
+    for (uint32_t i = 0; i < 12; i++) {
+        const uint32_t from = i % 2; /* The request is in flight, or the reply. */
+        stage_sleep(6000);
+        CHECK_OK(troupe_inbox_lookup_begin(inbox, address, NULL));
+        stage_sleep(10 + 20 * from);
+        CHECK_OK(troupe_sim_break_connection(stage.sim, from, 1 - from));
+        expect_answer(inbox, 0, TROUPE_OK, &wanted, sizeof(wanted));
+    }
+    stage_end();
+}
+
 static void entities_answer_independently_and_get_headers(void)
 {
     troupe_kind_t *kind = NULL;
@@ -218,6 +239,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(tells_and_asks_of_any_size_keep_their_order_and_headers),
     CHECK_CASE(a_refusal_a_timeout_and_a_close_each_give_one_answer),
     CHECK_CASE(a_thread_finds_an_actor_and_learns_of_its_end),
+    CHECK_CASE(a_lookup_outlasts_a_broken_connection),
     CHECK_CASE(entities_answer_independently_and_get_headers),
     CHECK_CASE(an_entry_with_a_known_id_gets_its_first_number),
     CHECK_CASE(wrong_arguments_send_nothing),
