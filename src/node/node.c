@@ -120,6 +120,9 @@ static troupe_err_t node_init_settings(trp_node_t *node, const troupe_node_optio
     if (err != TROUPE_OK) {
         return err;
     }
+    if (node->settings.values.node.guest) { /* It may share a server's file or environment. */
+        node->admin_choice = TRP_ADMIN_FIRST_FREE;
+    }
     err = trp_guest_address_choose(&node->settings, inherited->address, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(&node->settings);

@@ -150,8 +150,6 @@ static troupe_err_t join_start(troupe_config_t *config, troupe_node_t **node)
     trp_node_t *own = trp_node_of(*node);
     if (has_default_socket) {
         own->admin_choice = TRP_ADMIN_OPTIONAL;
-    } else if (own->settings.values.node.guest) { /* It may share a server's file or environment. */
-        own->admin_choice = TRP_ADMIN_FIRST_FREE;
     }
     const troupe_err_t err = troupe_node_start(*node);
     text[0] = '\0';

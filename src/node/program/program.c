@@ -419,9 +419,9 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
                            : troupe_node_recreate(&program->options, &program->node);
     if (err == TROUPE_OK) {
         trp_node_of(program->node)->is_of_main = true;
-        if (program->options.admin_socket == program->admin_socket) {
-            trp_node_of(program->node)->admin_choice = TRP_ADMIN_FIRST_FREE;
-        }
+        const bool has_default_socket = program->options.admin_socket == program->admin_socket;
+        trp_node_of(program->node)->admin_choice =
+            has_default_socket ? TRP_ADMIN_FIRST_FREE : TRP_ADMIN_EXACT;
         atomic_store(&trp_node_of(program->node)->awaits_setup, program->hooks.setup != NULL);
         program->node->runtime->types.adopts = program->hooks.setup == NULL;
         err = troupe_node_start(program->node);
