@@ -134,5 +134,20 @@ async def a_close_waits_for_a_readers_job_and_an_actors_close():
     assert done == ["job", "close"] and reader.cancel()
 
 
+@case
+async def an_actor_restarts_although_its_close_awaits_a_cancelled_task():
+    class Ticking(Count):
+        async def close(self):
+            ticker = asyncio.create_task(asyncio.sleep(PATIENCE))
+            ticker.cancel()
+            await ticker
+
+    async with troupe.aio.Node() as node:
+        actor = await node.spawn("n", Ticking)
+        with raises(troupe.Failed):
+            await actor.ask("boom")
+        assert (await actor.ask()).json() == 1
+
+
 if __name__ == "__main__":
     main()

@@ -348,5 +348,34 @@ def a_reply_that_cannot_leave_does_not_restart_the_actor():
         assert events.qsize() == 1
 
 
+@case
+def a_cancellation_in_a_blocking_handler_is_only_a_failure():
+    def cancel(*_):
+        raise asyncio.CancelledError  # As asyncio.run does. It is not an Exception.
+
+    class Cancelled:
+        receive = close = cancel
+
+    tries = queue.Queue()
+    with join() as node:
+        node.subscribe("handler", cancel)
+        node.spawn("actor", Cancelled, topic="actor")
+        for topic in ["handler", "actor"] * 2:
+            with raises(troupe.Failed, "CancelledError"):
+                node.request(topic)
+        node.append("d", "tea")
+        node.consume("d", "c", lambda entry: cancel(tries.put(entry.failures)))
+        assert [tries.get(timeout=PATIENCE) for _ in range(2)] == [0, 1]
+
+
+@case
+def a_guest_avoids_its_servers_admin_socket():
+    options = {"admin.socket": os.path.abspath("a.sock")}
+    with troupe.Node(options, bind="127.0.0.1:0") as server, troupe.Node(options, seeds=server.address):
+        assert Path("a.sock.2").is_socket()
+        with raises(troupe.Error, "in use"):
+            troupe.Node(options)
+
+
 if __name__ == "__main__":
     main()

@@ -92,7 +92,7 @@ class Subscription(Mailbox):
                 del message  # Its view would stay alive during the wait.
             if isinstance(handler, Supervisor):
                 handler.close()
-        except Exception:
+        except BaseException:
             log.exception("the actor %s ends", self._name)
         finally:
             self.close()
@@ -106,7 +106,7 @@ class Subscription(Mailbox):
                 if message._is_request:
                     with contextlib.suppress(Stopped):  # A rejoin must not cost an actor its state.
                         message.reply(result)
-        except (Exception, SystemExit) as error:
+        except BaseException as error:  # Also SystemExit, and the CancelledError of asyncio.run.
             self._report(message, error)
             if isinstance(handler, Supervisor):
                 with logging_failed_close():

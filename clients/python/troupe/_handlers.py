@@ -64,11 +64,13 @@ class Supervisor:
 
 
 @contextlib.contextmanager
-def logging_failed_close() -> Iterator[None]:
+def logging_failed_close(is_failure: Callable[[BaseException], bool] = lambda _: True) -> Iterator[None]:
     """A failed instance must be replaced, even if its `close` raises too."""
     try:
         yield
-    except Exception:
+    except BaseException as error:
+        if not is_failure(error):
+            raise
         log.exception("an actor's close has raised")
 
 
@@ -174,7 +176,7 @@ class Consumer:
         entry.seq, entry.failures, entry.id = seq, failures, id
         try:
             return None if self._is_over() else self._call(entry)
-        except (Exception, SystemExit):
+        except BaseException:
             log.exception("the consumer %s of %s has raised", self._name, self._topic)
             return False
 

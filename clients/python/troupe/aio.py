@@ -46,6 +46,13 @@ async def _in_background(function: Callable[[], object]) -> None:
     await asyncio.wrap_future(in_background(function))
 
 
+def _is_failure(error: BaseException) -> bool:
+    """The program may have awaited another task that was cancelled, which must not end this one."""
+    if isinstance(error, asyncio.CancelledError):
+        return not ((task := asyncio.current_task()) and task.cancelling())
+    return isinstance(error, Exception)
+
+
 def _wake(waiter: asyncio.Future[Any], result: object = None) -> None:
     if not waiter.done():
         waiter.set_result(result)
@@ -197,13 +204,12 @@ class Subscription(Mailbox):
             if result is not None and message._is_request:
                 with contextlib.suppress(Stopped):  # A rejoin must not cost an actor its state.
                     await message.reply(result)
-        except (Exception, asyncio.CancelledError) as error:
-            # The handler may have awaited another task that was cancelled, which is only a failure.
-            if isinstance(error, asyncio.CancelledError) and (task := asyncio.current_task()) and task.cancelling():
+        except BaseException as error:
+            if not _is_failure(error):
                 raise
             self._report(message, error)
             if isinstance(handler, Supervisor):
-                with _handlers.logging_failed_close():
+                with _handlers.logging_failed_close(_is_failure):
                     await _resolve(handler.close())
                 handler.restart()
 
