@@ -13,6 +13,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUILD_DIR"])
@@ -106,7 +107,8 @@ def a_freed_lease_stops_the_loser_and_serves_the_next_cluster():
         with pair(builds, **{"cluster.split_brain": "lease"}) as (first, second, cut):
             second.start()
             wait(60, "one cluster", lambda: are_whole([first, second]))
-            wait(60, "the second node has read the lease", lambda: second.call("pub", "--durable", "tea", "cup"))
+            wait(60, "the store works", lambda: second.call("pub", "--durable", "tea", "cup"))
+            time.sleep(3)  # The lease is written, and then read, once a second. Release 0.4.0 does not show its reads.
             second.signal(signal.SIGSTOP)
             cut()
             wait(60, "the winner goes on", lambda: are_whole([first]))
