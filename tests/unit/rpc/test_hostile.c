@@ -492,7 +492,9 @@ static void an_idle_proxy_asks_for_each_confirmation_once(void)
     send_notice(fd, TROUPE_OK);
     CHECK_EQ_I64(receive_method(fd), -1);
     (void)close(fd);
-    villain_end(&villain, &proxy);
+    (void)pthread_join(villain.thread, NULL); /* It uses the proxy. */
+    troupe_proxy_close(&proxy);
+    (void)close(villain.listener);
 }
 
 static const check_case_t cases[] = {
