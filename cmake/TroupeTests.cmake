@@ -97,7 +97,7 @@ function(troupe_describe_test name label)
        OR name MATCHES "^fuzz.(link_session|rpc_client|troupec)$")
         set_tests_properties("${name}" PROPERTIES COST 50) # Long, so they start first.
     endif()
-    if(name STREQUAL "cpp.header") # It compiles the most.
+    if(name MATCHES "^(cpp.header|simulator.regressions)$") # They compute the most.
         math(EXPR timeout "${timeout} * 3 / 2")
         set_tests_properties("${name}" PROPERTIES TIMEOUT ${timeout})
     endif()
