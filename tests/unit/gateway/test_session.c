@@ -4,7 +4,9 @@
 /* Sessions over real sockets: what a client sends, what an actor sends, and how either ends it. */
 
 #include <fcntl.h>
+#include <linux/sockios.h>
 #include <stdio.h>
+#include <sys/ioctl.h>
 
 #include "base/clock.h"
 #include "lobby.h"
@@ -531,8 +533,20 @@ static void a_broken_connection_ends_if_its_input_is_not_read(void)
     lobby_close(&lobby);
 }
 
+static bool can_count_unsent_bytes(void)
+{
+    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const bool can_count = ioctl(fd, SIOCOUTQNSD, &(int){0}) == 0 || errno != ENOSYS;
+    (void)close(fd);
+    return can_count;
+}
+
 static void a_trickle_does_not_keep_a_closing_connection(void)
 {
+    if (!can_count_unsent_bytes()) {
+        check_skip("no SIOCOUTQNSD here, as under qemu-user");
+        return;
+    }
     uint8_t order[5] = {'f', 0, 0, 0, 0};
     const uint32_t len = 5000;
     begin();
