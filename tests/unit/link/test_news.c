@@ -31,6 +31,7 @@ static void begin(void)
     scene_prepare(&b, UID_B);
     a.end.options.window = WINDOW;
     a.end.options.queue_size_max = QUEUE_SIZE;
+    a.end.options.stall_ms = 60000; /* After this time, senders may fill the whole queue. */
     a.end.options.advertise = to_a.address;
     b.end.options.advertise = to_b.address;
     scene_start(&a);
