@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <troupe/troupe.h>
@@ -104,6 +105,10 @@ static void a_wrong_configuration_says_why(void)
 
 static void a_binding_that_passes_the_pointer_on_gets_all_options(void)
 {
+    if (process_vm_readv(getpid(), NULL, 0, NULL, 0, 0) < 0) {
+        check_skip("no process_vm_readv here, as under qemu-user");
+        return;
+    }
     configure("services.slow_ms: 7");
     REQUIRE_OK(troupe_node_create((troupe_config_node_options)(config), &node));
     CHECK_EQ_U64(in_force()->service_slow_ms, 7);
