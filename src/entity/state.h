@@ -92,8 +92,8 @@ struct troupe_kind {
     /* Under the mutex. */
     trp_buf_t offers;                /* Holds trp_offer_t. Only the system dispatcher writes it. */
     const trp_kind_config_t *config; /* NULL: the program does not offer the kind here. */
-    _Atomic uint8_t
-        mode;       /* TRP_OFFER_MODE of every config that it has had. Any thread may read it. */
+    /* TRP_OFFER_MODE of every config that it has had. Any thread may read it. */
+    _Atomic uint8_t mode;
     uint64_t front; /* The actor that made the offer. */
     uint32_t lane_first;
     uint32_t lane_len;
@@ -142,10 +142,10 @@ typedef struct trp_entity_peer {
     bool is_challenging; /* The store is being asked for its writer. */
     uint8_t flags;       /* This and the next field come from its status. */
     uint64_t store_id;
-    uint64_t
-        counts_at; /* For a node of release 0.2: when its offer of topics begins to count. Else 0. */
-    uint64_t
-        unlinked_at; /* When it will count as unlinked; 0: it has a session, or is unreachable. */
+    /* For a node of release 0.2: when its offer of topics begins to count. Else 0. */
+    uint64_t counts_at;
+    /* When it will count as unlinked; 0: it has a session, or is unreachable. */
+    uint64_t unlinked_at;
     uint64_t status_at;      /* When to send this node's status to it again. */
     uint64_t promised_until; /* The end of the lease that this node's last pong gave the peer. */
     trp_last_write_t last_write;
@@ -175,10 +175,10 @@ typedef struct trp_proof {
     uint64_t witness; /* The member that was asked last. */
     uint64_t ask_at;
     uint64_t denied_by; /* The older member that misses this node's writer; 0: none. */
-    uint64_t
-        store_id; /* This node's store, as of the last step. Members hear of it only after that check. */
-    uint64_t
-        older_store_id; /* The store of the older members, which may all have left; 0: unknown. */
+    /* This node's store, as of the last step. Members hear of it only after that check. */
+    uint64_t store_id;
+    /* The store of the older members, which may all have left; 0: unknown. */
+    uint64_t older_store_id;
 } trp_proof_t;
 
 /* See placement/notice.h. */
@@ -208,12 +208,12 @@ struct trp_entities {
     trp_writer_t *_Atomic writer; /* NULL without a store, and before the start. */
     trp_writer_status_t store;
     _Atomic uint64_t lease_until; /* The lease for kinds without a store, by trp_clock_boot. */
-    _Atomic uint64_t
-        confirmed_at; /* When the database last showed no lost split; the same clock. */
+    /* When the database last showed no lost split; the same clock. */
+    _Atomic uint64_t confirmed_at;
     _Atomic uint32_t phase;
-    _Atomic uint64_t
-        handlers_until_ns;       /* The node leaves, and waits for handlers until then; or 0. */
-    _Atomic bool has_old_topics; /* A member runs topics that do not read the outbox. */
+    /* The node leaves, and waits for handlers until then; or 0. */
+    _Atomic uint64_t handlers_until_ns;
+    _Atomic bool has_old_topics;      /* A member runs topics that do not read the outbox. */
     _Atomic bool were_topics_offered; /* By any member. It is never cleared. */
     _Atomic bool is_poked;
     _Atomic bool has_suspect;       /* A suspect is starting (state/guard.h). */
@@ -240,8 +240,8 @@ struct trp_entities {
     trp_proof_t proof;
     trp_down_notice_t notice;
     bool is_foreign; /* All owners of durable topics are outside this cluster. */
-    uint64_t
-        foreign_until; /* A cluster that has lived on the database may be moving its shards until then. */
+    /* A cluster that has lived on the database may be moving its shards until then. */
+    uint64_t foreign_until;
     trp_alarm_t alarm;
     uint64_t gone_len;
     uint64_t status_serial;

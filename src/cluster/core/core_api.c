@@ -588,7 +588,7 @@ troupe_err_t trp_cluster_core_down(trp_cluster_core_t *core, uint64_t now, uint6
     core_advance(core, now);
     /* The operator vouches that it has stopped, so it counts on no side. */
     trp_view_set_flags(core, member, TRP_FLAG_GONE);
-    member->reported_state = 0; /* A guest does pass an operator's word on. */
+    member->reported_state = 0; /* Even a guest reports an operator's decision. */
     trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
     (void)trp_gossip_send_plain(core, uid, TRP_WIRE_FENCED);
     core_end(core);

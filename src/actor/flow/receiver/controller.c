@@ -81,9 +81,9 @@ void trp_controller_start(trp_controller_t *controller, const trp_controller_par
 
 /* ---- decisions ------------------------------------------------------------------------------- */
 
-/* The quarters of a credit that the work has earned. A reader of batches earns three when it takes a letter, and one when
- * it frees the letter. A half-full inbox reverses that, because it forgives no debt: one burst would otherwise pause its
- * sender for a whole batch. */
+/* The credit that the work has earned, in quarters. A reader of batches earns three when it takes a letter, and one when
+ * it frees the letter. In a half-full inbox it is the other way round. There a sender must repay all credit that it has
+ * overdrawn, so one burst would otherwise pause it for a whole batch. */
 static uint64_t controller_earned(const trp_controller_sample_t *sample, uint64_t taken,
                                   bool is_in_batch)
 {
