@@ -96,6 +96,10 @@ run 1 "$TROUPE" backup "$WORK/third.db" "${AT[@]}"
 has ERR pg_dump
 run 1 "$TROUPE" store adopt --yes "--store.url=$URL" --cluster.name=staging
 has ERR "a node uses the database"
+# The record of the loss is slow, so that the node is told to stop while it writes that record.
+run 0 psql -X -v ON_ERROR_STOP=1 "$URL" \
+    -c "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.5); RETURN NEW; END'" \
+    -c "CREATE TRIGGER slow BEFORE INSERT ON troupe_writers FOR EACH ROW EXECUTE FUNCTION slow()"
 run 0 pg_dump -Fc -f "$WORK/shop.dump" "$URL"
 publish 1203
 run 0 psql -X -c 'CREATE DATABASE empty' "$URL"
@@ -103,8 +107,11 @@ run 0 pg_restore --clean --if-exists --single-transaction -d "${URL%/*}/empty" "
 run 0 pg_restore --clean --if-exists --single-transaction -d "$URL" "$WORK/shop.dump"
 wait_line "$WORK/shop.log" store.commits_lost
 stop_node
+run 0 psql -XAt -c "SELECT encode(name, 'escape') FROM troupe_cells WHERE key = 'loss'" "$URL"
+has OUT stopped
 # This leaves an empty search_path in the pooler's session.
 run 0 pg_restore --clean --if-exists --single-transaction -d "$POOLED" "$WORK/shop.dump"
+run 0 psql -X -c 'DROP FUNCTION slow CASCADE' "$URL"
 start_node shop "--store.url=$POOLED"
 publish 1203
 stop_node

@@ -185,6 +185,29 @@ static void the_loss_of_a_write_that_was_never_confirmed_stops_nothing(void)
     scene_end();
 }
 
+static troupe_err_t commit_all_but_a_loss(troupe_store_t *store, const troupe_store_batch_t *batch,
+                                          uint64_t *ret_turn)
+{
+    const bool is_loss =
+        batch->len > 0 && troupe_text_equal(batch->rows[0].key, troupe_text_from("loss"));
+    return is_loss ? TROUPE_EUNREACHABLE : real_store.commit(store, batch, ret_turn);
+}
+
+static void a_node_that_stops_between_two_attempts_stores_its_loss(void)
+{
+    scene_prepare(1, true);
+    scene_begin();
+    real_store = *troupe_sim_store(scene.sim);
+    troupe_sim_store(scene.sim)->commit = commit_all_but_a_loss;
+    lose_an_addition("ann");
+    CHECK(is_stopped(0));
+    troupe_sim_store(scene.sim)->commit = real_store.commit;
+    scene_stop(0);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK(is_stopped(0));
+    scene_end();
+}
+
 /* The second node is younger than the backup. Neither node reaches the database afterwards. */
 static void restore_under_two_nodes(void)
 {
@@ -500,6 +523,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_newcomer_is_stopped_until_a_resume),
     CHECK_CASE(a_restart_lifts_no_stop_and_repeats_none),
     CHECK_CASE(a_loss_that_a_node_finds_while_it_stops_is_stored),
+    CHECK_CASE(a_node_that_stops_between_two_attempts_stores_its_loss),
     CHECK_CASE(a_node_that_starts_with_the_option_resumes),
     CHECK_CASE(a_restart_resumes_a_program_of_release_0_3),
     CHECK_CASE(a_resume_reaches_a_node_without_a_link),

@@ -114,11 +114,11 @@ typedef enum trp_loss {
 
 /* See loss/losses.h. */
 typedef struct trp_writer_losses {
-    trp_loss_t unstored;
-    trp_last_write_t
-        missed;       /* The write by which that loss has shown; its writer is 0 if unknown. */
-    uint64_t stopped; /* The last stop that this node has seen. */
-    uint64_t resumed; /* As it is stored, or higher after a resume on this node. */
+    _Atomic trp_loss_t unstored; /* The thread that stops the writer reads it too. */
+    /* The write by which that loss has shown; its writer is 0 if unknown. */
+    trp_last_write_t missed;
+    uint64_t stopped;        /* The last stop that this node has seen. */
+    uint64_t resumed;        /* As it is stored, or higher after a resume on this node. */
     uint64_t resumed_before; /* `resumed` at this node's last confirmed commit. */
 } trp_writer_losses_t;
 

@@ -205,9 +205,12 @@ static void *writer_run(void *context)
         }
     }
     atomic_store(&writer->options.status->lease_until, 0);
-    if (writer->id != 0 &&
-        backoff.attempts ==
-            0) { /* Otherwise, other nodes end this writer when its lease has expired. */
+    if (writer->losses.unstored != TRP_LOSS_NONE) {
+        /* Without this record, a restart would go on as if nothing was lost. */
+        (void)!trp_losses_store(writer, &(bool){true});
+    }
+    /* After an error, other nodes end this writer when its lease has expired. */
+    if (writer->id != 0 && backoff.attempts == 0) {
         (void)!writer->store->end(writer->store, writer->id, writer->turn);
     }
     trp_latch_open(&writer->ended);
@@ -282,6 +285,7 @@ void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns)
     writer->is_stopping = true;
     writer->stop_by_ns = deadline_ns;
     const bool is_waiting_in_vain = writer->info.queued_bytes == 0 &&
+                                    writer->losses.unstored == TRP_LOSS_NONE &&
                                     (writer->shown_id == 0 || writer->info.problem[0] != '\0');
     pthread_mutex_unlock(&writer->mutex);
     writer_wake(writer);
