@@ -20,6 +20,7 @@ typedef struct change {
 } change_t;
 
 static uint64_t published[KEYS];
+static uint64_t last_seqs[KEYS];
 static uint64_t receipt;
 static uint32_t crashes;
 static bool is_poisoned;
@@ -90,6 +91,7 @@ static troupe_err_t note_change(const troupe_entry_t *entry, void *context TRP_U
 {
     const change_t *change = entry->message.body;
     CHECK_EQ_U64(change->count, ++published[change->key]);
+    last_seqs[change->key] = entry->seq;
     return TROUPE_OK;
 }
 
@@ -120,7 +122,7 @@ static void an_entry_appears_if_and_only_if_its_write_commits(void)
     read_changes(1);
     CHECK(published[0] == 2 && published[1] == 2 && published[2] == 1 && published[3] == 1 &&
           published[4] == 1);
-    CHECK_EQ_U64(receipt, 7);
+    CHECK_EQ_U64(receipt, last_seqs[2]); /* The entries of different entities have no order. */
     scene_check_balance(0);
     scene_end();
 }
