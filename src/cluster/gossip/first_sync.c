@@ -20,6 +20,7 @@ static void first_sync_ping(trp_cluster_core_t *core)
 void trp_first_sync_begin(trp_cluster_core_t *core, uint64_t with)
 {
     trp_anti_entropy_begin(core, with);
+    core->first_sync = (trp_first_sync_t){0};
     if ((core->self->flags & TRP_FLAG_READY) == 0) { /* Otherwise nothing waits for the end. */
         core->first_sync =
             (trp_first_sync_t){.is_open = true, .with = with, .pings_left = FIRST_SYNC_PINGS};

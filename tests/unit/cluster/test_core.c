@@ -163,6 +163,40 @@ static void a_new_session_repeats_the_first_sync(void)
     trp_cluster_core_destroy(&core);
 }
 
+/* The node stops waiting for a slow welcomer, and only then reaches the leader. */
+static void a_first_sync_ends_if_the_node_is_ready_before(void)
+{
+    const char *seed = "c:1";
+    const trp_cluster_options_t options = {.uid = SELF,
+                                           .address = "b:1",
+                                           .seeds = &seed,
+                                           .seeds_len = 1,
+                                           .strategy = TRP_QUORUM_KEEP_ALL,
+                                           .hold_ready = true};
+    trp_item_t welcomer = record_of(7, seed);
+    trp_item_t leader = record_of(8, "a:1");
+    trp_cluster_core_t *core = NULL;
+    wanted_t wanted;
+    welcomer.identity.strategy = leader.identity.strategy = TRP_QUORUM_KEEP_ALL;
+    welcomer.state = leader.state = TROUPE_MEMBER_UP;
+    REQUIRE_OK(trp_cluster_core_create(&options, START, &core));
+    trp_cluster_core_peer_connected(core, START, 7, seed);
+    say(core, START, 7, (trp_wire_t){.type = TRP_WIRE_WELCOME, .cluster = 5}, &welcomer);
+    say(core, START, 7, (trp_wire_t){.type = TRP_WIRE_RECORDS, .cluster = 5}, &leader);
+    REQUIRE(trp_cluster_core_leader(core) == 8);
+    trp_cluster_core_ready(core, START);
+    trp_cluster_core_peer_disconnected(core, START, 7);
+    drain(core, &wanted);
+
+    trp_cluster_core_peer_connected(core, START, 8, "a:1");
+    for (uint64_t i = 1; i <= 20; i++) {
+        trp_cluster_core_tick(core, START + i * MS);
+    }
+    drain(core, &wanted);
+    CHECK_EQ_U64(wanted.sends[TRP_WIRE_SYNC], 1);
+    trp_cluster_core_destroy(&core);
+}
+
 static void a_seeker_is_welcomed_and_settled(void)
 {
     wanted_t wanted;
@@ -705,6 +739,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_that_waits_in_a_crowd_makes_few_calls),
     CHECK_CASE(a_cluster_is_formed_by_as_many_nodes_as_the_quorum_says),
     CHECK_CASE(a_new_session_repeats_the_first_sync),
+    CHECK_CASE(a_first_sync_ends_if_the_node_is_ready_before),
     CHECK_CASE(the_public_view_shows_a_member),
     CHECK_CASE(suspicion_shortens_with_each_voice),
     CHECK_CASE(creation_survives_want_of_memory),
