@@ -418,8 +418,8 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-/* With a long run queue, cells have left the caches. Prefetches the next actor's first message and its list of asks,
- * and the cell after that actor's. */
+/* With a long run queue, cells have left the caches. Prefetches the next actor's first message, its list of asks,
+ * its count of messages, and the cell after that actor's. */
 static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -430,6 +430,7 @@ static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
     trp_prefetch_some(next->head);
     if (next->extra != NULL) {
         __builtin_prefetch(&next->extra->asks);
+        __builtin_prefetch(&next->extra->taken);
     }
     if (next->run_next != NULL) {
         __builtin_prefetch(next->run_next);
