@@ -35,6 +35,7 @@ troupe_contract(test_simulator_blocking "${folder}/archive.troupe")
 troupe_contract(test_simulator_cycles "${folder}/load.troupe")
 troupe_contract(test_simulator_handlers "${folder}/load.troupe")
 troupe_contract(test_simulator_interference "${folder}/archive.troupe")
+troupe_contract(test_simulator_named_types "${PROJECT_SOURCE_DIR}/tests/contracts/kinds.troupe")
 troupe_contract(test_simulator_typed "${PROJECT_SOURCE_DIR}/tests/contracts/kinds.troupe")
 
 # It looks into the link's outboxes.

@@ -19,7 +19,8 @@ def main() -> int:
     exported = set(Path("cmake/symbols.txt").read_text("ascii").split())
     # The test kit and the store's engines are libraries of their own.
     exported |= find(r"TROUPE_API[^;(]*\b(troupe_\w+)\(", Path("include/troupe").glob("*.h"))
-    uncalled = exported - find(r"\b(troupe_\w+)\(", Path("tests").rglob("*.[ch]"))
+    public = {name for name in exported if not name.startswith("troupe_detail_")}  # Only macros call the others.
+    uncalled = public - find(r"\b(troupe_\w+)\(", Path("tests").rglob("*.[ch]"))
     for name in sorted(uncalled):
         print(f"{name} is exported, but no test calls it")
     return 1 if uncalled else 0

@@ -108,7 +108,7 @@ def declarations(code: str) -> str:
 
 def section(header: str, functions: dict[str, str]) -> Iterator[str]:
     """The blocks of one header. Adds the anchor of each function to `functions`."""
-    text = FRAME.sub("", (HEADERS / f"{header}.h").read_text().partition("*/\n")[2])
+    text = FRAME.sub("", (HEADERS / f"{header}.h").read_text().partition("*/\n")[2].partition("/* ---- internal ")[0])
     yield f"## {header}.h"
     for comment, code in ENTRY.findall(text):
         if "".join(FUNCTION.findall(code) or MACRO.findall(code)).lower().startswith("troupe_detail"):
@@ -165,7 +165,7 @@ def problems(pages: dict[str, str]) -> Iterator[str]:
     listed = {"troupe", *" ".join(SUBJECTS.values()).split()}
     for header in sorted({path.stem for path in HEADERS.glob("*.h")} - listed):
         yield f"{header}.h is in none of the SUBJECTS of scripts/lib/reference.py"
-    for symbol in re.findall(r"^troupe_\w+", (ROOT / "cmake/symbols.txt").read_text(), re.M):
+    for symbol in re.findall(r"^troupe_(?!detail_)\w+", (ROOT / "cmake/symbols.txt").read_text(), re.M):
         if f"[{symbol}]" not in pages["README.md"]:
             yield f"{symbol} has no entry"
     if pages != {path.name: path.read_text() for path in FOLDER.iterdir()}:

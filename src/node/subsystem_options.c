@@ -91,6 +91,7 @@ troupe_err_t trp_node_make_runtime(trp_node_t *node)
         return err;
     }
     node->base.runtime->node = &node->base;
+    node->base.runtime->types.node = &node->base;
     node->threads =
         trp_arena_take(&node->settings.arena, node->base.runtime->len, sizeof(*node->threads));
     const trp_runtime_hook_t hook = {node, node_note_thread, node_forget_thread};

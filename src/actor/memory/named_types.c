@@ -1,0 +1,81 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/memory/named_types.h"
+
+#include <pthread.h>
+#include <string.h>
+
+#include "base/attr.h"
+#include "base/hash.h"
+
+static struct {
+    pthread_mutex_t mutex; /* Guards the other fields, and the entries. */
+    troupe_detail_section_t *sections;
+    troupe_detail_entry_t *probed;
+    troupe_type_t probe_output; /* Its address tells a probe from a real registration. */
+} named_types = {.mutex = PTHREAD_MUTEX_INITIALIZER};
+
+/* A child takes the mutex when it exits, and lacks the thread that may have held it at the fork. */
+static void named_types_on_fork(void)
+{
+    (void)pthread_mutex_init(&named_types.mutex, NULL);
+}
+
+static TRP_AT_LOAD void named_types_watch_forks(void)
+{
+    (void)pthread_atfork(NULL, NULL, named_types_on_fork);
+}
+
+void troupe_detail_section_set(troupe_detail_section_t *section, bool is_loaded)
+{
+    pthread_mutex_lock(&named_types.mutex);
+    troupe_detail_section_t **at = &named_types.sections;
+    while (*at != NULL && (*at)->begin != section->begin) {
+        at = &(*at)->next;
+    }
+    if (is_loaded && *at == NULL) {
+        section->next = NULL;
+        *at = section;
+    } else if (!is_loaded && *at != NULL) {
+        *at = (*at)->next;
+    }
+    pthread_mutex_unlock(&named_types.mutex);
+}
+
+bool trp_named_types_answer_probe(const troupe_type_t *output, const char *name)
+{
+    if (output != &named_types.probe_output) {
+        return false;
+    }
+    named_types.probed->name_hash = trp_hash_stable(name, strlen(name), 0);
+    return true;
+}
+
+static troupe_type_fn named_types_search(const troupe_detail_section_t *section,
+                                         troupe_node_t *node, uint64_t name_hash)
+{
+    for (troupe_detail_entry_t *entry = section->begin; entry != section->end; entry++) {
+        if (entry->name_hash == 0) {
+            named_types.probed = entry;
+            (void)entry->fn(node, &named_types.probe_output);
+        }
+        if (entry->name_hash == name_hash) {
+            return entry->fn;
+        }
+    }
+    return NULL;
+}
+
+troupe_type_fn trp_named_types_find(troupe_node_t *node, trp_view_t name)
+{
+    const uint64_t name_hash = trp_hash_stable(name.data, name.size, 0);
+    troupe_type_fn fn = NULL;
+    pthread_mutex_lock(&named_types.mutex);
+    for (const troupe_detail_section_t *section = named_types.sections;
+         section != NULL && fn == NULL; section = section->next) {
+        fn = named_types_search(section, node, name_hash);
+    }
+    pthread_mutex_unlock(&named_types.mutex);
+    return fn;
+}
