@@ -52,10 +52,10 @@ static int main_run(const bench_options_t *options)
     bench_context_t context = {options, &report};
     bool ok;
     bench_report_init(&report, options->json);
-    if (!options->json) {
+    if (!options->json && !options->is_brief) {
         main_show_host();
     }
-    ok = bench_box_report(&report);
+    ok = options->is_brief || bench_box_report(&report);
     ok = main_run_cases(&context, bench_command_find(options->command)) && ok;
     bench_progress_clear();
     bench_report_finish(&report);

@@ -11,6 +11,8 @@
 #include "say.h"
 
 static const bench_command_t command_table[] = {
+    {"stress", "Topics across a cluster of three processes, as a short table.",
+     BENCH_COMMAND_PUBSUB, bench_stress_cases},
     {"pubsub", "The multi-client publish/subscribe stress, on one node and across a cluster.",
      BENCH_COMMAND_PUBSUB, bench_pubsub_cases},
     {"actor", "Actors on one node: messages, asks, spawning, memory.", BENCH_COMMAND_ACTOR,

@@ -72,5 +72,6 @@ extern const bench_case_t bench_hub_cases[];
 extern const bench_case_t bench_link_cases[];
 extern const bench_case_t bench_pubsub_cases[];
 extern const bench_case_t bench_rpc_cases[];
+extern const bench_case_t bench_stress_cases[];
 
 #endif

@@ -58,7 +58,12 @@ static troupe_backplane_t *server_backplane(uint16_t port)
     (void)snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)port);
     options.address = address;
     options.channel = "bench";
+#ifdef TRP_WITHOUT_REDIS
+    (void)options;
+    bench_must(TROUPE_ECONFIG, "the Redis backplane, which this build lacks");
+#else
     bench_must(troupe_redis_create(&options, &backplane), "backplane");
+#endif
     return backplane;
 }
 

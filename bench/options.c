@@ -368,12 +368,15 @@ bool bench_options_parse(int argc, char **argv, bench_options_t *ret_options)
         return true;
     }
     if (bench_command_find(argv[1]) == NULL) {
-        bench_complain("no benchmark '%s'; %s", argv[1],
-                       strcmp(argv[1], "stress") == 0 ? "did you mean 'pubsub'?"
-                                                      : "see 'troupe-bench --help'");
+        bench_complain("no benchmark '%s'; see 'troupe-bench --help'", argv[1]);
         return false;
     }
     options.command = argv[1];
+    if (strcmp(options.command, "stress") == 0) {
+        options.is_brief = true;
+        options.shape = BENCH_SHAPE_CLUSTER;
+        options.load = BENCH_LOAD_ONEWAY;
+    }
     for (int at = 2; at < argc; at++) {
         if (!option_take(argc, argv, &at, &options)) {
             return false;

@@ -7,10 +7,18 @@
 
 #include <stddef.h>
 
+static const char clients_summary[] = "the stress: N clients, each with a topic of its own";
+static const char clients_rows[] =
+    "oneway,pingpong,oneway-30-over-5,pingpong-30-over-5,latency-p50,latency-p99,latency-max,"
+    "memory,threads-start,threads-end,total,total-time,zmq-allocs-per-frame";
+
+const bench_case_t bench_stress_cases[] = {
+    {"clients", clients_summary, bench_pubsub_clients, clients_rows},
+    {NULL, NULL, NULL, NULL},
+};
+
 const bench_case_t bench_pubsub_cases[] = {
-    {"clients", "the stress: N clients, each with a topic of its own", bench_pubsub_clients,
-     "oneway,pingpong,oneway-30-over-5,pingpong-30-over-5,latency-p50,latency-p99,latency-max,"
-     "memory,threads-start,threads-end,total,total-time,zmq-allocs-per-frame"},
+    {"clients", clients_summary, bench_pubsub_clients, clients_rows},
     {"names", "what publishing by name costs more than by handle", bench_pubsub_names,
      "name-minus-handle,path-minus-handle"},
     {"fanout", "one topic with 1,000 local subscribers", bench_pubsub_fanout, NULL},

@@ -20,6 +20,16 @@
 #define CLIENTS_PROBES 2000                      /* Latency messages of a row, all clients. */
 #define CLIENTS_PROBE_NS (200 * BENCH_NS_PER_US) /* A modest rate: 5,000 a second in all. */
 #define CLIENTS_MESSAGES_START 2000
+#define CLIENTS_BRIEF_COLUMNS "%7s %14s %12s %13s %13s %6s\n"
+
+static const char clients_legend[] =
+    "\n"
+    "clients      Each is a publishing actor and a subscribing actor, with a topic of their own.\n"
+    "messages/s   For all clients together, which send as fast as they can. The median of the "
+    "runs.\n"
+    "vs ZeroMQ    That rate divided by the rate of plain ZeroMQ sockets, which send one by one.\n"
+    "latency      From publish to receipt at 5,000 messages/s: the median, and the 99th "
+    "percentile.\n";
 
 static const bench_list_t clients_default = {{1, 5, 10, 15, 20, 25, 30}, 7};
 /* The tables that are shown beside the main ones. */
@@ -96,6 +106,11 @@ static void table_show_head(const bench_context_t *context, const table_t *table
                  bench_placement_name(table->placement),
                  context->options->contract ? "a contract's message" : "32 B a message",
                  context->options->keys && nodes > 1 ? ", with keys" : "");
+    if (context->options->is_brief) {
+        (void)printf(CLIENTS_BRIEF_COLUMNS, "clients", "messages/s", "vs ZeroMQ", "latency p50",
+                     "latency p99", "lost");
+        return;
+    }
     (void)printf("%7s %7s %12s %12s %12s %12s %12s %11s %8s %8s %9s %9s %9s %10s %9s %5s\n",
                  "clients", "actors", "msgs/client", "total [msg]", "msgs/s", "min", "max",
                  "total [ms]", "threads", "threads", "p50 [us]", "p99 [us]", "max [us]",
@@ -110,6 +125,25 @@ static double table_total_ms(const bench_row_t *row)
     return (double)row->runs.messages / bench_runs_values(&row->runs).median * 1e3;
 }
 
+static void table_show_brief_row(const bench_row_t *row, const bench_histogram_t *latency)
+{
+    char clients[24], rate[24], ratio[24] = "-", p50[24], p99[24], lost[24];
+    (void)snprintf(clients, sizeof(clients), "%.0f", row->x);
+    (void)snprintf(rate, sizeof(rate), "%.2f million", bench_runs_values(&row->runs).median / 1e6);
+    if (row->runs.has_baseline) {
+        (void)snprintf(ratio, sizeof(ratio), "%.1f times", bench_runs_ratio(&row->runs));
+    }
+    (void)snprintf(p50, sizeof(p50), "%.0f us",
+                   (double)bench_histogram_quantile(latency, 0.5) / 1e3);
+    (void)snprintf(p99, sizeof(p99), "%.0f us",
+                   (double)bench_histogram_quantile(latency, 0.99) / 1e3);
+    (void)snprintf(lost, sizeof(lost), "%llu", (unsigned long long)row->runs.lost);
+    bench_progress_clear();
+    (void)printf(CLIENTS_BRIEF_COLUMNS, clients, rate, ratio, p50, p99, lost);
+    (void)fflush(stdout);
+}
+
+/* Programs such as examples/dashboard read these columns. */
 static void table_show_row(const bench_context_t *context, const table_t *table,
                            const bench_stage_t *stage, const bench_row_t *row,
                            const bench_histogram_t *latency)
@@ -119,6 +153,10 @@ static void table_show_row(const bench_context_t *context, const table_t *table,
     const uint64_t per_client = table_published(table, &stage->setup, row);
     char allocs[24] = "-";
     if (context->report->json) {
+        return;
+    }
+    if (context->options->is_brief) {
+        table_show_brief_row(row, latency);
         return;
     }
     if (row->runs.has_allocs) {
@@ -309,7 +347,9 @@ static bool table_run(const bench_context_t *context, const table_t *table)
     for (size_t i = 0; i < clients->len; i++) {
         ok = table_measure(context, table, clients->values[i]) && ok;
     }
-    table_add_scaling(context, table, first);
+    if (!context->options->is_brief) {
+        table_add_scaling(context, table, first);
+    }
     return ok;
 }
 
@@ -355,6 +395,8 @@ bool bench_pubsub_clients(bench_context_t *context)
     }
     if (!any) {
         bench_complain("there is no ping-pong in the shape broadcast: several would answer");
+    } else if (context->options->is_brief && !context->report->json) {
+        (void)fputs(clients_legend, stdout);
     }
     return ok && any;
 }

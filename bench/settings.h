@@ -36,6 +36,7 @@ typedef struct bench_options {
     const char *cases; /* Comma-separated; NULL: all. */
     const char *plot;  /* File of the chart; NULL: none. */
     bool json;
+    bool is_brief;  /* Only the short table of the command `stress` is printed. */
     bool published; /* Counts and lengths as they were published. */
     bool keys;
     bool contract;
