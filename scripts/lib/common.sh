@@ -34,13 +34,38 @@ heading() {
     printf '\n=== %s (after %d min %d s)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60))
 }
 
-# configure PRESET FOLDER [CMAKE_OPTION...]
-configure() {
+# run_cmake PRESET FOLDER [CMAKE_OPTION...]
+run_cmake() {
     local generator=()
     if [ ! -f "$2/CMakeCache.txt" ] && command -v ninja >/dev/null; then
         generator=(-G Ninja)
     fi
-    quietly cmake --preset "$1" -B "$2" "${generator[@]}" "${@:3}"
+    cmake --preset "$1" -B "$2" "${generator[@]}" "${@:3}"
+}
+
+# configure PRESET FOLDER [CMAKE_OPTION...]
+configure() {
+    quietly run_cmake "$@"
+}
+
+# configure_and_report PRESET FOLDER: also names the parts that are left out for a missing package.
+configure_and_report() {
+    mkdir -p "$2"
+    if ! run_cmake "$1" "$2" >"$2/configure.log" 2>&1; then
+        tell_failure "$2/configure.log"
+        return 1
+    fi
+    sed -n 's/^-- \(Troupe leaves out \)/\1/p' "$2/configure.log"
+}
+
+# is_left_out FOLDER PART: after configure_and_report.
+is_left_out() {
+    grep -qF "Troupe leaves out $2 (" "$1/configure.log"
+}
+
+# install_if_possible [BOOTSTRAP_OPTION]: many packages are optional, so CMake decides whether the build can go on.
+install_if_possible() {
+    scripts/bootstrap "$@" || echo "Going on with the packages that are installed."
 }
 
 # build_targets FOLDER [TARGET...]
@@ -78,12 +103,11 @@ show_progress() {
     fi
 }
 
-# build_with_progress PRESET FOLDER TARGET...
+# build_with_progress FOLDER TARGET...
 build_with_progress() {
-    configure "$1" "$2" || return
-    if ! cmake --build "$2" -j "$(nproc)" --target "${@:3}" 2>&1 | tee "$2/build.log" | show_progress; then
-        tell_failure "$2/build.log"
-        echo "The build failed. Its whole output is in $2/build.log" >&2
+    if ! cmake --build "$1" -j "$(nproc)" --target "${@:2}" 2>&1 | tee "$1/build.log" | show_progress; then
+        tell_failure "$1/build.log"
+        echo "The build failed. Its whole output is in $1/build.log" >&2
         return 1
     fi
 }

@@ -86,6 +86,8 @@ ci 0 none run
 has CALLS "ctest full=0 seed=fixed --test-dir build/asan"
 has CALLS "-DTROUPE_CORE_ONLY=ON"
 has CALLS "ctest full=0 seed=fixed --test-dir build/core"
+has CALLS "demo full=0 seed=fixed --release"
+has CALLS "demo full=0 seed=fixed --clients"
 lacks CALLS "seed=42"
 for failing in 'test *' 'check *' 'bench *' 'demo *' 'cmake --build build/'{asan,core,release}'*' 'ctest *'; do
     ci 1 "$failing" run
@@ -145,6 +147,29 @@ for step in --preset --build; do
     run 1 env PATH="$WORK/fakes:$PATH" TROUPE_BUILD_DIR="$WORK" "$SCRIPTS/demo"
     has ERR "CMake Error: the cause"
 done
+
+# ---- a server that is installed for the tests does not keep running, also after a failure; others are left alone
+fake service "echo \"\$*\" >>'$WORK/services'"
+cp "$WORK/fakes/service" "$WORK/fakes/systemctl"
+sed 's#/usr/sbin/pgbouncer#/absent#; s#|redis-server|#|sh|#; s#/usr/lib/postgresql/\*/bin/initdb#/#' "$SCRIPTS/bootstrap" >"$WORK/bootstrap"
+for status in 0 100; do
+    fake apt-get "[ \$1 = update ] || exit $status"
+    : >"$WORK/services"
+    run 1 env PATH="$WORK/fakes:$PATH" bash "$WORK/bootstrap" --test
+    run 0 diff "$WORK/services" <(printf '%s\n' "pgbouncer stop" "disable pgbouncer")
+done
+
+# ---- if packages cannot be installed, CMake decides what is built
+fake pkg-config '[ $2 != libpq ]'
+fake cmake 'echo "-- Troupe leaves out $PART (needs more)"' '[ $1 != --build ]'
+for script in demo test; do
+    run 1 env PATH="$WORK/fakes:$PATH" PART="an engine" TROUPE_BUILD_DIR="$WORK/a build" "$SCRIPTS/$script"
+    has OUT "Troupe leaves out an engine (needs more)"
+    has ERR "The build failed"
+done
+run 1 env PATH="$WORK/fakes:$PATH" PART="the tests" TROUPE_BUILD_DIR="$WORK/a build" "$SCRIPTS/test"
+has OUT "Troupe leaves out the tests (needs more)"
+lacks ERR "The build failed"
 
 # ---- which C files count as recently changed
 if is_installed git "recently changed files"; then
