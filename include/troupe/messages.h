@@ -93,7 +93,7 @@ TROUPE_API troupe_type_t troupe_type_resolve(troupe_node_t *node, troupe_type_fn
 /* One use of a macro. The linker collects these entries in a section of the program or shared library. */
 typedef struct troupe_detail_entry {
     troupe_type_fn volatile fn; /* The macro reads this field, so that no optimizer removes the entry. */
-    uint64_t name_hash;
+    uint64_t tag;
 } troupe_detail_entry_t;
 
 typedef struct troupe_detail_section {

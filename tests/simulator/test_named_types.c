@@ -94,6 +94,29 @@ static troupe_err_t account_restore(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
+static const troupe_behavior_t account = {
+    .size = sizeof(account), .state_size = sizeof(total_t), .receive = account_receive};
+
+/* This mail carries a hash in place of its type's name. */
+static void the_first_mail_for_an_entity_of_another_node_arrives(void)
+{
+    troupe_kind_t *kind = NULL;
+    troupe_letter_t *reply = NULL;
+    stage_begin(2, 0);
+    REQUIRE_OK(troupe_kind_offer(
+        stage_node(0),
+        TROUPE_WITH(kind, .name = "account", .behavior = &account, .restore = account_restore),
+        NULL));
+    REQUIRE_OK(troupe_kind_open(stage_node(1), "account", &kind));
+    REQUIRE_OK(troupe_inbox_entity_ask(stage_inbox(1, NULL), troupe_entity(kind, "ann"),
+                                       TROUPE_BODY(stage_node(1), amount, &seven), WAIT_MS,
+                                       &reply));
+    const total_t *total = TROUPE_BODY_OF(stage_node(1), total, troupe_letter_message(reply));
+    CHECK(total != NULL && total->value == 7);
+    troupe_letter_free(&reply);
+    stage_end();
+}
+
 static void start_with_store(void)
 {
     stage = (struct stage){0};
@@ -111,8 +134,6 @@ static void restart(void)
 
 static void an_entity_loads_its_state_after_a_restart(void)
 {
-    static const troupe_behavior_t account = {
-        .size = sizeof(account), .state_size = sizeof(total_t), .receive = account_receive};
     const troupe_kind_options_t *options =
         TROUPE_WITH(kind, .name = "account", .behavior = &account, .restore = account_restore,
                     .is_durable = true);
@@ -163,6 +184,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(only_a_type_that_is_named_and_has_arrived_is_registered),
     CHECK_CASE(the_first_message_of_a_contract_arrives),
     CHECK_CASE(a_program_may_write_a_types_function_itself),
+    CHECK_CASE(the_first_mail_for_an_entity_of_another_node_arrives),
     CHECK_CASE(an_entity_loads_its_state_after_a_restart),
     CHECK_CASE(a_new_worker_reads_its_first_entry),
 };

@@ -4,10 +4,9 @@
 #include "actor/memory/named_types.h"
 
 #include <pthread.h>
-#include <string.h>
 
+#include "actor/api/types.h"
 #include "base/attr.h"
-#include "base/hash.h"
 
 static struct {
     pthread_mutex_t mutex; /* Guards the other fields, and the entries. */
@@ -48,33 +47,32 @@ bool trp_named_types_answer_probe(const troupe_type_t *output, const char *name)
     if (output != &named_types.probe_output) {
         return false;
     }
-    named_types.probed->name_hash = trp_hash_stable(name, strlen(name), 0);
+    named_types.probed->tag = trp_type_tag(trp_view_from_string(name), 0);
     return true;
 }
 
 static troupe_type_fn named_types_search(const troupe_detail_section_t *section,
-                                         troupe_node_t *node, uint64_t name_hash)
+                                         troupe_node_t *node, uint64_t tag)
 {
     for (troupe_detail_entry_t *entry = section->begin; entry != section->end; entry++) {
-        if (entry->name_hash == 0) {
+        if (entry->tag == 0) {
             named_types.probed = entry;
             (void)entry->fn(node, &named_types.probe_output);
         }
-        if (entry->name_hash == name_hash) {
+        if (entry->tag == tag) {
             return entry->fn;
         }
     }
     return NULL;
 }
 
-troupe_type_fn trp_named_types_find(troupe_node_t *node, trp_view_t name)
+troupe_type_fn trp_named_types_find(troupe_node_t *node, uint64_t tag)
 {
-    const uint64_t name_hash = trp_hash_stable(name.data, name.size, 0);
     troupe_type_fn fn = NULL;
     pthread_mutex_lock(&named_types.mutex);
     for (const troupe_detail_section_t *section = named_types.sections;
          section != NULL && fn == NULL; section = section->next) {
-        fn = named_types_search(section, node, name_hash);
+        fn = named_types_search(section, node, tag);
     }
     pthread_mutex_unlock(&named_types.mutex);
     return fn;

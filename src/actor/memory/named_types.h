@@ -7,11 +7,11 @@
  * list while it is loaded:
  *
  *     list --> program --> plugin
- *                 |           `--> | fn, hash |
- *                 `--> | fn, hash | fn, hash | fn, hash |
+ *                 |           `--> | fn, tag |
+ *                 `--> | fn, tag | fn, tag | fn, tag |
  *
  * Only an entry's function knows the type's name. To learn that name, a *probe* calls the function once, and the
- * registration fails without effect. The entry keeps the name's hash.
+ * registration fails without effect. The entry keeps the name's tag (trp_type_tag).
  *
  * Thread rule: any thread. */
 
@@ -20,10 +20,8 @@
 
 #include <troupe/messages.h>
 
-#include "base/view.h"
-
-/* Returns the function that registers the type of that name, or NULL. */
-troupe_type_fn trp_named_types_find(troupe_node_t *node, trp_view_t name);
+/* Returns the function that registers the type with that tag, or NULL. */
+troupe_type_fn trp_named_types_find(troupe_node_t *node, uint64_t tag);
 
 /* Each registration calls this with its output argument. If the result is true, the registration must fail. */
 bool trp_named_types_answer_probe(const troupe_type_t *output, const char *name);
