@@ -65,7 +65,8 @@ def shell_in(folder: Path) -> Iterator[subprocess.Popen[str]]:
         try:
             yield shell
         finally:
-            os.killpg(shell.pid, signal.SIGKILL)
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(shell.pid, signal.SIGKILL)
 
 
 def eventually(condition: Callable[[], bool]) -> bool:
