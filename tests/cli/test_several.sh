@@ -8,9 +8,9 @@
 source "$(dirname "$0")/common.sh"
 export XDG_RUNTIME_DIR=$WORK
 
-# start NAME
+# start NAME FLAG...
 start() {
-    "$TROUPE" node "--node.name=$1" --node.bind=127.0.0.1:0 --log.level=error &
+    "$TROUPE" node "--node.name=$1" --node.bind=127.0.0.1:0 --log.level=error "${@:2}" &
     NODES+=($!)
     run 0 "$TROUPE" ping --up --timeout 20000 --via "$1"
 }
@@ -55,5 +55,41 @@ run 3 "$TROUPE" leave
 run 3 env "TROUPE_ADMIN_SOCKET=$WORK/troupe.sock" "$TROUPE" info
 start joe
 reaches joe
+
+# ---- a guest that starts before its server
+export XDG_RUNTIME_DIR=$WORK/guests
+mkdir "$XDG_RUNTIME_DIR"
+first=$XDG_RUNTIME_DIR/troupe.sock
+start_node seed --node.bind=127.0.0.1:0
+run 0 "$TROUPE" ping --socket "$WORK/seed.sock"
+seeds=--cluster.seeds=${OUT%% *}
+start worker "$seeds" --cluster.guest=true && worker=$!
+start helper "$seeds" --cluster.guest=true
+start stranger --cluster.name=other && stranger=$!
+reaches worker
+start killed && killed=$!
+start server "$seeds" && server=$!
+kill -KILL "$killed"
+ended 137 "$killed"
+reaches server
+reaches worker --via worker
+reaches worker --socket "$first"
+TROUPE_ADMIN_SOCKET=$first reaches worker
+
+# A node before 0.7 binds its socket, and does not write to the lock file.
+touch -d '1 hour ago' "$first.lock"
+reaches worker
+touch "$first.lock"
+
+# The server gets its commands while other nodes are paused, and after the guest has gone.
+halt "$worker"
+halt "$stranger"
+reaches server
+kill -CONT "$worker" "$stranger"
+run 0 "$TROUPE" leave --via worker
+ended 0 "$worker"
+run 0 "$TROUPE" leave
+ended 0 "$server"
+run 3 "$TROUPE" leave
 
 finish

@@ -6,10 +6,13 @@
 #include "client.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -18,6 +21,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "local_nodes.h"
+#include "node/admin/admin.h"
 #include "node/admin/admin_frame.h"
 #include "node/program/program_config.h"
 
@@ -26,16 +30,21 @@
 
 /* ---- where ------------------------------------------------------------------------------------- */
 
+static bool client_has_named_socket(const tool_args_t *args)
+{
+    const char *given = getenv("TROUPE_ADMIN_SOCKET"); /* NOLINT(concurrency-mt-unsafe) */
+    return args->socket != NULL || (given != NULL && given[0] != '\0');
+}
+
 static bool client_address(const tool_args_t *args, struct sockaddr_un *ret_address)
 {
     memset(ret_address, 0, sizeof(*ret_address));
     ret_address->sun_family = AF_UNIX;
     size_t capacity = sizeof(ret_address->sun_path);
     if (args->socket == NULL) {
-        const char *given = getenv("TROUPE_ADMIN_SOCKET"); /* NOLINT(concurrency-mt-unsafe) */
         const bool fits = trp_program_socket_default(ret_address->sun_path, capacity, false);
         /* A user who may not enter the unit's folder is told so. */
-        if ((given == NULL || given[0] == '\0') && access(ret_address->sun_path, F_OK) != 0 &&
+        if (!client_has_named_socket(args) && access(ret_address->sun_path, F_OK) != 0 &&
             (access(CLIENT_UNIT_SOCKET, F_OK) == 0 || errno == EACCES)) {
             (void)trp_text_copy(ret_address->sun_path, capacity, CLIENT_UNIT_SOCKET);
         }
@@ -121,6 +130,60 @@ static tool_exit_t client_open_via(tool_client_t *client)
     return TOOL_UNREACHABLE;
 }
 
+static bool client_is_newer(struct timespec a, struct timespec b)
+{
+    return a.tv_sec != b.tv_sec ? a.tv_sec > b.tv_sec : a.tv_nsec > b.tv_nsec;
+}
+
+/* Reads the label of the node that has the socket, or had it last. A node before 0.7 leaves its predecessor's label in
+ * place, so a label that is older than the socket counts as empty. False: no node has used this path. */
+static bool client_read_label(const char *socket_path, char label[TRP_ADMIN_LABEL_SIZE])
+{
+    char path[PATH_MAX];
+    struct stat lock;
+    struct stat bound;
+    memset(label, 0, TRP_ADMIN_LABEL_SIZE);
+    (void)trp_text_format(path, sizeof(path), "%s.lock", socket_path);
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    if (fd < 0) {
+        return false;
+    }
+    if (fstat(fd, &lock) == 0 &&
+        (stat(socket_path, &bound) != 0 || !client_is_newer(bound.st_mtim, lock.st_mtim))) {
+        (void)!read(fd, label, TRP_ADMIN_LABEL_SIZE - 1);
+    }
+    close(fd);
+    return true;
+}
+
+/* If the default socket is a guest's, connects to the first server of the guest's cluster. UNREACHABLE otherwise. */
+static tool_exit_t client_open_server(tool_client_t *client, const char *first)
+{
+    static const struct sockaddr_un unit = {AF_UNIX, CLIENT_UNIT_SOCKET};
+    const size_t word_size = strlen(TRP_ADMIN_LABEL_GUEST);
+    char label[TRP_ADMIN_LABEL_SIZE];
+    char wanted[TRP_ADMIN_LABEL_SIZE];
+    if (!client_read_label(first, label) || strncmp(label, TRP_ADMIN_LABEL_GUEST, word_size) != 0) {
+        return TOOL_UNREACHABLE;
+    }
+    (void)trp_text_format(wanted, sizeof(wanted), TRP_ADMIN_LABEL_SERVER "%s", label + word_size);
+    for (uint32_t number = 2; number <= TRP_ADMIN_SOCKETS_MAX; number++) {
+        struct sockaddr_un address = {.sun_family = AF_UNIX};
+        if (!trp_admin_path(first, number, address.sun_path, sizeof(address.sun_path)) ||
+            !client_read_label(address.sun_path, label)) {
+            break; /* Nodes take the numbers in order, and lock files stay. */
+        }
+        const tool_exit_t code =
+            strcmp(label, wanted) == 0 ? client_open_at(client, &address) : TOOL_UNREACHABLE;
+        if (code != TOOL_UNREACHABLE) {
+            return code;
+        }
+    }
+    return client_read_label(unit.sun_path, label) && strcmp(label, wanted) == 0
+               ? client_open_at(client, &unit)
+               : TOOL_UNREACHABLE;
+}
+
 tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
 {
     struct sockaddr_un address;
@@ -134,7 +197,10 @@ tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
         errno = ENAMETOOLONG;
         return TOOL_UNREACHABLE;
     }
-    return client_open_at(client, &address);
+    const tool_exit_t code = client_has_named_socket(args)
+                                 ? TOOL_UNREACHABLE
+                                 : client_open_server(client, address.sun_path);
+    return code != TOOL_UNREACHABLE ? code : client_open_at(client, &address);
 }
 
 void tool_client_close(tool_client_t *client)

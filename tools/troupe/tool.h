@@ -83,6 +83,7 @@ extern const tool_flag_t tool_remote_flags[];
 #define TOOL_REMOTE_HELP                                                                           \
     "Without --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"            \
     "/tmp/troupe-UID/troupe.sock. If that is missing: /run/troupe/troupe.sock.\n"                  \
+    "If a guest has the default socket, a server of its cluster on this host is preferred.\n"      \
     "If you run several nodes on this host, `troupe ps` lists them, and --via chooses one.\n"      \
     "Exit codes: 0 done, 1 failed, 2 wrong arguments, 3 no node answers, 4 timed out.\n"
 

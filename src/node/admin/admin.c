@@ -214,6 +214,22 @@ static troupe_err_t admin_clear(const trp_admin_t *admin)
     return unlink(admin->address.sun_path) == 0 ? TROUPE_OK : TROUPE_ECONFIG;
 }
 
+/* Call this after the bind, because commands ignore a label that is older than its socket. If the write fails, they only
+ * lose their preference for a server. */
+static void admin_write_label(const trp_admin_t *admin)
+{
+    const trp_node_t *node = admin->node;
+    const troupe_node_options_t *options = &node->settings.values.node;
+    char label[TRP_ADMIN_LABEL_SIZE];
+    const size_t size = trp_text_format(
+        label, sizeof(label), "%s%s\n",
+        options->guest ? TRP_ADMIN_LABEL_GUEST : TRP_ADMIN_LABEL_SERVER, options->cluster_name);
+    if (ftruncate(admin->lock_fd, 0) == 0 && node->link != NULL &&
+        node->admin_choice != TRP_ADMIN_OPTIONAL) {
+        (void)!write(admin->lock_fd, label, size);
+    }
+}
+
 static troupe_err_t admin_bind(trp_admin_t *admin)
 {
     admin->listen_fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -226,6 +242,7 @@ static troupe_err_t admin_bind(trp_admin_t *admin)
             0) {
         return errno == EADDRINUSE ? TROUPE_EADDRINUSE : TROUPE_ECONFIG;
     }
+    admin_write_label(admin);
     if (chmod(admin->address.sun_path, S_IRUSR | S_IWUSR) != 0 ||
         listen(admin->listen_fd, ADMIN_BACKLOG) != 0) {
         return TROUPE_ESYSTEM;
