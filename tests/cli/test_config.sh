@@ -73,6 +73,17 @@ chmod 600 "$WORK/wrong.key"
 run 2 "$TROUPE" node --check --node.bind=127.0.0.1:0 "--security.secret_key_file=$WORK/wrong.key"
 has ERR "there is no key in the file"
 
+# ---- TROUPE_CONFIG is ignored with a warning
+echo "cluster.name: visitors" >"$WORK/guest.yaml"
+TROUPE_CONFIG=$WORK/guest.yaml run 0 "$TROUPE" config
+lacks OUT visitors
+TROUPE_CONFIG=$WORK/guest.yaml run 0 "$TROUPE" node --check
+has ERR "ignores TROUPE_CONFIG; to read that file, pass --config"
+TROUPE_CONFIG=$WORK/guest.yaml run 0 "$TROUPE" node --check --config "$WORK/guest.yaml"
+lacks ERR TROUPE_CONFIG
+TROUPE_CONFIG='' run 0 "$TROUPE" node --check
+lacks ERR TROUPE_CONFIG
+
 # ---- the documentation is that of the table
 page=${TROUPE_SOURCE_DIR:?}/docs/reference/options.md
 run 2 "$TROUPE" config --markdown --json

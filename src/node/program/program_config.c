@@ -86,8 +86,14 @@ troupe_err_t trp_program_config_load(const char *name, const char *path, const c
     }
     troupe_err_t err = troupe_config_load_environment(config, (const char *const *)environ);
     is_good = config_report(name, config, err) && is_good;
+    const char *ignored = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
     if (path != NULL) {
         is_good = config_report(name, config, troupe_config_load_file(config, path)) && is_good;
+    } else if (ignored != NULL && ignored[0] != '\0') {
+        /* A server must not read a file that its environment names for guests. */
+        trp_program_complain(name,
+                             "warning: this program ignores TROUPE_CONFIG; to read that file, "
+                             "pass --config \"$TROUPE_CONFIG\"");
     }
     return is_good && config_report(name, config, troupe_config_check(config)) ? TROUPE_OK
                                                                                : TROUPE_ECONFIG;
