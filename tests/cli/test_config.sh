@@ -84,6 +84,19 @@ lacks ERR TROUPE_CONFIG
 TROUPE_CONFIG='' run 0 "$TROUPE" node --check
 lacks ERR TROUPE_CONFIG
 
+# ---- relative paths start at the working directory
+mkdir -p "$WORK/etc/logs"
+run 0 "$TROUPE" keygen --out "$WORK/etc/own.key"
+for line in {security.{secret_key,allowed_keys},store.url,nats.users,cluster.seeds}"_file: own.key" "store.url: ./own.key" \
+    "log.file: logs/new.log" "services.addresses: {a.b.ca_file: own.key}"; do
+    echo "$line" >"$WORK/etc/paths.yaml"
+    ERR=$(env -C "$WORK" "$TROUPE" node --check --config etc/paths.yaml 2>&1)
+    has ERR "etc/paths.yaml:1: ${line%%:*}: a relative path starts at the working directory; to use etc/"
+    lacks ERR keygen
+    ERR=$(env -C "$WORK/etc" "$TROUPE" node --check --config "$WORK/etc/paths.yaml" 2>&1)
+    lacks ERR "working directory"
+done
+
 # ---- the documentation is that of the table
 page=${TROUPE_SOURCE_DIR:?}/docs/reference/options.md
 run 2 "$TROUPE" config --markdown --json

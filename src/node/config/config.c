@@ -5,9 +5,11 @@
 
 #include "node/config/config_private.h"
 
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/assert.h"
 #include "base/file_path.h"
@@ -183,6 +185,36 @@ static void config_warn_of_text(troupe_config_t *config, const trp_config_place_
     }
 }
 
+/* Warns if the file or a folder of a relative path is missing in the working directory, but exists beside the
+ * configuration file. Only that part is shown, because a secret may have been given in place of a path. */
+static void config_warn_of_path(troupe_config_t *config, const trp_config_place_t *place,
+                                const trp_option_t *option, const char *item)
+{
+    const char *key = option->about.key;
+    const char *setting = option->kind == TRP_OPTION_MAP ? strstr(item, "_file=") : NULL;
+    const char *path = setting != NULL ? setting + strlen("_file=") : item;
+    const char *slash = strrchr(place->origin, '/');
+    const bool is_path =
+        option->kind == TRP_OPTION_PATH || setting != NULL || strcmp(key, "store.url") == 0;
+    if (!is_path || slash == NULL || path[0] == '/' || slash - place->origin >= PATH_MAX - 1) {
+        return;
+    }
+    const int folder_size = (int)(slash + 1 - place->origin);
+    for (size_t size = 0; path[size] != '\0';) {
+        char beside[PATH_MAX];
+        size += 1 + strcspn(path + size + 1, "/");
+        trp_text_format(beside, sizeof(beside), "%.*s%.*s", folder_size, place->origin, (int)size,
+                        path);
+        if (access(beside + folder_size, F_OK) != 0 && access(beside, F_OK) == 0) {
+            trp_config_warn(config, place,
+                            "%s: a relative path starts at the working directory; to use %s, "
+                            "give an absolute path",
+                            key, beside);
+            return;
+        }
+    }
+}
+
 static bool config_url_is_good(const char *url)
 {
     bool is_good = strlen(url) <= TROUPE_CONFIG_TEXT_SIZE_MAX;
@@ -251,6 +283,9 @@ troupe_err_t trp_config_assign_verbatim(troupe_config_t *config, const trp_confi
         mark->source = place->source;
         mark->line = place->line;
         mark->origin = place->origin;
+        for (size_t i = 0; i < len; i++) {
+            config_warn_of_path(config, place, option, items[i]);
+        }
         err = strstr(option->about.key, "store.url") != NULL ? config_read_url_file(config) : err;
     }
     return err;

@@ -376,7 +376,8 @@ static troupe_err_t settings_load_own(trp_settings_t *settings, char *ret_proble
         return err;
     }
     if (err == TROUPE_ENOENT) {
-        problem = "there is no such file; `troupe keygen` makes one";
+        problem = path[0] == '/' ? "there is no such file; `troupe keygen` makes one"
+                                 : "there is no such file in the working directory";
     } else if (err == TROUPE_OK) {
         if (word == NULL || !settings_key_parse(word, &settings->secret_key)) {
             problem = "there is no key in the file; `troupe keygen` makes one";
