@@ -222,6 +222,14 @@ def a_replay_repeats_the_recorded_messages():
             assert essence(again) == essence(recorded)
 
 
+def a_replay_reaches_a_group_if_asked():
+    with cluster(None, None) as (node, worker):
+        with worker.listening(1, "reply", "jobs", "--group=workers") as jobs:
+            node.tool("replay", given='{"topic":"jobs","body":"news"}')
+            node.tool("replay", "--groups", given='{"topic":"jobs","body":"job"}')
+        assert jobs == ["jobs: job"]
+
+
 def a_replay_keeps_pauses_and_stops_at_a_wrong_line():
     def line(**members):
         return json.dumps({"topic": "t", "body": "x"} | members) + "\n"
@@ -266,6 +274,7 @@ if __name__ == "__main__":
         a_replay_says_how_to_pass_a_renamed_field,
         a_replay_ends_although_its_file_grows,
         a_replay_repeats_the_recorded_messages,
+        a_replay_reaches_a_group_if_asked,
         a_replay_keeps_pauses_and_stops_at_a_wrong_line,
         the_rate_counts_each_message_once,
     ]))

@@ -494,6 +494,7 @@ static tool_exit_t replay_send(pub_t *pub, const tool_recording_t *recording)
             tool_request_add(request, "packed_headers", recording->headers.data,
                              recording->headers.size);
         }
+        cJSON_AddBoolToObject(request, "to_groups", tool_flag(pub->args, "groups") != NULL);
         cJSON_AddBoolToObject(request, "parts", at + size < body->size);
         code = pub_exchange(pub, request, at == 0, &answer);
         code = code == TOOL_OK ? tool_client_judge(answer) : code;

@@ -164,6 +164,7 @@ static const tool_flag_t tool_ask_flags[] = {
 
 static const tool_flag_t tool_replay_flags[] = {
     {TOOL_FLAG_BOOL, "fast", "", "leave out the pauses between the messages"},
+    {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -269,7 +270,8 @@ const tool_command_t tool_commands[] = {
      1, 1, tool_sub_flags, false, false, tool_run_sub},
     {"replay", "[FILE]", "publish recorded messages again",
      "FILE is the output of `troupe sub --json`; without it, or when it is -, standard input.\n"
-     "The messages keep their topics, types, headers and pauses.\n",
+     "The messages keep their topics, types, headers and pauses. To reach the workers of a group,\n"
+     "add --groups.\n",
      0, 1, tool_replay_flags, false, false, tool_run_replay},
     {"request", "TOPIC [BODY]", "send a request over a topic and print the reply",
      "The request goes to every subscriber, and to one member of each group. BODY is as for\n"
