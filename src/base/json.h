@@ -16,8 +16,8 @@
 
 #include "base/buf.h"
 
-#define TRP_JSON_NUMBER_SIZE_MAX                                                                   \
-    63u /* Enough for any number that was printed; cJSON reads no more. */
+/* Enough for the exact value of any double, which has up to 1,074 decimals. */
+#define TRP_JSON_NUMBER_SIZE_MAX 1100u
 
 /* ---- reading --------------------------------------------------------------------------------- */
 

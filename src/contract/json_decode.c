@@ -168,12 +168,13 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 
-/* Parses the exponent after "e". It saturates beyond 1,000, since no number has that many digits. */
+/* Parses the exponent after "e". It saturates where the digits of no number could make up for it. */
 static int32_t decode_exponent(const char *at, const char *end)
 {
     const bool is_negative = *at == '-';
     int32_t exponent = 0;
-    for (at += *at == '-' || *at == '+' ? 1 : 0; at < end && exponent < 1000; at++) {
+    for (at += *at == '-' || *at == '+' ? 1 : 0;
+         at < end && exponent < 2 * (int32_t)TRP_JSON_NUMBER_SIZE_MAX; at++) {
         exponent = exponent * 10 + (*at - '0');
     }
     return is_negative ? -exponent : exponent;

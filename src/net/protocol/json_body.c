@@ -18,6 +18,7 @@
 
 /* From 2^53 on, a double cannot represent every integer. */
 #define JSON_INTEGER_MAX 9007199254740992.0
+#define JSON_NUMBER_SIZE_MAX 63u /* cJSON reads no more. */
 
 /* ---- the scan: recursive, to TROUPE_BODY_DEPTH_MAX levels at most ----------------------------- */
 
@@ -66,7 +67,7 @@ static bool json_scan_number(json_scan_t *scan)
     if (!trp_json_pass_number(&scan->json)) {
         return json_bad(scan, "no JSON value");
     }
-    return (size_t)(scan->json.at - from) <= TRP_JSON_NUMBER_SIZE_MAX ||
+    return (size_t)(scan->json.at - from) <= JSON_NUMBER_SIZE_MAX ||
            json_bad(scan, "a number with too many digits");
 }
 

@@ -156,6 +156,23 @@ static void wrong_values_in_json_are_named(void)
     check_animal_value("image2", "tru,", TROUPE_EBODY, "no value: tru");
 }
 
+static void numbers_with_many_digits_are_read(void)
+{
+    char json[2048];
+    zoo_point_t point;
+    (void)snprintf(json, sizeof(json), "[{\"x\":1.%078d}],", 0);
+    check_animal_value("path", json, TROUPE_OK, "");
+    (void)snprintf(json, sizeof(json), "%.78f,", 0.1);
+    check_animal_value("f64", json, TROUPE_EBODY, "f64: there twice");
+    (void)snprintf(json, sizeof(json), "{\"x\":0.%01050de1050}", 7);
+    REQUIRE_OK(
+        troupe_layout_unpack_json(&zoo_point_layout, json, strlen(json), NULL, &point, NULL));
+    CHECK(point.x == 7);
+    (void)snprintf(json, sizeof(json), "{\"x\":0.%01050de10500}", 7);
+    CHECK_ERR(troupe_layout_unpack_json(&zoo_point_layout, json, strlen(json), NULL, &point, NULL),
+              TROUPE_EBODY);
+}
+
 static const char *const not_json[] = {
     "",
     "{",
@@ -281,9 +298,13 @@ static void a_value_that_newer_peers_know_is_none(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(each_kind_of_wrong_bytes_is_named),     CHECK_CASE(half_a_message_is_none),
-    CHECK_CASE(wrong_values_in_json_are_named),        CHECK_CASE(what_is_no_json_is_refused),
-    CHECK_CASE(texts_with_escapes_are_what_they_mean), CHECK_CASE(real_numbers_keep_their_value),
+    CHECK_CASE(each_kind_of_wrong_bytes_is_named),
+    CHECK_CASE(half_a_message_is_none),
+    CHECK_CASE(wrong_values_in_json_are_named),
+    CHECK_CASE(numbers_with_many_digits_are_read),
+    CHECK_CASE(what_is_no_json_is_refused),
+    CHECK_CASE(texts_with_escapes_are_what_they_mean),
+    CHECK_CASE(real_numbers_keep_their_value),
     CHECK_CASE(a_value_that_newer_peers_know_is_none),
 };
 
