@@ -30,6 +30,7 @@ typedef struct decoder {
     uint32_t depth;
     troupe_err_t err;
     troupe_problem_t *problem;
+    bool is_for_people;      /* See trp_layout_read_json. */
     bool has_unknown;        /* The problem names an unknown member or value of an enum. */
     bool has_unknown_choice; /* It is the latter, which gets the path of its field. */
 } decoder_t;
@@ -38,20 +39,36 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
 
 /* ---- errors and memory ------------------------------------------------------------------- */
 
-/* Reports an unexpected value at `at`, and quotes it up to the next comma or bracket. */
-static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted)
+/* Reports an unexpected value at `at`, and quotes it up to the next comma or bracket. `wanted` is the short word
+ * for programs, and `explained` the one for people. */
+static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted,
+                         const char *explained)
 {
     char shown[DECODE_SHOWN_SIZE];
     size_t size = 0;
     if (trp_json_is_at_comment(decoder->json)) {
         return trp_problem_set(decoder->problem, DECODE_COMMENT_TEXT);
     }
+    trp_json_reader_t rest = {at, decoder->json.end};
+    if (decoder->is_for_people) {
+        (void)trp_json_peek(&rest);
+        at = rest.at;
+    }
     while (at + size < decoder->json.end && size < sizeof(shown) &&
            (size == 0 || strchr(",}]", at[size]) == NULL)) {
         size += 1;
     }
-    return trp_problem_set(decoder->problem, "no %s: %s", wanted,
-                           trp_text_escape(shown, sizeof(shown), at, size));
+    if (!decoder->is_for_people) {
+        return trp_problem_set(decoder->problem, "no %s: %s", wanted,
+                               trp_text_escape(shown, sizeof(shown), at, size));
+    }
+    if (trp_json_pass_number(&rest) && (size_t)(rest.at - at) > TRP_JSON_NUMBER_SIZE_MAX) {
+        return trp_problem_set(decoder->problem, "a number of more than %u characters",
+                               TRP_JSON_NUMBER_SIZE_MAX);
+    }
+    return trp_problem_set(decoder->problem, "expected %s, but found %s", explained,
+                           size > 0 ? trp_text_escape(shown, sizeof(shown), at, size)
+                                    : "the end of the input");
 }
 
 static void *decode_take(decoder_t *decoder, uint64_t size)
@@ -67,7 +84,7 @@ static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
     const char *from = decoder->json.at;
     trp_json_string_t string = {{NULL, 0}, false};
     if (!trp_json_take_string(&decoder->json, &string)) {
-        return decode_wrong(decoder, from, "text");
+        return decode_wrong(decoder, from, "text", "a JSON string");
     }
     *ret_text = string.raw;
     if (!string.has_escapes) {
@@ -111,7 +128,7 @@ static bool decode_bytes(decoder_t *decoder, const troupe_layout_type_t *type, c
         return false;
     }
     if (!trp_base64_decode(text.data, text.size, data, &bytes.size)) {
-        return decode_wrong(decoder, from, "base64");
+        return decode_wrong(decoder, from, "base64", "a string in base64");
     }
     bytes.data = data;
     memcpy(to, &bytes, sizeof(bytes));
@@ -136,7 +153,7 @@ static bool decode_ref(decoder_t *decoder, char *to)
     char text[TROUPE_REF_TEXT_SIZE];
     troupe_ref_t ref;
     if (!decode_short(decoder, text, sizeof(text)) || troupe_ref_parse(text, &ref) != TROUPE_OK) {
-        return decode_wrong(decoder, from, "ref");
+        return decode_wrong(decoder, from, "ref", "an actor's reference");
     }
     memcpy(to, &ref, sizeof(ref));
     return true;
@@ -149,7 +166,7 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
     char plain[DECODE_NAME_SIZE];
     trp_json_string_t name;
     if (!trp_json_take_string(&decoder->json, &name)) {
-        return decode_wrong(decoder, from, type->choices->name);
+        return decode_wrong(decoder, from, type->choices->name, "a name in double quotes");
     }
     if (name.has_escapes && name.raw.size <= sizeof(plain)) {
         name.raw = (troupe_text_t){plain, trp_json_unescape(&name, plain)};
@@ -235,7 +252,7 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
         is_there = trp_json_take_number(&decoder->json, &digits);
     }
     if (!is_there || !decode_digits(digits, &amount, &is_negative)) {
-        return decode_wrong(decoder, from, kind->name);
+        return decode_wrong(decoder, from, kind->name, "a whole number within the field's range");
     }
     if (is_negative ? amount > 0 - (uint64_t)kind->min : amount > kind->max) {
         return trp_problem_set(decoder->problem, "a number beyond %s", kind->name);
@@ -265,7 +282,7 @@ static bool decode_real(decoder_t *decoder, troupe_value_t value, char *to)
     const bool is_special = decode_special(decoder, &real);
     if (!is_special && (!trp_json_take_number(&decoder->json, &number) ||
                         !trp_float_text_parse(number.data, number.size, &real))) {
-        return decode_wrong(decoder, from, trp_value_kinds[value].name);
+        return decode_wrong(decoder, from, trp_value_kinds[value].name, "a number");
     }
     float narrow = (float)real;
     if (value == TROUPE_VALUE_F64) {
@@ -283,7 +300,7 @@ static bool decode_bool(decoder_t *decoder, char *to)
     bool value = trp_json_take_word(&decoder->json, "true");
     memcpy(to, &value, sizeof(value));
     return value || trp_json_take_word(&decoder->json, "false") ||
-           decode_wrong(decoder, from, "bool");
+           decode_wrong(decoder, from, "bool", "true or false");
 }
 
 static bool decode_value(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
@@ -324,10 +341,10 @@ static bool decode_count(const decoder_t *decoder, bool is_map, uint32_t *ret_le
     }
     do {
         if (is_map && (!trp_json_take_string(&ahead, &key) || !trp_json_take(&ahead, ':'))) {
-            return decode_wrong(decoder, ahead.at, "key");
+            return decode_wrong(decoder, ahead.at, "key", "a key in double quotes and a colon");
         }
         if (!trp_json_skip(&ahead, TROUPE_LAYOUT_DEPTH_MAX)) {
-            return decode_wrong(decoder, ahead.at, "value");
+            return decode_wrong(decoder, ahead.at, "value", "valid JSON");
         }
         len += 1;
     } while (trp_json_take(&ahead, ','));
@@ -349,7 +366,8 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
     bool is_map = field->form == TROUPE_FORM_MAP;
     uint32_t len = 0;
     if (!trp_json_take(&decoder->json, is_map ? '{' : '[')) {
-        return decode_wrong(decoder, decoder->json.at, is_map ? "map" : "list");
+        return decode_wrong(decoder, decoder->json.at, is_map ? "map" : "list",
+                            is_map ? "a JSON object" : "a JSON array");
     }
     if (!decode_count(decoder, is_map, &len) ||
         !trp_field_check_len(field, len, decoder->problem)) {
@@ -368,7 +386,8 @@ static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *fie
         }
     }
     return trp_json_take(&decoder->json, is_map ? '}' : ']') ||
-           decode_wrong(decoder, decoder->json.at, is_map ? "end of the map" : "end of the list");
+           decode_wrong(decoder, decoder->json.at, is_map ? "end of the map" : "end of the list",
+                        is_map ? "a comma or }" : "a comma or ]");
 }
 
 static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field, char *message)
@@ -418,7 +437,7 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
     if (field == NULL) {
         decode_unknown(decoder, layout, name);
         return trp_json_skip(&decoder->json, TROUPE_LAYOUT_DEPTH_MAX) ||
-               decode_wrong(decoder, decoder->json.at, "value");
+               decode_wrong(decoder, decoder->json.at, "value", "valid JSON");
     }
     size_t index = (size_t)(field - layout->fields);
     const bool had_unknown_choice = decoder->has_unknown_choice;
@@ -447,7 +466,7 @@ static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, ui
         const char *from = decoder->json.at;
         trp_json_string_t name;
         if (!trp_json_take_string(&decoder->json, &name) || !trp_json_take(&decoder->json, ':')) {
-            return decode_wrong(decoder, from, "name");
+            return decode_wrong(decoder, from, "name", "a name in double quotes and a colon");
         }
         char plain[DECODE_NAME_SIZE];
         if (name.has_escapes && name.raw.size <= sizeof(plain)) {
@@ -458,7 +477,7 @@ static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, ui
         }
     } while (trp_json_take(&decoder->json, ','));
     return trp_json_take(&decoder->json, '}') ||
-           decode_wrong(decoder, decoder->json.at, "end of the message");
+           decode_wrong(decoder, decoder->json.at, "end of the message", "a comma or }");
 }
 
 static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message)
@@ -470,7 +489,7 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
                                TROUPE_LAYOUT_DEPTH_MAX);
     }
     if (!trp_json_take(&decoder->json, '{')) {
-        return decode_wrong(decoder, decoder->json.at, "message");
+        return decode_wrong(decoder, decoder->json.at, "message", "a JSON object");
     }
     memcpy(message, layout->defaults, layout->size);
     decoder->depth += 1;
@@ -486,17 +505,18 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
     return is_good;
 }
 
-troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char *text, size_t size,
-                                       troupe_memory_t *memory, void *ret_message,
-                                       troupe_problem_t *problem)
+troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json,
+                                  bool is_for_people, troupe_memory_t *memory, void *ret_message,
+                                  troupe_problem_t *problem)
 {
     trp_problem_clear(problem);
-    if (layout == NULL || (text == NULL && size > 0) || ret_message == NULL) {
+    if (layout == NULL || (json.data == NULL && json.size > 0) || ret_message == NULL) {
         return TROUPE_EINVAL;
     }
-    const char *from = size > 0 ? text : "";
-    decoder_t decoder = {{from, from + size}, memory, 0, TROUPE_EBODY, problem, false, false};
-    bool is_good = trp_text_is_utf8(from, size) || trp_problem_set(problem, "not UTF-8");
+    const char *from = json.size > 0 ? (const char *)json.data : "";
+    decoder_t decoder = {
+        {from, from + json.size}, memory, 0, TROUPE_EBODY, problem, is_for_people, false, false};
+    bool is_good = trp_text_is_utf8(from, json.size) || trp_problem_set(problem, "not UTF-8");
     is_good = is_good && decode_message(&decoder, layout, ret_message);
     if (is_good && (trp_json_peek(&decoder.json) != '\0' || decoder.json.at < decoder.json.end)) {
         is_good = trp_problem_set(problem, trp_json_is_at_comment(decoder.json)
@@ -505,4 +525,12 @@ troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char
     }
     trp_problem_end(problem);
     return is_good ? TROUPE_OK : decoder.err;
+}
+
+troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char *text, size_t size,
+                                       troupe_memory_t *memory, void *ret_message,
+                                       troupe_problem_t *problem)
+{
+    const trp_view_t json = {(const uint8_t *)text, size};
+    return trp_layout_read_json(layout, json, false, memory, ret_message, problem);
 }

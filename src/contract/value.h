@@ -191,6 +191,12 @@ const troupe_layout_t *trp_method_find_error(const troupe_method_t *method, uint
 void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem,
                      troupe_err_t *ret_err);
 
+/* As troupe_layout_unpack_json. A problem for people says what was expected. The short texts of the public function must
+ * stay, because clients receive and compare them. */
+troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json,
+                                  bool is_for_people, troupe_memory_t *memory, void *ret_message,
+                                  troupe_problem_t *problem);
+
 /* As troupe_layout_pack_json, but replaces the content of a buffer that grows. */
 troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message,
                                    trp_buf_t *out);

@@ -109,6 +109,17 @@ def wrong_json_names_the_field_and_sends_nothing():
             assert ("must be running" in complaint) == (node is plain)
 
 
+def wrong_json_says_what_was_expected():
+    with cluster("gauge-old") as (node,):
+        for body, text in (("", "expected a JSON object, but found the end of the input"),
+                           ('{"celsius":1,\n}', "expected a name in double quotes and a colon, but found }"),
+                           ('{"celsius":1', "expected a comma or }, but found the end of the input"),
+                           ('{"celsius":1.5}', "expected a whole number within the field's range, but found 1.5"),
+                           ('{"note":7}', "note: expected a JSON string, but found 7"),
+                           ('{"celsius":1.%s}' % ("0" * 2000), "celsius: a number of more than 1100 characters")):
+            assert node.tool("pub", "alerts", TYPE, given=body, status=2).endswith(text), body
+
+
 def a_plain_node_speaks_two_incompatible_versions():
     with cluster("gauge-old", "gauge-new", None, None) as (old, new, plain, watcher):
         for node, body in (old, OLD), (new, NEW), (old, OLD):
@@ -265,6 +276,7 @@ if __name__ == "__main__":
     sys.exit(run([
         all_commands_take_and_print_json,
         wrong_json_names_the_field_and_sends_nothing,
+        wrong_json_says_what_was_expected,
         a_plain_node_speaks_two_incompatible_versions,
         a_program_logs_a_type_that_it_lacks,
         a_durable_topic_takes_json,

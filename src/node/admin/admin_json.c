@@ -167,8 +167,7 @@ static troupe_err_t admin_json_pack(const trp_type_t *type, trp_view_t json, trp
     troupe_memory_free(&body->memory);
     troupe_err_t err = troupe_memory_take(&body->memory, type->layout->size, &message);
     if (err == TROUPE_OK) {
-        err = troupe_layout_unpack_json(type->layout, json.size > 0 ? (const char *)json.data : "",
-                                        json.size, &body->memory, message, problem);
+        err = trp_layout_read_json(type->layout, json, true, &body->memory, message, problem);
     }
     if (err != TROUPE_OK || problem->text[0] != '\0') {
         return err != TROUPE_OK ? err : TROUPE_EBODY;
