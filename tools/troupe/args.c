@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "allocation.h"
 #include "base/text.h"
 #include "base/text_file.h"
 #include "node/admin/admin_request.h"
@@ -229,8 +230,11 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
     ret_args->command = command;
     ret_args->timeout_ms = ARGS_TIMEOUT_MS;
     ret_args->options = calloc((size_t)argc + 1, sizeof(*ret_args->options));
-    bool is_flags_end = ret_args->options == NULL;
-    bool is_good = !is_flags_end;
+    if (ret_args->options == NULL) {
+        tool_exit_without_memory();
+    }
+    bool is_flags_end = false;
+    bool is_good = true;
     *ret_is_help = false;
     for (int i = 0; i < argc && is_good; i++) {
         if (!is_flags_end && strcmp(argv[i], "--") == 0) {

@@ -17,6 +17,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "allocation.h"
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/text.h"
@@ -217,20 +218,14 @@ void tool_client_close(tool_client_t *client)
 cJSON *tool_request(const char *op)
 {
     cJSON *request = cJSON_CreateObject();
-    if (request == NULL || cJSON_AddStringToObject(request, "op", op) == NULL) {
-        cJSON_Delete(request);
-        return NULL;
-    }
+    cJSON_AddStringToObject(request, "op", op);
     return request;
 }
 
 static void request_add_hex(cJSON *request, const char *key, const unsigned char *data, size_t size)
 {
     char name[32];
-    char *text = malloc(2 * size + 1);
-    if (text == NULL) {
-        return;
-    }
+    char *text = tool_alloc(2 * size + 1);
     for (size_t i = 0; i < size; i++) {
         text[2 * i] = "0123456789abcdef"[data[i] >> 4];
         text[2 * i + 1] = "0123456789abcdef"[data[i] & 15u];
@@ -249,10 +244,7 @@ void tool_request_add(cJSON *request, const char *key, const void *data, size_t 
         request_add_hex(request, key, data, size);
         return;
     }
-    char *text = malloc(size + 1);
-    if (text == NULL) {
-        return;
-    }
+    char *text = tool_alloc(size + 1);
     memcpy(text, size > 0 ? data : "", size);
     text[size] = '\0';
     cJSON_AddStringToObject(request, key, text);
@@ -266,7 +258,7 @@ troupe_err_t tool_member_bytes(const cJSON *object, const char *key, trp_buf_t *
     const cJSON *text = cJSON_GetObjectItemCaseSensitive(object, key);
     const cJSON *hex = cJSON_GetObjectItemCaseSensitive(object, name);
     if (cJSON_IsString(text)) {
-        return trp_buf_append_string(out, text->valuestring);
+        return tool_check_memory(trp_buf_append_string(out, text->valuestring));
     }
     if (text != NULL || !cJSON_IsString(hex) || strlen(hex->valuestring) % 2 != 0) {
         return text == NULL && hex == NULL ? TROUPE_ENOENT : TROUPE_EINVAL;
@@ -277,17 +269,13 @@ troupe_err_t tool_member_bytes(const cJSON *object, const char *key, trp_buf_t *
         err = trp_text_parse_hex(at, 2, &byte) ? trp_buf_append_u8(out, (uint8_t)byte)
                                                : TROUPE_EINVAL;
     }
-    return err;
+    return tool_check_memory(err);
 }
 
 bool tool_body(const char *given, size_t size_max, char **ret_data, size_t *ret_size)
 {
     bool is_given = given != NULL && strcmp(given, "-") != 0;
-    char *data = malloc(size_max + 1);
-    if (data == NULL) {
-        tool_complain("out of memory");
-        return false;
-    }
+    char *data = tool_alloc(size_max + 1);
     size_t size = 0;
     if (is_given) {
         size = strlen(given);
@@ -329,15 +317,11 @@ tool_exit_t tool_client_send(tool_client_t *client, cJSON *request)
     free(text);
     errno = EAGAIN;
     /* A node that has closed the connection may have said why before: that is still there to be read. */
-    return err == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_OK;
+    return tool_check_memory(err) == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_OK;
 }
 
 tool_exit_t tool_client_begin(tool_client_t *client, const tool_args_t *args, cJSON *request)
 {
-    if (request == NULL) {
-        tool_complain("out of memory");
-        return TOOL_FAILED;
-    }
     tool_exit_t code = tool_client_open(client, args);
     if (code == TOOL_OK) {
         code = tool_client_send(client, request);
@@ -357,7 +341,7 @@ tool_exit_t tool_client_take(tool_client_t *client, uint64_t deadline_ns, cJSON 
 {
     *ret_answer = NULL;
     troupe_err_t err = trp_admin_frame_read(client->fd, -1, deadline_ns, &client->in);
-    if (err != TROUPE_OK) {
+    if (tool_check_memory(err) != TROUPE_OK) {
         errno = err == TROUPE_ETIMEOUT ? EAGAIN : ECONNRESET;
         return err == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_UNREACHABLE;
     }

@@ -31,7 +31,7 @@ void tool_client_complain(const tool_client_t *client);
 /* Sends a request, which is deleted. Says nothing. */
 tool_exit_t tool_client_send(tool_client_t *client, cJSON *request);
 
-/* Both, for a request that may be NULL: out of memory. Complains, and then the client is closed. */
+/* Opens and sends. Complains, and then the client is closed. */
 tool_exit_t tool_client_begin(tool_client_t *client, const tool_args_t *args, cJSON *request);
 
 /* The deadline of an answer that the node gives within `timeout_ms`. */
@@ -50,7 +50,7 @@ cJSON *tool_request(const char *op);
 /* Adds bytes as text, or in hexadecimal when they are none. */
 void tool_request_add(cJSON *request, const char *key, const void *data, size_t size);
 
-/* Appends the bytes of a member that is text or hexadecimal. ENOENT; EINVAL: it is neither; ETOOBIG; ENOMEM. */
+/* Appends the bytes of a member that is text or hexadecimal. ENOENT; EINVAL: it is neither; ETOOBIG. */
 troupe_err_t tool_member_bytes(const cJSON *object, const char *key, trp_buf_t *out);
 
 /* Takes the bytes of a body from an argument, or from standard input when that is NULL or "-". To free. False, with

@@ -25,7 +25,7 @@ static const char *call_text(const cJSON *answer, const char *key)
 
 static void call_add(cJSON *request, const char *key, const char *value)
 {
-    if (request != NULL && value != NULL) {
+    if (value != NULL) {
         tool_request_add(request, key, value, strlen(value));
     }
 }
@@ -114,13 +114,11 @@ static cJSON *call_request(const tool_args_t *args)
         return NULL;
     }
     cJSON *request = tool_request("call");
-    if (request != NULL) {
-        tool_request_add(request, "body", body.text, body.size);
-        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
-        cJSON_AddItemToObject(request, "headers",
-                              cJSON_CreateStringArray(args->options, (int)args->options_len));
-    }
+    tool_request_add(request, "body", body.text, body.size);
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+    cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
+    cJSON_AddItemToObject(request, "headers",
+                          cJSON_CreateStringArray(args->options, (int)args->options_len));
     call_add(request, "target", args->items[0]);
     call_add(request, "key", tool_flag(args, "key"));
     call_add(request, "principal", tool_flag(args, "as"));

@@ -10,6 +10,7 @@
 #include <cjson/cJSON.h>
 #include <troupe/config.h>
 
+#include "allocation.h"
 #include "base/text.h"
 #include "base/text_file.h"
 #include "node/config/option.h"
@@ -30,7 +31,7 @@ static const char *config_source_name(troupe_config_source_t source)
 static void config_print(const char *key, const char *value, const char *source)
 {
     char *shown = print_escaped(value);
-    printf("%-30s %-24s %s\n", key, shown != NULL ? shown : "", source);
+    printf("%-30s %-24s %s\n", key, shown, source);
     free(shown);
 }
 
@@ -148,8 +149,8 @@ tool_exit_t tool_run_config(const tool_args_t *args)
         return TOOL_OK;
     }
     troupe_config_t *config = NULL;
-    char *value = malloc(CONFIG_VALUE_SIZE);
-    tool_exit_t code = value != NULL ? tool_load_config(args, &config) : TOOL_FAILED;
+    char *value = tool_alloc(CONFIG_VALUE_SIZE);
+    tool_exit_t code = tool_load_config(args, &config);
     if (code == TOOL_OK) {
         config_show(args, config, value);
     }

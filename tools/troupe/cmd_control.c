@@ -24,7 +24,7 @@ tool_exit_t tool_run_leave(const tool_args_t *args)
 {
     cJSON *request = tool_request("leave");
     const char *node = tool_flag(args, "node");
-    if (request != NULL && node != NULL) {
+    if (node != NULL) {
         tool_request_add(request, "node", node, strlen(node));
     }
     return control_finish(args, request);
@@ -33,9 +33,7 @@ tool_exit_t tool_run_leave(const tool_args_t *args)
 tool_exit_t tool_run_down(const tool_args_t *args)
 {
     cJSON *request = tool_request("down");
-    if (request != NULL) {
-        tool_request_add(request, "node", args->items[0], strlen(args->items[0]));
-    }
+    tool_request_add(request, "node", args->items[0], strlen(args->items[0]));
     return control_finish(args, request);
 }
 
@@ -65,10 +63,8 @@ tool_exit_t tool_run_resume(const tool_args_t *args)
 {
     cJSON *request = tool_request("resume");
     cJSON *reply = NULL;
-    if (request != NULL) {
-        tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
-        cJSON_AddNumberToObject(request, "wait_ms", args->timeout_ms);
-    }
+    tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
+    cJSON_AddNumberToObject(request, "wait_ms", args->timeout_ms);
     const tool_exit_t code = tool_call(args, request, &reply);
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);
@@ -88,10 +84,8 @@ tool_exit_t tool_run_log(const tool_args_t *args)
 {
     cJSON *request = tool_request("log");
     const char *room = tool_flag(args, "room");
-    if (request != NULL) {
-        tool_request_add(request, "level", args->items[0], strlen(args->items[0]));
-    }
-    if (request != NULL && room != NULL) {
+    tool_request_add(request, "level", args->items[0], strlen(args->items[0]));
+    if (room != NULL) {
         tool_request_add(request, "room", room, strlen(room));
     }
     return control_finish(args, request);

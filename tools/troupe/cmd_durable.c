@@ -223,7 +223,7 @@ tool_exit_t tool_run_durable(const tool_args_t *args)
     const char *const texts[][2] = {{"topic", args->len > 0 ? args->items[0] : NULL},
                                     {"action", args->len > 1 ? name : NULL},
                                     {"consumer", tool_flag(args, "consumer")}};
-    for (size_t i = 0; request != NULL && i < TRP_ARRAY_LEN(texts); i++) {
+    for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
         if (texts[i][1] != NULL) {
             tool_request_add(request, texts[i][0], texts[i][1], strlen(texts[i][1]));
         }

@@ -48,7 +48,7 @@ static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
     for (const cJSON *row = rows != NULL ? rows->child : NULL;
          row != NULL && tool_flag(args, "keys") != NULL; row = row->next) {
         char *key = print_cell(row, "key");
-        printf("%s\n", key != NULL ? key : "");
+        printf("%s\n", key);
         free(key);
     }
     if (cJSON_HasObjectItem(reply, "cut")) {
@@ -144,7 +144,7 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
     if (is_stored) {
         cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     }
-    for (size_t i = 0; request != NULL && i < args->len && i < TRP_ARRAY_LEN(fields); i++) {
+    for (size_t i = 0; i < args->len && i < TRP_ARRAY_LEN(fields); i++) {
         tool_request_add(request, fields[i], args->items[i], strlen(args->items[i]));
     }
     if (tool_flag(args, "states") != NULL) {

@@ -21,15 +21,13 @@ static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret
         return NULL;
     }
     cJSON *request = tool_request(op);
-    if (request != NULL) {
-        const char *type = tool_flag(args, "type");
-        *ret_allows_json = print_allows_json_answer(type, body, size);
-        tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
-        tool_request_add(request, "body", body, size);
-        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-        if (type != NULL) {
-            cJSON_AddStringToObject(request, "type", type);
-        }
+    const char *type = tool_flag(args, "type");
+    *ret_allows_json = print_allows_json_answer(type, body, size);
+    tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
+    tool_request_add(request, "body", body, size);
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+    if (type != NULL) {
+        cJSON_AddStringToObject(request, "type", type);
     }
     free(body);
     return request;

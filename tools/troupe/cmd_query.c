@@ -82,10 +82,8 @@ tool_exit_t tool_run_links(const tool_args_t *args)
 static cJSON *query_with_limit(const tool_args_t *args, const char *op, uint32_t fallback)
 {
     cJSON *request = tool_request(op);
-    if (request != NULL) {
-        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", fallback));
-        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-    }
+    cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", fallback));
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     return request;
 }
 
@@ -116,7 +114,7 @@ tool_exit_t tool_run_subscribers(const tool_args_t *args)
         return TOOL_USAGE;
     }
     cJSON *request = query_with_limit(args, "subscribers", QUERY_TOPICS_LIMIT);
-    if (request != NULL && args->len > 0) {
+    if (args->len > 0) {
         tool_request_add(request, "topic", args->items[0], strlen(args->items[0]));
     }
     return query_rows(args, request, "subscribers", columns, TRP_ARRAY_LEN(columns));
@@ -158,10 +156,10 @@ tool_exit_t tool_run_sessions(const tool_args_t *args)
     tool_args_t patient = *args;
     patient.timeout_ms += rates_ms;
     cJSON *request = query_with_limit(args, "sessions", QUERY_SESSIONS_LIMIT);
-    if (request != NULL && rates_ms > 0) {
+    if (rates_ms > 0) {
         cJSON_AddNumberToObject(request, "wait_ms", rates_ms);
     }
-    if (request != NULL && args->len > 0) {
+    if (args->len > 0) {
         cJSON_AddStringToObject(request, "target", args->items[0]);
     }
     return query_rows(&patient, request, "sessions", columns, len);
@@ -213,10 +211,8 @@ static void query_rest(void)
 static cJSON *query_ping_request(const tool_args_t *args)
 {
     cJSON *request = tool_request("ping");
-    if (request != NULL) {
-        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-    }
-    if (request != NULL && args->len > 0) {
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+    if (args->len > 0) {
         tool_request_add(request, "node", args->items[0], strlen(args->items[0]));
     }
     return request;
@@ -247,10 +243,6 @@ static tool_exit_t query_ping_once(const tool_args_t *args, uint32_t hushed, cJS
     tool_client_t client;
     cJSON *request = query_ping_request(args);
     *ret_answer = NULL;
-    if (request == NULL) {
-        tool_complain("out of memory");
-        return TOOL_FAILED;
-    }
     tool_exit_t code = tool_client_open(&client, args);
     if (code == TOOL_OK) {
         code = tool_client_send(&client, request);
@@ -309,14 +301,14 @@ static void query_print_ping(const tool_args_t *args, const cJSON *reply, uint64
         char number[32];
         cJSON *shown = cJSON_CreateObject();
         (void)snprintf(number, sizeof(number), "%.1f", cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
-        cJSON_AddStringToObject(shown, "node", node != NULL ? node : "");
-        cJSON_AddStringToObject(shown, "state", state != NULL ? state : "");
+        cJSON_AddStringToObject(shown, "node", node);
+        cJSON_AddStringToObject(shown, "state", state);
         cJSON_AddRawToObject(shown, "rtt_us", number);
         print_json(shown);
         cJSON_Delete(shown);
     } else {
-        printf("%s %s in %.1f us\n", node != NULL && node[0] != '\0' ? node : "node",
-               state != NULL ? state : "", cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
+        printf("%s %s in %.1f us\n", node != NULL && node[0] != '\0' ? node : "node", state,
+               cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
     }
     fflush(stdout); /* There may be more to come. */
     free(node);

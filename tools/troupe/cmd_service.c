@@ -16,7 +16,7 @@
 
 static void service_add(cJSON *request, const char *key, const char *value)
 {
-    if (request != NULL && value != NULL) {
+    if (value != NULL) {
         tool_request_add(request, key, value, strlen(value));
     }
 }
@@ -29,9 +29,7 @@ static tool_exit_t service_print_contract(const tool_args_t *args)
     cJSON *request = tool_request("contract");
     service_add(request, "target", args->items[0]);
     service_add(request, "servant", tool_flag(args, "servant"));
-    if (request != NULL) {
-        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-    }
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     tool_exit_t code = tool_call(args, request, &reply);
     if (code == TOOL_OK && args->is_json) {
         cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");

@@ -52,8 +52,7 @@ static void stats_print_named_reasons(const cJSON *row, const char *name, const 
     for (const cJSON *item = reasons != NULL ? reasons->child : NULL; item != NULL;
          item = item->next) {
         if (item->valuedouble > 0) {
-            printf("  %s %s, %s: %.0f\n", shown != NULL ? shown : "", text, item->string,
-                   item->valuedouble);
+            printf("  %s %s, %s: %.0f\n", shown, text, item->string, item->valuedouble);
         }
     }
     free(shown);
@@ -71,7 +70,7 @@ static void stats_print_count(const cJSON *row, const char *key, const char *tex
     char *address = print_cell(row, "address");
     double count = stats_number(row, key);
     if (count > 0) {
-        printf("  %s %s: %.0f\n", address != NULL ? address : "", text, count);
+        printf("  %s %s: %.0f\n", address, text, count);
     }
     free(address);
 }
@@ -80,7 +79,7 @@ static void stats_print_text(const cJSON *row, const char *key, const char *text
 {
     char *address = print_cell(row, "address");
     char *cell = print_cell(row, key);
-    if (address != NULL && cell != NULL && cell[0] != '\0') {
+    if (cell[0] != '\0') {
         printf("  %s %s: %s\n", address, text, cell);
     }
     free(address);
@@ -233,10 +232,8 @@ tool_exit_t tool_run_stats(const tool_args_t *args)
     uint32_t rates_ms = tool_flag_number(args, "rates", 0);
     tool_args_t patient = *args;
     patient.timeout_ms += rates_ms;
-    if (request != NULL) {
-        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-        cJSON_AddNumberToObject(request, "wait_ms", rates_ms);
-    }
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+    cJSON_AddNumberToObject(request, "wait_ms", rates_ms);
     tool_exit_t code = tool_call(&patient, request, &reply);
     if (code != TOOL_OK) {
         return code;

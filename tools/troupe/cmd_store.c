@@ -106,9 +106,7 @@ tool_exit_t tool_run_backup(const tool_args_t *args)
     cJSON *request = tool_request("backup");
     cJSON *reply = NULL;
     tool_client_t client;
-    if (request != NULL) {
-        tool_request_add(request, "target", path, strlen(path));
-    }
+    tool_request_add(request, "target", path, strlen(path));
     tool_exit_t code = tool_client_begin(&client, args, request);
     if (code == TOOL_OK) {
         code = tool_client_receive(&client, args->is_timed ? args->timeout_ms : STORE_BACKUP_MS,

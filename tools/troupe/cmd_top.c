@@ -12,6 +12,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "allocation.h"
 #include "base/attr.h"
 #include "base/clock.h"
 #include "client.h"
@@ -177,10 +178,9 @@ static void top_flatten(cJSON *row)
 static void top_print_list(FILE *out, const cJSON *members, const top_list_t *list)
 {
     cJSON *all = findings_gather(members, list->key);
-    cJSON *rows = all != NULL ? cJSON_CreateArray() : NULL;
+    cJSON *rows = cJSON_CreateArray();
     size_t columns_len = 0;
-    for (int i = 0; rows != NULL && all->child != NULL && (list->order == NULL || i < TOP_ROWS);
-         i++) {
+    for (int i = 0; all->child != NULL && (list->order == NULL || i < TOP_ROWS); i++) {
         cJSON *first = all->child;
         for (cJSON *row = first; list->order != NULL && row != NULL; row = row->next) {
             first = number(row, list->order) > number(first, list->order) ? row : first;
@@ -232,9 +232,14 @@ typedef struct top_screen {
 
 static struct termios top_saved_mode;
 
-static void top_on_signal(int signal_number)
+static void top_restore_mode(void)
 {
     (void)tcsetattr(STDIN_FILENO, TCSANOW, &top_saved_mode);
+}
+
+static void top_on_signal(int signal_number)
+{
+    top_restore_mode();
     (void)signal(signal_number, SIG_DFL);
     (void)raise(signal_number);
 }
@@ -251,6 +256,7 @@ static int top_open_keys(void)
     mode.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
     mode.c_cc[VMIN] = 1;
     mode.c_cc[VSUSP] = _POSIX_VDISABLE;
+    (void)atexit(top_restore_mode);
     (void)signal(SIGINT, top_on_signal);
     (void)signal(SIGQUIT, top_on_signal);
     (void)signal(SIGTERM, top_on_signal);
@@ -311,13 +317,15 @@ static void top_show(top_screen_t *screen, const cJSON *view, bool has_tree)
     free(screen->text);
     screen->text = NULL;
     FILE *out = open_memstream(&screen->text, &size);
-    if (out != NULL) {
-        top_print(out, view, has_tree);
-        (void)fclose(out);
+    if (out == NULL) {
+        tool_exit_without_memory();
     }
-    if (screen->text != NULL) {
-        top_draw(screen);
+    top_print(out, view, has_tree);
+    const bool is_whole = ferror(out) == 0;
+    if (fclose(out) != 0 || !is_whole || screen->text == NULL) {
+        tool_exit_without_memory();
     }
+    top_draw(screen);
 }
 
 /* The first view is not shown: rates need two. */
@@ -343,9 +351,6 @@ tool_exit_t tool_run_top(const tool_args_t *args)
             code = fflush(stdout) == 0 ? TOOL_OK : TOOL_FAILED;
         }
         cJSON_Delete(view);
-    }
-    if (screen.keys_fd >= 0) {
-        (void)tcsetattr(screen.keys_fd, TCSANOW, &top_saved_mode);
     }
     fputs(is_terminal ? "\r\033[K" : "", stdout);
     free(screen.text);

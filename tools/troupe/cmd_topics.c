@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "allocation.h"
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/number.h"
@@ -86,7 +87,7 @@ static void sub_print_pair(const cJSON *object, const char *left_key, const char
 {
     char *left = print_cell(object, left_key);
     char *right = print_cell(object, right_key);
-    printf("%s: %s\n", left != NULL ? left : "", right != NULL ? right : "");
+    printf("%s: %s\n", left, right);
     free(right);
     free(left);
 }
@@ -114,7 +115,7 @@ static bool sub_shows_fields(const tool_args_t *args, const cJSON *reply)
 static void sub_print_fields(const cJSON *reply)
 {
     char *topic = print_cell(reply, "topic");
-    if (topic != NULL && topic[0] != '\0') {
+    if (topic[0] != '\0') {
         printf("%s: ", topic);
     }
     free(topic);
@@ -214,9 +215,6 @@ static bool pub_is_confirmed(const tool_args_t *args)
 static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *mark)
 {
     cJSON *request = tool_request(args->command->name);
-    if (request == NULL) {
-        return NULL;
-    }
     topics_add_topic(request, args);
     topics_add_kind(request, args);
     tool_request_add(request, "body", part.data, part.size);
@@ -282,9 +280,8 @@ static tool_exit_t pub_exchange(pub_t *pub, cJSON *request, bool is_first, cJSON
     if (is_first && client->fd >= 0 && poll(&idle, 1, 0) > 0) {
         tool_client_close(client);
     }
-    tool_exit_t code = client->fd < 0 || request == NULL
-                           ? tool_client_begin(client, pub->args, request)
-                           : tool_client_send(client, request);
+    tool_exit_t code = client->fd < 0 ? tool_client_begin(client, pub->args, request)
+                                      : tool_client_send(client, request);
     return code == TOOL_OK ? pub_take(pub, ret_answer) : code;
 }
 
@@ -454,7 +451,7 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
     }
     pub.is_batching = tool_flag(args, "lines") != NULL && !is_durable && !pub_is_confirmed(args);
     pub.fd = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : pub.fd;
-    char *copy = body != NULL ? strdup(body) : NULL;
+    char *copy = body != NULL ? tool_strdup(body) : NULL;
     FILE *input = copy != NULL ? fmemopen(copy, strlen(copy), "r") : NULL;
     if (body == NULL && pub.fd >= 0) {
         input = fopencookie(&pub, "r", (cookie_io_functions_t){.read = pub_read});
@@ -628,30 +625,26 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
 {
     cJSON *request = tool_request(args->command->name);
     const char *group = tool_flag(args, "group");
-    if (request != NULL) {
-        topics_add_topic(request, args);
-        cJSON_AddBoolToObject(request, "pattern", tool_flag(args, "pattern") != NULL);
-    }
-    if (request != NULL && tool_flag(args, "drop") != NULL) {
+    topics_add_topic(request, args);
+    cJSON_AddBoolToObject(request, "pattern", tool_flag(args, "pattern") != NULL);
+    if (tool_flag(args, "drop") != NULL) {
         cJSON_AddBoolToObject(request, "drop", true);
     }
-    if (request != NULL && tool_flag(args, "rate") != NULL) {
+    if (tool_flag(args, "rate") != NULL) {
         cJSON_AddBoolToObject(request, "rate", true);
     }
-    if (request != NULL && group != NULL) {
+    if (group != NULL) {
         tool_request_add(request, "group", group, strlen(group));
         cJSON_AddBoolToObject(request, "confirm", topics_is(args, "sub"));
     }
-    if (request != NULL && tool_flag(args, "consumer") != NULL) {
+    if (tool_flag(args, "consumer") != NULL) {
         cJSON_AddStringToObject(request, "consumer", tool_flag(args, "consumer"));
     }
-    if (request != NULL) {
-        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
-    }
-    if (request != NULL && with_parts) {
+    cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
+    if (with_parts) {
         cJSON_AddBoolToObject(request, "parts", true);
     }
-    if (request != NULL && topics_is(args, "reply") && !sub_add_answer(request, args)) {
+    if (topics_is(args, "reply") && !sub_add_answer(request, args)) {
         cJSON_Delete(request);
         return TOOL_FAILED;
     }

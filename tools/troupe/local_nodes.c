@@ -5,11 +5,13 @@
 
 #include "local_nodes.h"
 
+#include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "allocation.h"
 #include "base/attr.h"
 #include "base/text.h"
 #include "client.h"
@@ -24,6 +26,9 @@ static void local_nodes_add_program(cJSON *row, int pid)
     char text[PATH_MAX];
     trp_text_format(text, sizeof(text), "/proc/%d/cmdline", pid);
     FILE *file = fopen(text, "re");
+    if (file == NULL && errno == ENOMEM) {
+        tool_exit_without_memory();
+    }
     text[file != NULL ? fread(text, 1, sizeof(text) - 1, file) : 0] = '\0';
     if (file != NULL) {
         fclose(file);
@@ -81,7 +86,7 @@ static bool local_nodes_match(const cJSON *row, const char *who)
     bool is_match = false;
     for (size_t i = 0; i < TRP_ARRAY_LEN(keys) && !is_match; i++) {
         char *cell = print_cell(row, keys[i]);
-        is_match = cell != NULL && cell[0] != '\0' && strcmp(cell, who) == 0;
+        is_match = cell[0] != '\0' && strcmp(cell, who) == 0;
         free(cell);
     }
     return is_match;

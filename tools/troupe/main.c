@@ -13,6 +13,7 @@
 
 #include <troupe/version.h>
 
+#include "allocation.h"
 #include "base/text.h"
 #include "node/config/option.h"
 #include "tool.h"
@@ -66,6 +67,9 @@ static tool_exit_t main_run(const tool_command_t *command, int argc, char **argv
     bool is_help = false;
     if (command->run == tool_run_bench) {
         return main_run_bench(command, argc, argv);
+    }
+    if (command->run != tool_run_node) { /* A node survives a failed allocation. */
+        tool_allocation_init();
     }
     tool_exit_t code = TOOL_USAGE;
     if (tool_args_parse(command, argc, argv, &args, &is_help)) {

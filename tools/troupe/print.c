@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "allocation.h"
 #include "base/number.h"
 #include "base/text.h"
 
@@ -79,10 +80,8 @@ bool print_allows_json_answer(const char *type, const void *question, size_t siz
 char *print_escaped(const char *text)
 {
     size_t capacity = 4 * strlen(text) + 1;
-    char *out = malloc(capacity);
-    if (out != NULL) {
-        trp_text_printable(out, capacity, text);
-    }
+    char *out = tool_alloc(capacity);
+    trp_text_printable(out, capacity, text);
     return out;
 }
 
@@ -102,16 +101,14 @@ static int print_digit(char c)
 static char *print_from_hex(const char *hex)
 {
     size_t len = strlen(hex) / 2;
-    char *out = malloc(4 * len + 1);
+    char *out = tool_alloc(4 * len + 1);
     size_t used = 0;
-    for (size_t i = 0; out != NULL && i < len; i++) {
+    for (size_t i = 0; i < len; i++) {
         int c = print_digit(hex[2 * i]) << 4 | print_digit(hex[2 * i + 1]);
         bool is_plain = c >= ' ' && c < 127 && c != '\\';
         used += (size_t)snprintf(out + used, 5, is_plain ? "%c" : "\\x%02x", c);
     }
-    if (out != NULL) {
-        out[used] = '\0';
-    }
+    out[used] = '\0';
     return out;
 }
 
@@ -129,10 +126,7 @@ static char *print_list(const cJSON *list)
                     ? strlen(item->string) + PRINT_NUMBER_SIZE
                     : 0;
     }
-    char *joined = malloc(room);
-    if (joined == NULL) {
-        return NULL;
-    }
+    char *joined = tool_alloc(room);
     size_t used = 0;
     for (const cJSON *item = list->child; item != NULL; item = item->next) {
         if (cJSON_IsString(item)) {
@@ -163,13 +157,13 @@ char *print_cell(const cJSON *row, const char *key)
     const cJSON *item = print_member(row, key);
     if (item == NULL) {
         const char *hex = print_hex_of(row, key);
-        return hex != NULL ? print_from_hex(hex) : strdup("");
+        return hex != NULL ? print_from_hex(hex) : tool_strdup("");
     }
     if (cJSON_IsString(item)) {
         return print_escaped(item->valuestring);
     }
     if (cJSON_IsBool(item)) {
-        return strdup(cJSON_IsTrue(item) ? "yes" : "no");
+        return tool_strdup(cJSON_IsTrue(item) ? "yes" : "no");
     }
     if (cJSON_IsArray(item) || cJSON_IsObject(item)) {
         return print_list(item);
@@ -182,7 +176,7 @@ void print_fields(const cJSON *object)
     for (const cJSON *item = object->child; item != NULL; item = item->next) {
         char *cell = print_cell(object, item->string);
         if (strcmp(item->string, "ok") != 0 && !cJSON_IsObject(item)) {
-            printf("%-18s %s\n", item->string, cell != NULL ? cell : "");
+            printf("%-18s %s\n", item->string, cell);
         }
         free(cell);
     }
@@ -258,7 +252,7 @@ static void print_padded(FILE *out, const char *text, size_t width, bool to_righ
 static char *print_table_cell(const cJSON *row, const print_column_t *column)
 {
     char *cell = print_cell(row, column->key);
-    if (cell != NULL && strlen(cell) > PRINT_CELL_MAX && !cJSON_HasObjectItem(row, "json")) {
+    if (strlen(cell) > PRINT_CELL_MAX && !cJSON_HasObjectItem(row, "json")) {
         size_t end = PRINT_CELL_MAX - 3;
         /* It is longer than that. NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult) */
         while (end > 0 && ((unsigned char)cell[end] & 0xc0) == 0x80) {
@@ -276,7 +270,7 @@ static void print_widths(const cJSON *rows, const print_column_t *columns, size_
         ret_widths[i] = print_width(columns[i].title);
         for (const cJSON *row = rows->child; row != NULL; row = row->next) {
             char *cell = print_table_cell(row, &columns[i]);
-            size_t width = cell != NULL ? print_width(cell) : 0;
+            size_t width = print_width(cell);
             ret_widths[i] = width > ret_widths[i] ? width : ret_widths[i];
             free(cell);
         }
@@ -301,8 +295,7 @@ void print_table_to(FILE *out, const cJSON *rows, const print_column_t *columns,
     for (const cJSON *row = rows->child; row != NULL; row = row->next) {
         for (size_t i = 0; i < len; i++) {
             char *cell = print_table_cell(row, &columns[i]);
-            print_padded(out, cell != NULL ? cell : "", widths[i], columns[i].is_number,
-                         i + 1 == len);
+            print_padded(out, cell, widths[i], columns[i].is_number, i + 1 == len);
             free(cell);
         }
     }

@@ -29,7 +29,7 @@ void print_json(const cJSON *value);
 /* Prints JSON without white space, and escapes the control characters that JSON allows in strings. */
 void print_json_text(const char *text, size_t size);
 
-/* The text with control characters and invalid UTF-8 as \xhh. To free; NULL without memory. */
+/* The text with control characters and invalid UTF-8 as \xhh. To free. */
 char *print_escaped(const char *text);
 
 /* The field as text fit for a terminal: control bytes escaped, hexadecimal ones as \xHH, arrays with

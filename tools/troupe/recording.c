@@ -8,6 +8,7 @@
 
 #include <troupe/publish.h>
 
+#include "allocation.h"
 #include "base/bytes.h"
 #include "base/text.h"
 #include "base/text_file.h"
@@ -44,7 +45,7 @@ static bool recording_add_header(trp_buf_t *out, const cJSON *header)
 {
     const uint8_t sizes[3] = {0};
     const size_t at = out->size;
-    if (trp_buf_append(out, sizes, sizeof(sizes)) != TROUPE_OK ||
+    if (tool_check_memory(trp_buf_append(out, sizes, sizeof(sizes))) != TROUPE_OK ||
         tool_member_bytes(header, "name", out) != TROUPE_OK) {
         return false;
     }
@@ -152,8 +153,8 @@ static bool recording_read_line(tool_recording_t *recording, trp_buf_t *line)
     recording->line++;
     while (byte != EOF && byte != '\n') {
         byte = tool_input_next(&recording->input);
-        if (byte == 0 ||
-            trp_buf_append_u8(line, byte == EOF || byte == '\n' ? 0 : (uint8_t)byte) != TROUPE_OK) {
+        const uint8_t kept = byte == EOF || byte == '\n' ? 0 : (uint8_t)byte;
+        if (byte == 0 || tool_check_memory(trp_buf_append_u8(line, kept)) != TROUPE_OK) {
             recording->problem = byte == 0 ? RECORDING_NO_JSON : "the line is too long";
             return false;
         }
