@@ -13,6 +13,7 @@
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
 #include "base/assert.h"
+#include "base/buf.h"
 #include "base/bytes.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -21,7 +22,6 @@
 #include "net/link/wire/ids_in.h"
 #include "node/node_private.h"
 
-#define LOOKUP_TYPE_NAME "troupe.lookup"
 #define LOOKUP_SCHEME "troupe://"
 #define LOOKUP_REQUEST_SIZE_MAX (1u + 8u + TROUPE_PATH_SIZE_MAX)
 #define LOOKUP_LEAVE 3u          /* A message of this one byte asks the node to leave. */
@@ -336,6 +336,27 @@ static void lookup_end(troupe_actor_t *self, lookup_t *lookup, const lookup_foun
     lookup_answer(self, lookup, waiting->asker, err, (troupe_ref_t){found->node, found->id});
 }
 
+static void lookup_list_types(troupe_actor_t *self, trp_types_t *types, troupe_ref_t asker)
+{
+    TRP_CLEANUP(trp_buf_fini)
+    trp_buf_t names = {.limit = (size_t)TROUPE_TYPES_MAX * (TROUPE_TYPE_NAME_SIZE_MAX + 1)};
+    troupe_err_t err = TROUPE_OK;
+    for (uint16_t id = 0; id < TROUPE_TYPES_MAX && !types->adopts && err == TROUPE_OK; id++) {
+        const trp_type_t *type = trp_types_at(types, id);
+        if (type != NULL && !type->is_local &&
+            !trp_types_is_library_name(trp_view_from_string(type->name))) {
+            err = trp_buf_append_string(&names, type->name);
+            err = err == TROUPE_OK ? trp_buf_append_u8(&names, '\n') : err;
+        }
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_tell(self, asker, TROUPE_TYPE_BLOB, names.data, names.size);
+    }
+    if (err != TROUPE_OK) {
+        trp_ask_reply_fail(self->dispatcher, asker, err);
+    }
+}
+
 static troupe_err_t lookup_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
@@ -343,10 +364,15 @@ static troupe_err_t lookup_receive(troupe_actor_t *self, void *state,
     if (message->type.id != lookup->node->lookup_type.id) {
         return TROUPE_OK;
     }
-    if (!troupe_ref_is_none(message->sender)) {
+    if (troupe_ref_is_none(message->sender)) {
+        if (message->size == sizeof(lookup_found_t)) {
+            lookup_end(self, lookup, message->body);
+        }
+    } else if (trp_view_equal_string(trp_view_make(message->body, message->size),
+                                     TRP_LOOKUP_LIST_TYPES)) {
+        lookup_list_types(self, &lookup->node->base.runtime->types, message->sender);
+    } else {
         lookup_begin(self, lookup, message);
-    } else if (message->size == sizeof(lookup_found_t)) {
-        lookup_end(self, lookup, message->body);
     }
     return TROUPE_OK;
 }
@@ -365,7 +391,7 @@ static const troupe_behavior_t lookup_behavior = {
 troupe_err_t trp_lookup_init(trp_node_t *node)
 {
     troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
-    options.name = LOOKUP_TYPE_NAME;
+    options.name = TRP_LOOKUP_TYPE_NAME;
     options.size_max = TROUPE_ADDRESS_SIZE_MAX;
     troupe_err_t err = troupe_type_register(&node->base, &options, &node->lookup_type);
     if (err != TROUPE_OK || node->link == NULL) {

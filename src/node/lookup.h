@@ -27,6 +27,11 @@ typedef struct trp_node trp_node_t;
 
 #define TRP_LOOKUP_WAITING_MAX 1024u /* Pending lookups; the oldest gives way to a new one. */
 
+#define TRP_LOOKUP_TYPE_NAME "troupe.lookup"
+/* Asked this in place of an address, the actor answers with the names of its program's types, one on each line. Before
+ * 0.7, it answers EINVAL. */
+#define TRP_LOOKUP_LIST_TYPES "types"
+
 /* Registers the type and, when there are links, the service. Before the link starts. */
 troupe_err_t trp_lookup_init(trp_node_t *node);
 /* Spawns the actor. After the runtime has started and before the link does. */

@@ -120,6 +120,19 @@ def wrong_json_says_what_was_expected():
             assert node.tool("pub", "alerts", TYPE, given=body, status=2).endswith(text), body
 
 
+def types_are_listed_and_suggested_before_any_message():
+    with cluster("gauge-old", "gauge-next", None) as (own, _, plain):
+        for node in plain, own:
+            rows = json.loads(node.tool("topics", "--types", "--json"))
+            assert [(row["type"], len(row["nodes"])) for row in rows] == [("fleet.alert", 2)], rows
+            assert "fleet.alert" in node.tool("topics", "--types") and "fleet.alert" not in node.tool("topics")
+            for words, given, hint in ((("pub", "alerts"), "fleet.alarm", "did you mean --type fleet.alert?"),
+                                       (("ask", own.gauge), "alert", "did you mean --type fleet.alert?"),
+                                       (("reply", "alerts"), "blob", "did you mean --type troupe.blob?"),
+                                       (("request", "alerts"), "x", "troupe topics --types")):
+                assert hint in node.tool(*words, OLD, "--type", given, status=1), given
+
+
 def a_plain_node_speaks_two_incompatible_versions():
     with cluster("gauge-old", "gauge-new", None, None) as (old, new, plain, watcher):
         for node, body in (old, OLD), (new, NEW), (old, OLD):
@@ -277,6 +290,7 @@ if __name__ == "__main__":
         all_commands_take_and_print_json,
         wrong_json_names_the_field_and_sends_nothing,
         wrong_json_says_what_was_expected,
+        types_are_listed_and_suggested_before_any_message,
         a_plain_node_speaks_two_incompatible_versions,
         a_program_logs_a_type_that_it_lacks,
         a_durable_topic_takes_json,

@@ -365,6 +365,13 @@ void tool_complain_if_cut(const cJSON *reply)
     }
 }
 
+static troupe_err_t client_last_refusal;
+
+troupe_err_t tool_client_last_refusal(void)
+{
+    return client_last_refusal;
+}
+
 tool_exit_t tool_client_judge(const cJSON *answer)
 {
     if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "ok"))) {
@@ -375,6 +382,7 @@ tool_exit_t tool_client_judge(const cJSON *answer)
     tool_complain("%s", cJSON_IsString(text) ? text->valuestring : "the node refused");
     const troupe_err_t err =
         cJSON_IsString(error) ? trp_error_find(error->valuestring) : TROUPE_EFAILED;
+    client_last_refusal = err;
     /* The node explains a wrong argument. An error that a receiver returns has only its standard text. */
     if ((err == TROUPE_EINVAL || err == TROUPE_EPROTOCOL) && cJSON_IsString(text) &&
         strcmp(text->valuestring, troupe_err_text(err)) != 0) {

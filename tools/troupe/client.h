@@ -40,6 +40,8 @@ uint64_t tool_client_deadline(uint32_t timeout_ms);
 tool_exit_t tool_client_take(tool_client_t *client, uint64_t deadline_ns, cJSON **ret_answer);
 /* Puts a refusal into words on standard error, and returns the exit code for it. */
 tool_exit_t tool_client_judge(const cJSON *answer);
+/* The error of the last refusal that was judged, or OK. */
+troupe_err_t tool_client_last_refusal(void);
 /* Says so if the reply lacks a part of its message's body. */
 void tool_complain_if_cut(const cJSON *reply);
 /* Takes an answer that is no refusal, and complains of all else. */

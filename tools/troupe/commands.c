@@ -63,6 +63,12 @@ static const tool_flag_t tool_ready_flags[] = {
 };
 
 static const tool_flag_t tool_topics_flags[] = {
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most N topics (10,000; 0: all)"},
+    {TOOL_FLAG_BOOL, "types", "", "list the message types of the cluster's programs instead"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_subscribers_flags[] = {
     {TOOL_FLAG_NUMBER, "limit", "N", "at most N rows (10,000; 0: all)"},
     {TOOL_FLAG_END, "", "", ""},
 };
@@ -244,7 +250,7 @@ const tool_command_t tool_commands[] = {
     {"subscribers", "[TOPIC]", "who subscribes on which node, and whom a publish would reach",
      "Ask the publisher's node. With TOPIC, lists the subscriptions that match it, and those that\n"
      "nearly do. `troupe tree` on a subscriber's node names its actors.\n",
-     0, 1, tool_topics_flags, false, false, tool_run_subscribers},
+     0, 1, tool_subscribers_flags, false, false, tool_run_subscribers},
     {"stats", "", "counters, and the law of conservation", 0, 0, 0, tool_stats_flags, false, false,
      tool_run_stats},
     {"top", "", "a live view of the cluster: load, slow subscribers, busy topics, drops",

@@ -15,6 +15,8 @@
 
 #include "allocation.h"
 #include "base/text.h"
+#include "client.h"
+#include "message_types.h"
 #include "node/config/option.h"
 #include "tool.h"
 
@@ -79,6 +81,9 @@ static tool_exit_t main_run(const tool_command_t *command, int argc, char **argv
         } else {
             code = command->run(&args);
         }
+    }
+    if (tool_client_last_refusal() == TROUPE_ETYPE && tool_flag(&args, "type") != NULL) {
+        tool_types_suggest(&args, tool_flag(&args, "type"));
     }
     tool_args_fini(&args);
     return code;

@@ -1,0 +1,153 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Asks the lookup actor of each member, through the node. */
+
+#include "message_types.h"
+
+#include <string.h>
+
+#include "base/attr.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "client.h"
+#include "node/lookup.h"
+#include "print.h"
+
+static char *types_text(const cJSON *object, const char *key)
+{
+    static char none[] = "";
+    char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(object, key));
+    return text != NULL ? text : none;
+}
+
+/* Keeps one row for each type, sorted by name. */
+static void types_add(cJSON *rows, const char *name, const char *node)
+{
+    cJSON *row = rows->child;
+    int index = 0;
+    for (; row != NULL && strcmp(types_text(row, "type"), name) < 0; row = row->next) {
+        index++;
+    }
+    if (row == NULL || strcmp(types_text(row, "type"), name) != 0) {
+        row = cJSON_CreateObject();
+        cJSON_AddStringToObject(row, "type", name);
+        cJSON_AddArrayToObject(row, "nodes");
+        cJSON_AddItemToArray(rows, row);
+        /* cJSON_InsertItemInArray fails in some versions, so the later rows move behind the new one. */
+        for (cJSON *later = cJSON_GetArrayItem(rows, index); later != row;) {
+            cJSON *next = later->next;
+            cJSON_AddItemToArray(rows, cJSON_DetachItemViaPointer(rows, later));
+            later = next;
+        }
+    }
+    cJSON_AddItemToArray(cJSON_GetObjectItemCaseSensitive(row, "nodes"), cJSON_CreateString(node));
+}
+
+/* Adds the types of a member. An empty address is the node itself. False: the list is missing or incomplete. */
+static bool types_ask(const tool_args_t *args, const cJSON *member, cJSON *rows)
+{
+    const char *address = types_text(member, "address");
+    const char *node = types_text(member, "name")[0] != '\0' ? types_text(member, "name") : address;
+    char target[TROUPE_ADDRESS_SIZE_MAX];
+    tool_client_t client;
+    cJSON *answer = NULL;
+    if (tool_client_open(&client, args) != TOOL_OK) {
+        return false;
+    }
+    (void)trp_text_format(target, sizeof(target), "%s%s/system/lookup",
+                          address[0] != '\0' ? "troupe://" : "", address);
+    cJSON *request = tool_request("ask");
+    cJSON_AddStringToObject(request, "target", target);
+    cJSON_AddStringToObject(request, "type", TRP_LOOKUP_TYPE_NAME);
+    cJSON_AddStringToObject(request, "body", TRP_LOOKUP_LIST_TYPES);
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+    if (tool_client_send(&client, request) == TOOL_OK) {
+        (void)tool_client_take(&client, tool_client_deadline(args->timeout_ms), &answer);
+    }
+    tool_client_close(&client);
+    for (char *name = types_text(answer, "body"), *end = NULL; (end = strchr(name, '\n')) != NULL;
+         name = end + 1) {
+        *end = '\0';
+        types_add(rows, name, node);
+    }
+    const bool is_whole =
+        cJSON_HasObjectItem(answer, "body") && !cJSON_HasObjectItem(answer, "cut");
+    cJSON_Delete(answer);
+    return is_whole;
+}
+
+/* Each member may take half of the time that is left, so that a paused member does not hide the others. */
+static tool_exit_t types_gather(const tool_args_t *args, bool is_quiet, cJSON *rows)
+{
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(args->timeout_ms);
+    cJSON *info = NULL;
+    cJSON *list = NULL;
+    tool_exit_t code = tool_call(args, tool_request("info"), &info);
+    if (code == TOOL_OK && types_text(info, "address")[0] != '\0') {
+        code = tool_call_rows(args, tool_request("members"), "members", &list);
+    }
+    const cJSON *first = cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(list, "members"), 0);
+    for (const cJSON *member = first != NULL ? first : info; member != NULL && code == TOOL_OK;
+         member = member->next) {
+        tool_args_t limited = *args;
+        limited.timeout_ms = trp_clock_left_ms(deadline_ns) / 2 + 1;
+        const bool is_whole =
+            strcmp(types_text(member, "reachable"), "no") != 0 && types_ask(&limited, member, rows);
+        if (!is_whole && !is_quiet) {
+            tool_complain("types of the node %s may be missing: it did not list them all, or is "
+                          "older than 0.7",
+                          types_text(member, "address"));
+        }
+    }
+    cJSON_Delete(list);
+    cJSON_Delete(info);
+    return code;
+}
+
+tool_exit_t tool_types_print(const tool_args_t *args)
+{
+    static const print_column_t columns[] = {{"TYPE", "type", false}, {"NODES", "nodes", false}};
+    cJSON *rows = cJSON_CreateArray();
+    const tool_exit_t code = types_gather(args, false, rows);
+    if (code == TOOL_OK && args->is_json) {
+        print_json(rows);
+    } else if (code == TOOL_OK) {
+        print_table(rows, columns, TRP_ARRAY_LEN(columns));
+    }
+    cJSON_Delete(rows);
+    return code;
+}
+
+/* Returns the better guess of `name` and `best`, or NULL. People often leave out the name's package. */
+static const char *types_nearer(const char *given, const char *name, const char *best)
+{
+    const char *const names[] = {name, best};
+    const char *near = trp_text_suggest(given, names, best != NULL ? 2 : 1);
+    const char *dot = strrchr(name, '.');
+    if (near != NULL) {
+        return near;
+    }
+    return dot != NULL && strcmp(dot + 1, given) == 0 ? name : best;
+}
+
+void tool_types_suggest(const tool_args_t *args, const char *given)
+{
+    static const char *const built_in[] = {"troupe.bytes", "troupe.text", "troupe.blob",
+                                           "troupe.bulk"};
+    const char *best = NULL;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(built_in); i++) {
+        best = types_nearer(given, built_in[i], best);
+    }
+    cJSON *rows = cJSON_CreateArray();
+    (void)types_gather(args, true, rows);
+    for (const cJSON *row = rows->child; row != NULL; row = row->next) {
+        best = types_nearer(given, types_text(row, "type"), best);
+    }
+    if (best != NULL && strcmp(best, given) != 0) {
+        tool_complain("did you mean --type %s?", best);
+    } else {
+        tool_complain("`troupe topics --types` lists the types, and the nodes that have them");
+    }
+    cJSON_Delete(rows);
+}
