@@ -266,8 +266,8 @@ static troupe_err_t dynamic_read(dynamic_t *dynamic, bool skips_unknown, void **
     }
     troupe_err_t err = troupe_memory_take(dynamic->memory, layout->size, &message);
     if (err == TROUPE_OK) {
-        err = troupe_layout_unpack_json(layout, (const char *)body.data, body.size, dynamic->memory,
-                                        message, &problem);
+        err =
+            trp_layout_read_json(layout, body, !skips_unknown, dynamic->memory, message, &problem);
     }
     if (err == TROUPE_OK && (skips_unknown || problem.text[0] == '\0')) {
         *ret_message = message;
