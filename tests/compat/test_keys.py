@@ -17,6 +17,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
+from unittest import mock
 
 HERE = Path(__file__).resolve().parent
 BUILD = Path(os.environ["TROUPE_BUILD_DIR"]).resolve()
@@ -164,7 +165,26 @@ def nats_clients():
             yield look
 
 
-SCENES = [nodes, departures, actors, services, store, overloaded, stored_data, nats_clients]
+@contextlib.contextmanager
+def typed_messages():
+    """The node has the default socket, so that `ps` lists it."""
+    def look():
+        subscribers = [launch(None, f"sub alerts --count 1 --timeout 30000 {flag}") for flag in ("", "--rate")]
+        while any(subscriber.poll() is None for subscriber in subscribers):
+            tool(None, 'pub alerts {"celsius":1} --type fleet.alert --header by=ann')
+        return tool(None, "ps").union(*map(printed, subscribers))
+
+    with tempfile.TemporaryDirectory() as folder, mock.patch.dict(os.environ, XDG_RUNTIME_DIR=folder), \
+            subprocess.Popen([BUILD / "tests" / "troupe-gauge-old", "--node.bind=127.0.0.1:0", "--node.name=gauge",
+                              "--log.level=off"], stdout=subprocess.DEVNULL) as gauge:
+        try:
+            tool(None, "ready --wait 30s")
+            yield look
+        finally:
+            gauge.kill()
+
+
+SCENES = [nodes, departures, actors, services, store, overloaded, stored_data, nats_clients, typed_messages]
 
 
 def record():

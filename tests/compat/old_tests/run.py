@@ -81,6 +81,15 @@ def install_npm_packages(tree, build):
     shutil.copy(example / "package-lock.json", build / "tests/nats-npm/installed.json")
 
 
+def use_todays_python_package(build):
+    """Replaces the links to the release's own modules, which its CMake files have made."""
+    package = build / "python/troupe"
+    if package.exists():
+        shutil.rmtree(package)
+        for path in TODAY.glob("python/troupe/*.*"):
+            link(package / path.name, path)
+
+
 def c_source(tree, name):
     *folders, subject = name.removesuffix(".direct").split(".")
     return tree.joinpath("tests", *folders, f"test_{subject}.c")
@@ -106,6 +115,7 @@ def prepare(release, pattern):
     for path in [*(TODAY / tool for tool in TOOLS), *TODAY.glob("libtroupe*"), *TODAY.glob("*.pc")]:
         link(build / path.name, path)
     output("cmake", "-S", tree, "-B", build, "-G", "Ninja", f"-DTODAY_SOURCE={SOURCE}", f"-DTODAY_BUILD={TODAY}")
+    use_todays_python_package(build)
     names = [test["name"] for test in listed_tests(build)
              if re.search(pattern, test["name"]) and is_public(tree, test["name"])]
     targets = ["test_" + name.removesuffix(".direct").replace(".", "_")
@@ -173,7 +183,7 @@ def main():
         os.environ.pop(name, None)  # The list holds for today's libraries, and the tests' own seeds and counts.
     entries = differences.read((HERE / "differences.txt").read_text())
     output("bash", "-c", '. scripts/lib/common.sh && configure_and_build strict "$0" "$@"', TODAY,
-           *TOOLS, "troupe_shared", "troupe_sim", "troupe_testing")
+           *TOOLS, "troupe_shared", "troupe_sim", "troupe_testing", "troupe-python")
     releases = [arguments.release] if arguments.release else RELEASES
     tests = [test for release in releases for test in prepare(release, arguments.name)]
     if not tests:
