@@ -311,6 +311,20 @@ static void failures_keep_no_entity_from_being_idle(void)
     }
 }
 
+static void the_ticks_of_a_replacement_do_not_undo_its_mail(void)
+{
+    begin_failing(EVERY, 0);
+    troupe_sim_sleep(scene.sim, 12000);
+    seen.failures = 1;
+    troupe_sim_sleep(scene.sim, 4000);
+    (void)scene_do(0, "a", "get?");
+    troupe_sim_sleep(scene.sim, 18000);
+    CHECK_EQ_U64(scene.alive, 1);
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK_EQ_U64(scene.alive, 0);
+    scene_end();
+}
+
 static void a_poller_whose_polls_all_fail_backs_off_and_ends(void)
 {
     begin_failing(EVERY, 0);
@@ -494,6 +508,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entity_that_is_fed_outlasts_a_long_row_of_failures),
     CHECK_CASE(a_row_of_answers_goes_on_only_if_some_succeed),
     CHECK_CASE(failures_keep_no_entity_from_being_idle),
+    CHECK_CASE(the_ticks_of_a_replacement_do_not_undo_its_mail),
     CHECK_CASE(a_poller_whose_polls_all_fail_backs_off_and_ends),
     CHECK_CASE(failing_entities_do_not_flood_the_log),
     CHECK_CASE(an_entity_with_a_state_in_memory_is_replaced_at_once),

@@ -183,7 +183,6 @@ static void replace_note_mail(trp_dispatcher_t *d, trp_entity_t *entity, replace
         run->is_working = run->has_ticked && !trp_cell_awaits_result(entity->cell);
         run->is_answer = false;
         run->has_ticked = true;
-        entity->used_ms = record->used_ms;
         return;
     }
     run->is_answer = trp_id_is_ask(mail->target);
