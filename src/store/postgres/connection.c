@@ -319,10 +319,12 @@ static void pg_fail_to_connect(trp_pg_t *pg)
     pg_fail(pg, is_denied ? "28P01" : has_state ? state + 3 : NULL, line);
 }
 
-/* A lookup that takes longer than one call goes on, and serves a later call. */
+/* A lookup that takes longer than one call goes on, and serves a later call. A login by address must not wait for that
+ * lookup, and so has a slot of its own. */
 static bool pg_look_up(trp_pg_t *pg)
 {
-    trp_pg_start_t **start = &pg->starts[pg->server.host % TRP_PG_STARTS_LEN];
+    const size_t slot = 2 * pg->server.host + pg->server.is_exact;
+    trp_pg_start_t **start = &pg->starts[slot % TRP_PG_STARTS_LEN];
     *start = *start != NULL ? *start : trp_pg_start_create(pg->url, &pg->server);
     if (*start == NULL) {
         trp_pg_abort(pg, TROUPE_ENOMEM, "no thread can be started to connect");

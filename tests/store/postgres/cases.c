@@ -495,6 +495,7 @@ static void a_stalled_first_claim_fails_no_other_batch(void)
 /* ---- the choice of a server ------------------------------------------------------------------ */
 
 static const char *_Atomic name_leads_to; /* The last digits of the addresses of db..invalid. */
+static _Atomic bool name_server_is_silent;
 
 /* Replaces the resolver for one name, also in libpq. Each answer begins with another address, as in round-robin DNS. */
 int getaddrinfo(
@@ -508,6 +509,9 @@ int getaddrinfo(
     memcpy(&real, &symbol, sizeof(symbol));
     if (name == NULL || strcmp(name, "db..invalid") != 0) {
         return real(name, service, hints, ret_found);
+    }
+    if (name_server_is_silent) {
+        CHECK_EVENTUALLY(!name_server_is_silent, WAIT_MS);
     }
     const char *digits = name_leads_to;
     const size_t first = lookups++;
@@ -647,6 +651,28 @@ static void a_follower_uses_only_the_server_of_its_leader(void)
     proxy_stop(&proxy);
 }
 
+static void a_login_by_address_waits_for_no_lookup(void)
+{
+    proxy_t proxy;
+    drop_tables();
+    proxy_start_beside(&proxy, port);
+    name_leads_to = "2";
+    troupe_store_t *leader = writer_open(create_with("host=db..invalid"), 1).store;
+    troupe_store_t *follower = create_with("host=db..invalid");
+    REQUIRE(shutdown(proxy.listener, SHUT_RDWR) == 0); /* The leader's connection stays. */
+    name_server_is_silent = true;
+    for (uint32_t i = 0; i < 3; i++) {
+        CHECK_ERR(read_behind(follower, leader), TROUPE_EUNREACHABLE);
+        CHECK(strstr(follower->problem, i == 1 ? "lookup" : "refused") != NULL);
+    }
+    name_leads_to = "1";
+    name_server_is_silent = false;
+    CHECK_OK(read_behind(follower, leader));
+    follower->destroy(follower);
+    leader->destroy(leader);
+    proxy_stop(&proxy);
+}
+
 static void a_follower_leaves_an_address_that_its_name_has_lost(void)
 {
     proxy_t proxy;
@@ -774,6 +800,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_address_of_a_name_is_tried),
     CHECK_CASE(hosts_and_ports_may_come_from_any_source),
     CHECK_CASE(a_follower_uses_only_the_server_of_its_leader),
+    CHECK_CASE(a_login_by_address_waits_for_no_lookup),
     CHECK_CASE(a_follower_leaves_an_address_that_its_name_has_lost),
     CHECK_CASE(a_commit_that_no_standby_has_is_not_confirmed),
     CHECK_CASE(opens_that_wait_for_the_standby_hold_one_session),
