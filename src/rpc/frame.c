@@ -108,10 +108,9 @@ bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_
     return true;
 }
 
-troupe_text_t trp_headers_find(trp_view_t headers, const char *name)
+troupe_text_t trp_headers_find_or(trp_view_t headers, const char *name, troupe_text_t fallback)
 {
     const troupe_text_t wanted = troupe_text_from(name);
-    const troupe_text_t none = {"", 0};
     troupe_text_t found;
     troupe_text_t value;
     while (trp_headers_take(&headers, &found, &value)) {
@@ -119,5 +118,10 @@ troupe_text_t trp_headers_find(trp_view_t headers, const char *name)
             return value;
         }
     }
-    return none;
+    return fallback;
+}
+
+troupe_text_t trp_headers_find(trp_view_t headers, const char *name)
+{
+    return trp_headers_find_or(headers, name, (troupe_text_t){"", 0});
 }

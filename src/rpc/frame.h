@@ -149,5 +149,7 @@ bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_
 
 /* The value of the first header with that name; empty if there is none. */
 troupe_text_t trp_headers_find(trp_view_t headers, const char *name);
+/* Returns `fallback` if the header is absent, but not if it is empty. */
+troupe_text_t trp_headers_find_or(trp_view_t headers, const char *name, troupe_text_t fallback);
 
 #endif

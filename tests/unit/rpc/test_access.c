@@ -152,15 +152,17 @@ static troupe_ref_t scene_listen(const troupe_endpoint_service_t *listed)
     return node_endpoint(scene.node, options, scene.url);
 }
 
-/* Returns the sum of `add`, the key that `echo` has seen, or the error's name. */
+/* Returns the sum of `add`, the key that `echo` has seen, or the error's name. A NULL user sends no token. */
 static const char *call(troupe_proxy_t *proxy, int method, const char *user, const char *key)
 {
     static char text[32];
     static const calc_pair_t one = {1, 0};
     static const calc_line_t nothing = {{"", 0}};
     const troupe_header_t token = {troupe_text_from("token"), troupe_text_from(user)};
-    const troupe_call_options_t options = {
-        .size = sizeof(options), .key = troupe_text_from(key), .headers = &token, .header_len = 1};
+    const troupe_call_options_t options = {.size = sizeof(options),
+                                           .key = troupe_text_from(key),
+                                           .headers = &token,
+                                           .header_len = user != NULL};
     troupe_request_t request = calc_request(proxy, method, NULL);
     troupe_result_t result = TROUPE_RESULT_INIT;
     if (method != CALC_SECRET) {
@@ -365,10 +367,11 @@ static void another_token_passes_only_for_the_same_user(void)
     CHECK_EQ_STR(call(proxy, CALC_ADD, "?", "k"), "EPERM");
     CHECK_EQ_STR(call(proxy, CALC_ADD, "later", "k"), "EAGAIN");
     CHECK_EQ_STR(call(proxy, CALC_ADD, "ann1", "k"), "2");
-    CHECK_EQ_STR(call(proxy, CALC_ADD, "", "k"), "3");
+    CHECK_EQ_STR(call(proxy, CALC_ADD, NULL, "k"), "3");
     CHECK_EQ_STR(call(proxy, CALC_ADD, "ann2", "k"), "4");
     CHECK_EQ_STR(call(proxy, CALC_ADD, "ann2", "k"), "5");
     CHECK_EQ_I64(greetings, 5);
+    CHECK_EQ_STR(call(proxy, CALC_ADD, "", "k"), "EPERM");
     troupe_proxy_close(&proxy);
     node_end(&scene.node);
 }
