@@ -239,7 +239,8 @@ TROUPE_API troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_
 
 /* A name for the owner of the peer's certificate, which a renewed certificate keeps: its subject, or without one its
  * alternative name, such as "URI:spiffe://shop/ann", or else its fingerprint. A hash at the end stands for further names,
- * and for what does not fit. Beside a SPIFFE ID, a subject with only O, L, ST and C counts as none.
+ * and for what does not fit. Beside a SPIFFE ID, a subject with only O, L, ST and C counts as none, and then
+ * only URIs count.
  * ENOENT: there is no certificate; EINVAL, ENOMEM. Since 0.5. */
 TROUPE_API troupe_err_t troupe_session_get_principal(troupe_actor_t *self,
                                                      char ret_principal[TROUPE_TLS_SUBJECT_SIZE]);

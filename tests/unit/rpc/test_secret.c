@@ -277,6 +277,8 @@ static void a_spiffe_id_replaces_a_subject_that_names_no_workload(void)
         const char *principal;
     } kinds[] = {
         {"O", "URI:spiffe://shop/ann", "URI:spiffe://shop/ann"},
+        {"O", "DNS:pod-1,URI:spiffe://shop/ann", "URI:spiffe://shop/ann"},
+        {"O", "URI:spiffe://shop/ann,DNS:pod-2,IP:127.0.0.2", "URI:spiffe://shop/ann"},
         {"O", "URI:https://shop.test/ann", "O=x,C=US"},
         {"O", NULL, "O=x,C=US"},
         {"CN", "URI:spiffe://shop/ann", "CN=x,C=US"},

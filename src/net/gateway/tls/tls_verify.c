@@ -189,6 +189,15 @@ static bool subject_names_owner(const X509_NAME *subject, const GENERAL_NAMES *n
     return X509_NAME_entry_count(subject) > 0 && !names_have_spiffe_id(names);
 }
 
+static void names_keep_uris(GENERAL_NAMES *names)
+{
+    for (int i = sk_GENERAL_NAME_num(names) - 1; i >= 0; i--) {
+        if (sk_GENERAL_NAME_value(names, i)->type != GEN_URI) {
+            GENERAL_NAME_free(sk_GENERAL_NAME_delete(names, i));
+        }
+    }
+}
+
 troupe_err_t trp_tls_peer_principal(const X509 *certificate, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
 {
     const X509_NAME *subject = X509_get_subject_name(certificate);
@@ -197,6 +206,10 @@ troupe_err_t trp_tls_peer_principal(const X509 *certificate, char ret_text[TROUP
     if (subject_names_owner(subject, names)) {
         trp_tls_peer_name(subject, ret_text);
     } else if (sk_GENERAL_NAME_num(names) > 0) {
+        /* A SPIFFE ID that replaces a subject must outlast a change of host names, as the subject does. */
+        if (X509_NAME_entry_count(subject) > 0) {
+            names_keep_uris(names);
+        }
         principal_of_names(names, ret_text);
     } else {
         trp_tls_peer_fingerprint(certificate, ret_text);
