@@ -62,17 +62,19 @@ bool trp_trace_parse(const void *value, size_t size, trp_trace_context_t *ret_co
                                     : !trace_is_later_version(text, size)) {
         return false;
     }
-    bool is_sampled = false;
+    int flags = 0;
     if (memcmp(text + flags_at - 1, "-00", 3) != 0) {
         if (text[flags_at - 1] != '-' || !trace_is_hex(text[flags_at]) ||
             !trace_is_hex(text[flags_at + 1])) {
             return false;
         }
-        is_sampled = (trp_text_hex_digit((char)text[flags_at + 1]) & 1) != 0;
+        flags =
+            trp_text_hex_digit((char)text[flags_at + 1]) & (TRP_TRACE_SAMPLED | TRP_TRACE_RANDOM);
     }
     memcpy(ret_context->text, text, flags_at);
     memcpy(ret_context->text, "00", 2);
-    memcpy(ret_context->text + flags_at, is_sampled ? "01" : "00", 3);
+    memcpy(ret_context->text + flags_at, "00", 3);
+    ret_context->text[flags_at + 1] = (char)('0' + flags);
     memset(&ret_context->state, 0, sizeof(*ret_context) - offsetof(trp_trace_context_t, state));
     return true;
 }
@@ -194,30 +196,45 @@ void trp_trace_start(trp_tracer_t *tracer, trp_trace_context_t *context)
 
 /* ---- spans ----------------------------------------------------------------------------------- */
 
+/* Once the roots' bucket is half empty, each kind gets only half of its rate. So a flood of one kind, such as topic
+ * requests, leaves room for the others. */
+static bool trace_take_root(trp_tracer_t *tracer, uint64_t now_ns, trp_span_kind_t kind,
+                            uint32_t share)
+{
+    const trp_token_bucket_t roots = {share, share};
+    const trp_token_bucket_t half = {(share + 1) / 2, (share + 1) / 2};
+    const uint64_t left =
+        trp_token_bucket_level(&roots, &tracer->roots_fill, now_ns) / TRP_NS_PER_S;
+    return left > 0 &&
+           (left > half.burst ||
+            trp_token_bucket_take(&half, &tracer->kind_fills[kind], 1, now_ns)) &&
+           trp_token_bucket_take(&roots, &tracer->roots_fill, 1, now_ns);
+}
+
 /* A busy node refuses the first span of a trace rather than a later one. A first span leaves a tenth of the bucket to
  * the traces in flight. Roots also get only a tenth of the rate, so that other nodes have room for their children. */
-static bool trace_has_room(trp_tracer_t *tracer, uint64_t now_ns, bool is_root, bool is_foreign)
+static bool trace_has_room(trp_tracer_t *tracer, uint64_t now_ns, trp_span_kind_t kind,
+                           bool is_root, bool is_foreign)
 {
     const uint32_t share = tracer->rate.per_s / TRACE_NEW_SHARE + 1;
-    const trp_token_bucket_t roots = {share, share};
     /* Another thread may have read a later time, and taken the lock first. */
     now_ns = trp_max(now_ns, trp_max(tracer->fill.at_ns, tracer->roots_fill.at_ns));
     if ((is_root || is_foreign) &&
         trp_token_bucket_level(&tracer->rate, &tracer->fill, now_ns) < share * TRP_NS_PER_S) {
         return false;
     }
-    return (!is_root || trp_token_bucket_take(&roots, &tracer->roots_fill, 1, now_ns)) &&
+    return (!is_root || trace_take_root(tracer, now_ns, kind, share)) &&
            trp_token_bucket_take(&tracer->rate, &tracer->fill, 1, now_ns);
 }
 
 /* NULL: the span is lost, and counted. */
-static trp_span_t *trace_admit(trp_tracer_t *tracer, uint64_t now_ns,
+static trp_span_t *trace_admit(trp_tracer_t *tracer, uint64_t now_ns, trp_span_kind_t kind,
                                const trp_trace_context_t *context, bool is_root)
 {
     trp_trace_counts_t *counts = &tracer->counts;
     trp_span_t *span = NULL;
     (void)pthread_mutex_lock(&tracer->mutex);
-    if (!trace_has_room(tracer, now_ns, is_root, context->is_foreign)) {
+    if (!trace_has_room(tracer, now_ns, kind, is_root, context->is_foreign)) {
         counts->lost[TRP_SPAN_LOSS_RATE]++;
     } else if (counts->queued >= (uint64_t)TRACE_HELD_SECONDS * tracer->rate.per_s ||
                (span = trp_calloc(1, sizeof(*span) + context->state_size)) == NULL) {
@@ -231,9 +248,10 @@ trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind,
                             trp_trace_context_t *context, bool is_root)
 {
     const uint64_t now_ns = trp_clock_now();
-    trp_span_t *span = trace_admit(tracer, now_ns, context, is_root);
+    trp_span_t *span = trace_admit(tracer, now_ns, kind, context, is_root);
     if (span == NULL) {
-        context->text[TRP_TRACE_TEXT_SIZE - 1] = '0'; /* Its children would lack their parent. */
+        /* Its children would lack their parent. */
+        context->text[TRP_TRACE_TEXT_SIZE - 1] &= ~TRP_TRACE_SAMPLED;
         return NULL;
     }
     if (!is_root) {

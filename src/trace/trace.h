@@ -4,7 +4,7 @@
 /* Trace contexts and spans. docs/internals/trace.md has the design.
  *
  *     00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01
- *        ^ the trace's id                 ^ a span's id     ^ bit 0: sampled
+ *        ^ the trace's id                 ^ a span's id     ^ bit 0: sampled; bit 1: the trace's id is random
  *
  * A context stays the text of its W3C header, because headers, logs and the export all need that form.
  *
@@ -29,6 +29,9 @@
 #define TRP_SPAN_ID_AT 36u
 #define TRP_SPAN_ID_SIZE 16u
 #define TRP_SPAN_NAME_SIZE 128u
+/* The known flags. Their digit is '0' to '3', so the character has the same low bits. */
+#define TRP_TRACE_SAMPLED 1
+#define TRP_TRACE_RANDOM 2
 
 typedef enum trp_span_kind {
     TRP_SPAN_CLIENT,
@@ -38,6 +41,8 @@ typedef enum trp_span_kind {
     TRP_SPAN_ASK,
     TRP_SPAN_REQUEST,
 } trp_span_kind_t;
+
+#define TRP_SPAN_KINDS_LEN (TRP_SPAN_REQUEST + 1)
 
 typedef struct trp_span {
     struct trp_span *next; /* In the queue. */
@@ -73,6 +78,7 @@ typedef struct trp_tracer {
     pthread_mutex_t mutex;                              /* Guards the rest. */
     trp_token_bucket_fill_t fill;
     trp_token_bucket_fill_t roots_fill;
+    trp_token_bucket_fill_t kind_fills[TRP_SPAN_KINDS_LEN];
     trp_span_t *first; /* The queue of ended spans. */
     trp_span_t **end;
     trp_trace_counts_t counts;
@@ -123,7 +129,7 @@ static inline void trp_trace_keep_for_log(trp_trace_context_t *context)
 
 static inline bool trp_trace_is_sampled(const trp_trace_context_t *context)
 {
-    return context->text[TRP_TRACE_TEXT_SIZE - 1] == '1';
+    return (context->text[TRP_TRACE_TEXT_SIZE - 1] & TRP_TRACE_SAMPLED) != 0;
 }
 
 /* False: the value is malformed. Later versions become version 00, and unknown flags are cleared. */

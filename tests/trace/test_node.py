@@ -145,8 +145,8 @@ def a_malformed_header_is_ignored():
         for header in malformed:
             current = node.call(header)["current"]
             assert re.fullmatch("00-[0-9a-f]{32}-[0-9a-f]{16}-00", current) and current[3:35] != header[3:35], header
-        for header, read in (("01" + SAMPLED[2:] + "-more", SAMPLED), (SAMPLED[:-2] + "0b", SAMPLED),
-                             (SAMPLED[:-2] + "0a", UNSAMPLED)):
+        for header, read in (("01" + SAMPLED[2:] + "-more", SAMPLED), (SAMPLED[:-2] + "0b", SAMPLED[:-2] + "03"),
+                             (SAMPLED[:-2] + "0a", SAMPLED[:-2] + "02")):
             assert node.call(header)["current"] == read
         assert SAMPLED.encode() in node.request("troupe.call.relay.hops.run", SAMPLED, "{}", name="Traceparent")
 
@@ -299,7 +299,10 @@ def variables_give_the_resource_and_the_sampling():
     assert len(spans) == 200 and "zone" not in spans[0] and all(name in log for name in wrong), log
     assert 0 < len(export(OTEL_TRACES_SAMPLER="parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG="0.25")[0]) < 120
     for name, value in ("SDK_DISABLED", "TRUE"), ("TRACES_EXPORTER", "none"), ("TRACES_SAMPLER", "always_off"):
-        assert export(**{f"OTEL_{name}": value})[0] == []
+        spans, log = export(**{f"OTEL_{name}": value})
+        assert spans == [] and f"OTEL_{name}" in log, log
+    with Relay("--trace.enabled=true", OTEL_SDK_DISABLED="true") as node:
+        assert "OTEL_SDK_DISABLED" not in node.log()
 
 
 def a_variable_sets_the_time_for_an_answer():

@@ -54,6 +54,31 @@ static void without_memory_a_span_is_counted_and_its_children_are_not_sampled(vo
     trp_tracer_destroy(&tracer);
 }
 
+static void the_random_flag_is_passed_on_and_unknown_flags_are_not(void)
+{
+    static const struct {
+        const char *given;
+        const char *parsed;
+        const char *after_loss;
+    } flags[] = {{"02", "02", "02"}, {"03", "03", "02"}, {"fd", "01", "00"}, {"fe", "02", "02"}};
+    const size_t at = TRP_TRACE_TEXT_SIZE - 2;
+    trp_tracer_t *tracer = NULL;
+    REQUIRE_OK(trp_tracer_create(1, 1000, &tracer));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(flags); i++) {
+        char text[] = PARENT;
+        trp_trace_context_t context;
+        memcpy(text + at, flags[i].given, 3);
+        REQUIRE(trp_trace_parse(text, strlen(text), &context));
+        CHECK_STR(context.text + at, flags[i].parsed);
+        trp_memory_fail_once(0);
+        CHECK_NULL(trp_span_begin(tracer, TRP_SPAN_SERVER, &context));
+        (void)trp_memory_fail_off();
+        CHECK_STR(context.text + at, flags[i].after_loss);
+    }
+    CHECK_EQ_U64(trp_tracer_counts(tracer).lost[TRP_SPAN_LOSS_QUEUE], 2); /* The sampled ones. */
+    trp_tracer_destroy(&tracer);
+}
+
 static void a_thread_has_a_trace_only_within_its_scope(void)
 {
     const trp_trace_context_t context = {.text = PARENT, .state = "a=1", .state_size = 3};
@@ -70,6 +95,7 @@ static void a_thread_has_a_trace_only_within_its_scope(void)
 static const check_case_t cases[] = {
     CHECK_CASE(spans_leave_the_queue_in_order_and_in_batches),
     CHECK_CASE(without_memory_a_span_is_counted_and_its_children_are_not_sampled),
+    CHECK_CASE(the_random_flag_is_passed_on_and_unknown_flags_are_not),
     CHECK_CASE(a_thread_has_a_trace_only_within_its_scope),
 };
 

@@ -234,6 +234,20 @@ static bool tracing_read_tls(trp_settings_t *settings, troupe_tls_client_options
            tracing_keep(arena, TRACING_OTLP("", NULL, "CLIENT_KEY").value, &tls->key_file);
 }
 
+/* The variable that turns the export off, or NULL. */
+static const char *tracing_disabled_by(void)
+{
+    static const tracing_choice_t choices[] = {{"OTEL_SDK_DISABLED", "true"},
+                                               {"OTEL_TRACES_EXPORTER", "none"},
+                                               {"OTEL_TRACES_SAMPLER", "always_off"}};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(choices); i++) {
+        if (tracing_variable_is(choices[i].key, choices[i].value)) {
+            return choices[i].key;
+        }
+    }
+    return NULL;
+}
+
 /* A problem never shows the value, which may hold a secret. */
 static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_problem)
 {
@@ -247,9 +261,7 @@ static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_pr
     const tracing_choice_t headers = TRACING_OTLP("", NULL, "HEADERS");
     uint8_t bytes[TRACING_HEAD_SIZE_MAX];
     trp_buf_t head = trp_buf_fixed(bytes, sizeof(bytes));
-    if (url.value == NULL || tracing_variable_is("OTEL_SDK_DISABLED", "true") ||
-        tracing_variable_is("OTEL_TRACES_EXPORTER", "none") ||
-        tracing_variable_is("OTEL_TRACES_SAMPLER", "always_off")) {
+    if (url.value == NULL || tracing_disabled_by() != NULL) {
         return TROUPE_OK;
     }
     trp_collector_t *collector = trp_arena_take(&settings->arena, 1, sizeof(*collector));
@@ -284,6 +296,10 @@ static troupe_err_t tracing_check_options(trp_settings_t *settings, char *ret_pr
 /* A platform sets these variables for all its programs, so a value that Troupe cannot use stops no node. */
 static void tracing_warn_of_options(const trp_settings_t *settings, const trp_problems_t *warnings)
 {
+    const char *variable = tracing_disabled_by();
+    if (variable != NULL && settings->values.node.trace_endpoint != NULL) {
+        warnings->add(warnings, variable, "turns the export off, although trace.endpoint is set");
+    }
     if (settings->of_modules.collector == NULL) {
         return;
     }
