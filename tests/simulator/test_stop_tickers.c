@@ -127,6 +127,42 @@ static void overlapping_work_of_a_ticker_ends(void)
     }
 }
 
+static troupe_err_t relay_init(troupe_actor_t *self TRP_UNUSED, void *next,
+                               const void *args TRP_UNUSED)
+{
+    *(troupe_ref_t *)next = run.worker;
+    return TROUPE_OK;
+}
+
+static troupe_err_t relay_on_sleep(troupe_actor_t *self, void *next,
+                                   const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    return troupe_tell(self, *(troupe_ref_t *)next, TROUPE_TYPE_BYTES, "", 0);
+}
+
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                  const troupe_message_t *message TRP_UNUSED)
+{
+    return troupe_sleep(self, run.work_ms, relay_on_sleep, NULL);
+}
+
+/* No timeout shows how long this work takes, so the pause cannot wait until shortly before the deadline. */
+static void a_pipeline_of_short_asks_behind_a_ticker_ends(void)
+{
+    static const troupe_behavior_t relay = {.size = sizeof(relay),
+                                            .state_size = sizeof(troupe_ref_t),
+                                            .init = relay_init,
+                                            .receive = relay_receive};
+    begin((struct run){.tick_ms = 100, .work_ms = 930});
+    for (uint32_t i = 0; i < 5; i++) {
+        const troupe_ref_t first = stage_spawn(0, &relay, NULL);
+        stage_sleep(2000);
+        run.worker = first;
+    }
+    stage_sleep(10000);
+    (void)stop();
+}
+
 static void a_slow_request_beside_a_ticker_is_finished(void)
 {
     begin((struct run){.tick_ms = 100, .work_ms = 300});
@@ -177,6 +213,7 @@ static void tickers_go_on_after_a_leave(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(overlapping_work_of_a_ticker_ends),
+    CHECK_CASE(a_pipeline_of_short_asks_behind_a_ticker_ends),
     CHECK_CASE(a_slow_request_beside_a_ticker_is_finished),
     CHECK_CASE(a_ticker_has_time_for_a_queue_of_its_own),
     CHECK_CASE(a_loop_of_jobs_is_finished_and_a_heartbeat_goes_on),
