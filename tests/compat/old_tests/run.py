@@ -36,7 +36,7 @@ LEFT_OUT = re.compile("|".join([
 UNUSED_PROGRAMS = re.compile(r"troupe-(sim|postgres-cases|bench-.*|growth-.*|ledger|footprint|keyed|stored|entries)")
 # A test of the public API may use these internal names as tools. With any other one, it is a test of internals.
 HELPERS = re.compile(r"trp_((clock|memory|random|sockaddr|text|view)_\w+|c?alloc|free|id_make|runtime_options_t"
-                     r"|(load|store)_[lb]e\d+|shard_(first_id|of_key|rank)|durable_report(_t)?)")
+                     r"|min|max|or|(load|store)_[lb]e\d+|shard_(first_id|of_key|rank)|durable_report(_t)?)")
 HELPER_HEADERS = re.compile(r"(base|simulator|support|unit)/.*|.*/(durable|rows|sockaddr)\.h")
 # These fixtures build nodes from internal parts, so they have to follow today's internals.
 FIXTURES = ["support/runtime.[ch]", "puppet/silence.c", "unit/rpc/nodes.[ch]", "unit/pubsub/town.[ch]",
