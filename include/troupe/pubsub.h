@@ -153,9 +153,9 @@ typedef enum troupe_slow {
 } troupe_slow_t;
 
 typedef struct troupe_subscribe_options {
-    size_t size;       /* sizeof(troupe_subscribe_options_t) */
-    const void *group; /* NULL: plain. A group's name is like a topic's. */
-    size_t group_size;
+    size_t size;         /* sizeof(troupe_subscribe_options_t) */
+    const void *group;   /* NULL: plain. A group's name is like a topic's. */
+    size_t group_size;   /* 0: `group` is zero-terminated (since 0.7 in every call). */
     uint64_t tag;        /* Comes back in the answer. */
     bool no_ack;         /* No answer is sent. */
     bool cluster;        /* The answer waits for all members that are up and reachable. */

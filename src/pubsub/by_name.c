@@ -30,9 +30,6 @@ static troupe_err_t by_name_change(troupe_actor_t *self, const char *name,
     if (name == NULL || !trp_subscribe_options_read(given, &options)) {
         return TROUPE_EINVAL;
     }
-    if (options.group != NULL && options.group_size == 0) {
-        options.group_size = strlen(options.group);
-    }
     options.no_ack |= is_leaving ? !options.drain : !options.cluster;
     if (strpbrk(name, "*>") != NULL) {
         return (is_leaving ? troupe_unsubscribe_pattern

@@ -25,12 +25,15 @@ static troupe_inbox_t *inbox; /* On the last node. */
 static troupe_type_t large_type;
 static uint32_t names_max;
 static char logged[256];
+static char literal_warning[512];
 
 static void on_log(const troupe_log_record_t *record, void *user)
 {
     (void)user;
     if (record->room == TROUPE_LOG_USER) {
         troupe_log_format_text(record, logged, sizeof(logged));
+    } else if (strcmp(record->event, "topic.literal") == 0) {
+        troupe_log_format_text(record, literal_warning, sizeof(literal_warning));
     }
 }
 
@@ -64,6 +67,7 @@ static void finish(void)
     troupe_node_destroy(&nodes[1]);
     troupe_node_destroy(&nodes[0]);
     names_max = 0;
+    literal_warning[0] = '\0';
 }
 
 static troupe_subscribe_options_t everywhere(const char *group)
@@ -138,6 +142,89 @@ static void threads_use_names_handles_and_patterns(void)
         troupe_port_publish_confirmed(port, topic_of("news"), NULL, TROUPE_TYPE_TEXT, "", 0, NULL),
         TROUPE_ENOSUBSCRIBER);
     CHECK_ERR(troupe_inbox_receive(inbox, 0, &letter), TROUPE_EAGAIN);
+    finish();
+}
+
+static void an_inbox_names_a_group_without_its_size(void)
+{
+    const troupe_subscribe_options_t *unsized = TROUPE_WITH(subscribe, .group = "pool");
+    const troupe_subscribe_options_t *sized =
+        TROUPE_WITH(subscribe, .group = "pools", .group_size = 4);
+    start(1);
+    /* Both forms name one group, so each ends a subscription that the other has made. */
+    for (int i = 0; i < 2; i++) {
+        const troupe_subscribe_options_t *enter = i == 0 ? unsized : sized;
+        const troupe_subscribe_options_t *leave = i == 0 ? sized : unsized;
+        CHECK_OK(troupe_inbox_subscribe(inbox, "jobs", enter));
+        CHECK_OK(troupe_inbox_unsubscribe(inbox, "jobs", leave));
+        CHECK_OK(troupe_inbox_subscribe_topic(inbox, topic_of("jobs"), enter));
+        CHECK_OK(troupe_inbox_unsubscribe_topic(inbox, topic_of("jobs"), leave));
+        CHECK_OK(troupe_inbox_subscribe_pattern(inbox, "jobs.*", enter));
+        CHECK_OK(troupe_inbox_unsubscribe_pattern(inbox, "jobs.*", leave));
+    }
+    CHECK_ERR(troupe_inbox_subscribe(inbox, "jobs", TROUPE_WITH(subscribe, .group = "")),
+              TROUPE_EINVAL);
+    finish();
+}
+
+static troupe_err_t ignore_message(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static troupe_err_t visit_group(troupe_actor_t *self, void *state, const void *args)
+{
+    const troupe_topic_t *topic = args;
+    const troupe_subscribe_options_t *options = TROUPE_WITH(subscribe, .group = "pool");
+    (void)state;
+    TROUPE_TRY(troupe_subscribe(self, *topic, options));
+    TROUPE_TRY(troupe_unsubscribe(self, *topic, options));
+    TROUPE_TRY(troupe_subscribe_pattern(self, ">", 1, options));
+    return troupe_unsubscribe_pattern(self, ">", 1, options);
+}
+
+static troupe_err_t spawn_group_visitor(const char *name)
+{
+    static const troupe_behavior_t visitor = {
+        .size = sizeof(visitor), .init = visit_group, .receive = ignore_message};
+    const troupe_topic_t topic = topic_of(name);
+    return troupe_node_spawn(nodes[0], &visitor,
+                             TROUPE_WITH(spawn, .args = &topic, .args_size = sizeof(topic)), NULL);
+}
+
+static void an_actor_names_a_group_without_its_size(void)
+{
+    start(1);
+    CHECK_OK(spawn_group_visitor("jobs"));
+    finish();
+}
+
+static void a_name_that_looks_like_a_pattern_is_literal_and_logged(void)
+{
+    start(1);
+    CHECK_OK(troupe_inbox_subscribe(inbox, "news", NULL));
+    CHECK_OK(troupe_inbox_subscribe(inbox, "a->b.2*3", NULL));
+    CHECK_OK(troupe_inbox_subscribe_pattern(inbox, "jobs.*", NULL));
+    CHECK_ERR(troupe_inbox_unsubscribe(inbox, "orders.*", NULL), TROUPE_ENOENT);
+    CHECK_EQ_STR(literal_warning, "");
+    CHECK_OK(troupe_inbox_subscribe(inbox, "orders.*", NULL));
+    CHECK_NOT_NULL(strstr(literal_warning, "warn pubsub topic.literal topic=orders.*"));
+    publish("orders.eu", "matched");
+    publish("orders.*", "literal");
+    expect(inbox, "literal");
+    finish();
+}
+
+/* A C++ actor's `subscribe` uses a handle. */
+static void a_handle_that_looks_like_a_pattern_is_logged(void)
+{
+    start(1);
+    CHECK_OK(spawn_group_visitor("orders.>"));
+    CHECK_NOT_NULL(strstr(literal_warning, "topic=orders.>"));
     finish();
 }
 
@@ -702,6 +789,10 @@ static void a_program_writes_to_the_nodes_log(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(threads_use_names_handles_and_patterns),
+    CHECK_CASE(an_inbox_names_a_group_without_its_size),
+    CHECK_CASE(an_actor_names_a_group_without_its_size),
+    CHECK_CASE(a_name_that_looks_like_a_pattern_is_literal_and_logged),
+    CHECK_CASE(a_handle_that_looks_like_a_pattern_is_logged),
     CHECK_CASE(wrong_arguments_are_refused),
     CHECK_CASE(an_unread_inbox_pushes_back_on_a_port_and_loses_nothing),
     CHECK_CASE(a_ports_descriptor_says_when_it_can_send_again),
