@@ -83,10 +83,9 @@ static void must(troupe_err_t err, const char *what)
 /* The bank knows a customer by his proxy. */
 static troupe_proxy_t *come(troupe_node_t *node)
 {
-    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
     troupe_proxy_t *proxy = NULL;
-    options.service = &bank_teller_service;
-    must(troupe_proxy_open(node, &options, &proxy), "proxy");
+    must(troupe_proxy_open(node, TROUPE_WITH(proxy, .service = &bank_teller_service), &proxy),
+         "proxy");
     return proxy;
 }
 
@@ -132,27 +131,25 @@ static void wait_for_the_end(const sigset_t *ends)
 
 int main(int argc, char **argv)
 {
-    troupe_node_options_t node_options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_serve_options_t options = TROUPE_SERVE_OPTIONS_INIT;
     troupe_servant_t servant = bank_teller_servant(&methods, &teller);
-    troupe_node_t *node = NULL;
-    troupe_ref_t ref;
+    troupe_joined_t *member = NULL;
     sigset_t ends;
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
     pthread_sigmask(SIG_BLOCK, &ends, NULL); /* For the node's threads as well. */
-    node_options.admin_socket = argc > 1 ? argv[1] : NULL;
-    must(troupe_node_create(&node_options, &node), "create");
-    must(troupe_node_start(node), "start");
-    options.instances = TROUPE_INSTANCE_CALLER; /* A teller for each customer. */
-    must(troupe_serve(node, &servant, &options, &ref), "serve");
+    if (argc > 1) {
+        setenv("TROUPE_ADMIN_SOCKET", argv[1], 1); /* troupe_join reads the environment. */
+    }
+    must(troupe_join(NULL, &member), "join");
+    /* Each customer gets a teller. */
+    const troupe_serve_options_t *options = TROUPE_WITH(serve, .instances = TROUPE_INSTANCE_CALLER);
+    must(troupe_serve(member->node, &servant, options, NULL), "serve");
     if (argc > 1) {
         wait_for_the_end(&ends);
     } else {
-        visit(node);
+        visit(member->node);
     }
-    must(troupe_node_stop(node, 10000), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     return EXIT_SUCCESS;
 }

@@ -18,49 +18,19 @@
 
 static const char room[] = "chat.lobby";
 
-static void must(troupe_err_t err, const char *what)
-{
-    if (err != TROUPE_OK) {
-        fprintf(stderr, "%s: %s\n", what, troupe_err_text(err));
-        exit(EXIT_FAILURE);
-    }
-}
-
 /* ---- the chatter: an actor that says what it is told to say and prints what it hears --------------- */
 
 typedef struct chatter {
     char name[32];
-    troupe_topic_t topic;
     troupe_ref_t owner; /* An inbox that hears of each line printed; none in a terminal. */
 } chatter_t;
-
-typedef struct chatter_args {
-    char name[32];
-    troupe_ref_t owner;
-} chatter_args_t;
 
 static troupe_err_t chatter_init(troupe_actor_t *self, void *state, const void *args)
 {
     chatter_t *chatter = state;
-    const chatter_args_t *given = args;
-    memcpy(chatter->name, given->name, sizeof(chatter->name));
-    chatter->owner = given->owner;
-    troupe_err_t err =
-        troupe_topic_open(troupe_actor_node(self), room, sizeof(room) - 1, NULL, &chatter->topic);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    /* The answer comes when every member knows of us: what is said from then on is heard. */
-    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
-    options.cluster = true;
-    return troupe_subscribe(self, chatter->topic, &options);
-}
-
-static void chatter_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
-{
-    chatter_t *chatter = state;
-    (void)reason;
-    troupe_topic_close(troupe_actor_node(self), &chatter->topic);
+    *chatter = *(const chatter_t *)args;
+    /* The acknowledgement comes when every member knows of the subscription. */
+    return troupe_topic_subscribe(self, room, TROUPE_WITH(subscribe, .cluster = true));
 }
 
 static troupe_err_t chatter_tell_owner(troupe_actor_t *self, const chatter_t *chatter,
@@ -76,16 +46,14 @@ static troupe_err_t chatter_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
     chatter_t *chatter = state;
-    char line[512];
-    int size = 0;
     if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
         return chatter_tell_owner(self, chatter, "ready", 5);
     }
     if (message->type.id == TROUPE_TYPE_BYTES.id) { /* To be said: published to the room. */
-        size = snprintf(line, sizeof(line), "<%s> %.*s", chatter->name, (int)message->size,
-                        (const char *)message->body);
-        size_t fits = (size_t)size < sizeof(line) ? (size_t)size : sizeof(line) - 1;
-        return troupe_publish(self, chatter->topic, TROUPE_TYPE_TEXT, line, fits);
+        char line[512];
+        snprintf(line, sizeof(line), "<%s> %.*s", chatter->name, (int)message->size,
+                 (const char *)message->body);
+        return troupe_topic_publish(self, room, NULL, TROUPE_TYPE_TEXT, line, strlen(line));
     }
     printf("%s sees %.*s\n", chatter->name, (int)message->size, (const char *)message->body);
     fflush(stdout);
@@ -98,134 +66,114 @@ static const troupe_behavior_t chatter_behavior = {
     .state_size = sizeof(chatter_t),
     .init = chatter_init,
     .receive = chatter_receive,
-    .stop = chatter_stop,
 };
 
-static troupe_ref_t spawn_chatter(troupe_node_t *node, const char *name, troupe_ref_t owner)
+/* ---- a person: a node with one chatter ------------------------------------------------------- */
+
+typedef struct person {
+    troupe_joined_t *member;
+    troupe_ref_t chatter;
+} person_t;
+
+/* Without a seed, the node founds the cluster. With one, it is a guest even on a fixed port, so it may be killed without
+ * harm to the others. */
+static troupe_err_t join(person_t *person, const char *address, const char *seed)
 {
-    chatter_args_t args = {.owner = owner};
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
-    troupe_ref_t ref = troupe_ref_none();
+    char defaults[512];
+    snprintf(defaults, sizeof(defaults), "{cluster.name: chat, cluster.guest: %s, node.bind: '%s'}",
+             seed != NULL ? "true" : "false", address);
+    return troupe_join(TROUPE_WITH(join, .seeds = seed, .defaults = defaults), &person->member);
+}
+
+static troupe_err_t spawn_chatter(person_t *person, const char *name, troupe_ref_t owner)
+{
+    chatter_t args = {.owner = owner};
     snprintf(args.name, sizeof(args.name), "%s", name);
-    options.name = "chatter";
-    options.args = &args;
-    options.args_size = sizeof(args);
-    must(troupe_node_spawn(node, &chatter_behavior, &options, &ref), "spawn");
-    return ref;
-}
-
-/* ---- nodes ------------------------------------------------------------------------------------------ */
-
-/* A node that is down has stopped its actors. This program then exits, to be started again by
- * whoever runs it. The example rejoin makes a new node instead. */
-static void on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
-                     void *user)
-{
-    (void)node;
-    (void)user;
-    if (state == TROUPE_NODE_DOWN) {
-        fprintf(stderr, "the node is down: %s\n", troupe_err_text(reason));
-        _Exit(EXIT_FAILURE);
-    }
-}
-
-static troupe_node_t *start_node(const char *address, const char *seed)
-{
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
-    options.cluster_name = "chat";
-    options.bind = address;
-    options.on_state = on_state;
-    options.seeds = (troupe_string_list_t){&seed, seed != NULL ? 1 : 0};
-    options.guest = seed != NULL; /* Whoever joins may be killed without harm to the others. */
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-    must(troupe_node_wait_up(node, 20000), "join");
-    return node;
-}
-
-static void end_node(troupe_node_t *node)
-{
-    must(troupe_node_stop(node, 10000), "stop");
-    troupe_node_destroy(&node);
+    const troupe_spawn_options_t *options =
+        TROUPE_WITH(spawn, .name = "chatter", .args = &args, .args_size = sizeof(args));
+    return troupe_node_spawn(person->member->node, &chatter_behavior, options, &person->chatter);
 }
 
 /* Waits until the chatter has said that it heard a line with these words. */
-static void wait_for(troupe_inbox_t *inbox, const char *words)
+static troupe_err_t wait_for(const person_t *person, const char *words)
 {
-    for (;;) {
+    bool is_found = false;
+    while (!is_found) {
         troupe_letter_t *letter = NULL;
-        must(troupe_inbox_receive(inbox, 20000, &letter), words);
+        TROUPE_TRY(troupe_inbox_receive(person->member->inbox, 20000, &letter));
         const troupe_message_t *message = troupe_letter_message(letter);
-        bool is_found = memmem(message->body, message->size, words, strlen(words)) != NULL;
+        is_found = memmem(message->body, message->size, words, strlen(words)) != NULL;
         troupe_letter_free(&letter);
-        if (is_found) {
-            return;
-        }
     }
+    return TROUPE_OK;
 }
 
-static void say(troupe_inbox_t *inbox, troupe_ref_t chatter, const char *words)
+static troupe_err_t say(const person_t *person, const char *words)
 {
-    must(troupe_inbox_tell(inbox, chatter, TROUPE_TYPE_BYTES, words, strlen(words), 5000), "tell");
+    return troupe_inbox_tell(person->member->inbox, person->chatter, TROUPE_TYPE_BYTES, words,
+                             strlen(words), 5000);
 }
 
-/* ---- both in one process ----------------------------------------------------------------------------- */
+/* ---- both in one process --------------------------------------------------------------------- */
 
-static int talk(void)
+static troupe_err_t talk(person_t *ada, person_t *ben)
 {
-    troupe_node_t *ada_node = start_node("127.0.0.1:0", NULL);
-    troupe_node_t *ben_node = start_node("127.0.0.1:0", troupe_node_address(ada_node));
-    troupe_inbox_t *ada_inbox = NULL;
-    troupe_inbox_t *ben_inbox = NULL;
-    must(troupe_inbox_open(ada_node, NULL, &ada_inbox), "inbox");
-    must(troupe_inbox_open(ben_node, NULL, &ben_inbox), "inbox");
-    troupe_ref_t ada = spawn_chatter(ada_node, "ada", troupe_inbox_ref(ada_inbox));
-    troupe_ref_t ben = spawn_chatter(ben_node, "ben", troupe_inbox_ref(ben_inbox));
-    wait_for(ada_inbox, "ready");
-    wait_for(ben_inbox, "ready");
+    TROUPE_TRY(join(ada, "127.0.0.1:0", NULL));
+    TROUPE_TRY(join(ben, "127.0.0.1:0", troupe_node_address(ada->member->node)));
+    TROUPE_TRY(spawn_chatter(ada, "ada", troupe_inbox_ref(ada->member->inbox)));
+    TROUPE_TRY(spawn_chatter(ben, "ben", troupe_inbox_ref(ben->member->inbox)));
+    TROUPE_TRY(wait_for(ada, "ready"));
+    TROUPE_TRY(wait_for(ben, "ready"));
 
-    say(ada_inbox, ada, "Good evening, Ben.");
-    wait_for(ben_inbox, "Good evening");
-    say(ben_inbox, ben, "Good evening, Ada.");
-    wait_for(ada_inbox, "Good evening, Ada");
-    say(ada_inbox, ada, "Good night.");
-    wait_for(ben_inbox, "Good night");
-
-    troupe_inbox_close(&ada_inbox);
-    troupe_inbox_close(&ben_inbox);
-    end_node(ben_node);
-    end_node(ada_node);
-    return EXIT_SUCCESS;
+    TROUPE_TRY(say(ada, "Good evening, Ben."));
+    TROUPE_TRY(wait_for(ben, "Good evening"));
+    TROUPE_TRY(say(ben, "Good evening, Ada."));
+    TROUPE_TRY(wait_for(ada, "Good evening, Ada"));
+    TROUPE_TRY(say(ada, "Good night."));
+    return wait_for(ben, "Good night");
 }
 
-/* ---- one node in a terminal ---------------------------------------------------------------------------- */
+/* ---- one node in a terminal ------------------------------------------------------------------ */
 
-static int chat(const char *name, const char *address, const char *seed)
+/* If the cluster downs the node, the next line fails with ESTOPPED. The example rejoin makes a new node instead. */
+static troupe_err_t chat(person_t *person, const char *name, const char *address, const char *seed)
 {
     char line[256];
-    troupe_inbox_t *inbox = NULL;
-    troupe_node_t *node = start_node(address, seed != NULL ? seed : address);
-    must(troupe_inbox_open(node, NULL, &inbox), "inbox");
-    troupe_ref_t chatter = spawn_chatter(node, name, troupe_ref_none());
-    printf("%s is at %s; type, and end with Ctrl-D\n", name, troupe_node_address(node));
+    TROUPE_TRY(join(person, address, seed));
+    TROUPE_TRY(spawn_chatter(person, name, troupe_ref_none()));
+    printf("%s is at %s; type, and end with Ctrl-D\n", name,
+           troupe_node_address(person->member->node));
     while (fgets(line, sizeof(line), stdin) != NULL) {
         line[strcspn(line, "\n")] = '\0';
-        say(inbox, chatter, line);
+        TROUPE_TRY(say(person, line));
     }
-    troupe_inbox_close(&inbox);
-    end_node(node);
-    return EXIT_SUCCESS;
+    return TROUPE_OK;
+}
+
+/* Prints an error, and returns whether there was one. */
+static bool report(troupe_err_t err)
+{
+    if (err != TROUPE_OK) {
+        fprintf(stderr, "%s\n", troupe_err_text(err));
+    }
+    return err != TROUPE_OK;
 }
 
 int main(int argc, char **argv)
 {
+    person_t first = {0};
+    person_t second = {0};
+    troupe_err_t err;
     if (argc == 1) {
-        return talk();
-    }
-    if (argc < 3 || argc > 4) {
+        err = talk(&first, &second);
+    } else if (argc == 3 || argc == 4) {
+        err = chat(&first, argv[1], argv[2], argc == 4 ? argv[3] : NULL);
+    } else {
         fprintf(stderr, "usage: chat [NAME ADDRESS [SEED]]\n");
         return EXIT_FAILURE;
     }
-    return chat(argv[1], argv[2], argc == 4 ? argv[3] : NULL);
+    bool has_failed = report(err);
+    has_failed |= report(troupe_leave(&second.member)); /* NULL is allowed. */
+    has_failed |= report(troupe_leave(&first.member));
+    return has_failed ? EXIT_FAILURE : EXIT_SUCCESS;
 }

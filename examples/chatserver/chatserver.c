@@ -51,8 +51,8 @@ static troupe_protocol_t *protocol; /* Immutable once built: all sessions of all
 
 typedef struct room {
     char name[NAME_SIZE]; /* "": this place is free. */
-    troupe_topic_t topic;
-    bool is_left; /* But that is still to be confirmed. */
+    troupe_topic_t topic; /* troupe_publish_shared needs a handle. */
+    bool is_left;         /* But that is still to be confirmed. */
 } room_t;
 
 typedef struct guest {
@@ -125,18 +125,15 @@ static troupe_err_t on_join(troupe_incoming_t *in)
     if (room == NULL || guest_find(guest, name) != NULL) {
         return troupe_protocol_refuse(in, CODE_ROOMS, "you are in there, or in too many rooms");
     }
-    int size = snprintf(topic, sizeof(topic), "room.%s", name);
-    troupe_err_t err =
-        troupe_topic_open(troupe_actor_node(in->self), topic, (size_t)size, NULL, &room->topic);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    snprintf(topic, sizeof(topic), "room.%s", name);
+    TROUPE_TRY(
+        troupe_topic_open(troupe_actor_node(in->self), topic, strlen(topic), NULL, &room->topic));
     strcpy(room->name, name);
-    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
-    options.cluster = true;
-    options.tag = (uint64_t)(room - guest->rooms);
-    options.slow = TROUPE_SLOW_DROP_OLDEST; /* A guest that does not read slows nobody. */
-    return troupe_subscribe(in->self, room->topic, &options);
+    /* A guest that does not read slows nobody. */
+    const troupe_subscribe_options_t *options =
+        TROUPE_WITH(subscribe, .cluster = true, .tag = (uint64_t)(room - guest->rooms),
+                    .slow = TROUPE_SLOW_DROP_OLDEST);
+    return troupe_subscribe(in->self, room->topic, options);
 }
 
 static troupe_err_t on_leave(troupe_incoming_t *in)
@@ -146,10 +143,9 @@ static troupe_err_t on_leave(troupe_incoming_t *in)
     if (room == NULL || room->name[0] == '\0') {
         return troupe_protocol_refuse(in, CODE_ROOMS, "you are not in that room");
     }
-    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
-    options.tag = (uint64_t)(room - guest->rooms);
     room->is_left = true;
-    return troupe_unsubscribe(in->self, room->topic, &options);
+    return troupe_unsubscribe(in->self, room->topic,
+                              TROUPE_WITH(subscribe, .tag = (uint64_t)(room - guest->rooms)));
 }
 
 /* What is said is put together once, and sent by each session of the room as it is. */
@@ -291,11 +287,11 @@ static void must(troupe_err_t err, const char *what)
 /* The first error of all these calls is kept: it is enough to look at the last. */
 static void make_protocol(void)
 {
-    troupe_protocol_options_t options = TROUPE_PROTOCOL_OPTIONS_INIT;
-    options.key_kind = TROUPE_KEY_MEMBER; /* "type" */
-    options.has_error_key = true;
-    options.error_key = troupe_key_name("error");
-    must(troupe_protocol_create(&options, &protocol), "options");
+    /* The key is the JSON member "type". */
+    const troupe_protocol_options_t *options =
+        TROUPE_WITH(protocol, .key_kind = TROUPE_KEY_MEMBER, .has_error_key = true,
+                    .error_key = troupe_key_name("error"));
+    must(troupe_protocol_create(options, &protocol), "options");
     (void)troupe_protocol_use_rate(protocol, 1000, 1000);
     for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
         (void)troupe_protocol_add(protocol, &handlers[i]);
@@ -319,16 +315,15 @@ static void on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_
     }
 }
 
+/* Each node is a server with a vote. It needs on_state, which troupe_join does not take. */
 static troupe_node_t *start_node(const char *address, const char *seed)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node = NULL;
-    options.cluster_name = "chat";
-    options.bind = address;
-    options.on_state = on_state;
-    options.seeds = (troupe_string_list_t){&seed, seed != NULL ? 1 : 0};
-    options.admin_socket = getenv("CHAT_ADMIN_SOCKET"); /* For `troupe --socket`; NULL: none. */
-    must(troupe_node_create(&options, &node), "create");
+    /* The admin socket is for `troupe --socket`. Without the variable, there is none. */
+    const troupe_node_options_t *options = TROUPE_WITH(
+        node, .cluster_name = "chat", .bind = address, .on_state = on_state,
+        .seeds = {&seed, seed != NULL ? 1 : 0}, .admin_socket = getenv("CHAT_ADMIN_SOCKET"));
+    must(troupe_node_create(options, &node), "create");
     must(troupe_node_start(node), "start");
     must(troupe_node_wait_up(node, 20000), "join");
     return node;
@@ -339,17 +334,13 @@ static troupe_listener_info_t serve(troupe_node_t *node, const char *address,
 {
     troupe_ref_t listener = troupe_ref_none();
     troupe_listener_info_t info = {.size = sizeof(info)};
-    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
-    options.address = address;
-    options.session.behavior = &guest_behavior;
-    options.session.framing.kind = TROUPE_FRAMING_LINE;
-    options.session.framing.frame_size_max = 4096;
-    options.session.send_size_max = 1024 * 1024;
-    options.session.idle_ms = IDLE_MS;
-    options.connections_per_address_max = GUESTS_PER_ADDRESS_MAX;
-    options.tls = tls;
-    options.protocol = protocol; /* For `troupe stats`. */
-    must(troupe_node_listen(node, &options, &listener), address);
+    /* The listener gets the protocol for `troupe stats`. */
+    const troupe_listener_options_t *options = TROUPE_WITH(
+        listener, .address = address, .session.behavior = &guest_behavior,
+        .session.framing.kind = TROUPE_FRAMING_LINE, .session.framing.frame_size_max = 4096,
+        .session.send_size_max = 1024 * 1024, .session.idle_ms = IDLE_MS,
+        .connections_per_address_max = GUESTS_PER_ADDRESS_MAX, .tls = tls, .protocol = protocol);
+    must(troupe_node_listen(node, options, &listener), address);
     must(troupe_listener_get(node, listener, &info), "listener");
     return info;
 }
@@ -357,17 +348,16 @@ static troupe_listener_info_t serve(troupe_node_t *node, const char *address,
 static int run(int argc, char **argv)
 {
     const troupe_tls_identity_t identity = {NULL, argv[2], argv[3]};
-    troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
     sigset_t ends;
     int signal_number = 0;
-    tls.identities = &identity;
-    tls.identities_len = 1;
+    const troupe_tls_options_t *tls =
+        TROUPE_WITH(tls, .identities = &identity, .identities_len = 1);
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
     pthread_sigmask(SIG_BLOCK, &ends, NULL); /* For the node's threads as well. */
     troupe_node_t *node = start_node(argv[4], argc > 5 ? argv[5] : argv[4]);
-    troupe_listener_info_t info = serve(node, argv[1], strcmp(argv[2], "-") != 0 ? &tls : NULL);
+    troupe_listener_info_t info = serve(node, argv[1], strcmp(argv[2], "-") != 0 ? tls : NULL);
     printf("listening at %s\n", info.address);
     fflush(stdout);
     sigwait(&ends, &signal_number);

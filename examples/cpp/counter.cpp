@@ -21,16 +21,12 @@ void must(troupe_err_t err)
     }
 }
 
-struct NodeDeleter {
-    void operator()(troupe_node_t *node) const
+struct MemberDeleter {
+    void operator()(troupe_joined_t *member) const
     {
-        troupe_node_destroy(&node);
-    }
-};
-struct InboxDeleter {
-    void operator()(troupe_inbox_t *inbox) const
-    {
-        troupe_inbox_close(&inbox);
+        if (troupe_leave(&member) != TROUPE_OK) {
+            std::fputs("the node has not stopped in order\n", stderr);
+        }
     }
 };
 struct LetterDeleter {
@@ -39,8 +35,7 @@ struct LetterDeleter {
         troupe_letter_free(&letter);
     }
 };
-using Node = std::unique_ptr<troupe_node_t, NodeDeleter>;
-using Inbox = std::unique_ptr<troupe_inbox_t, InboxDeleter>;
+using Member = std::unique_ptr<troupe_joined_t, MemberDeleter>;
 using Letter = std::unique_ptr<troupe_letter_t, LetterDeleter>;
 
 // An actor's state may be any type that zero bytes are a value of; exceptions must not leave callbacks.
@@ -71,31 +66,22 @@ troupe_behavior_t counter_behavior()
 void run()
 {
     static const troupe_behavior_t behavior = counter_behavior();
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *raw_node = nullptr;
-    must(troupe_node_create(&options, &raw_node));
-    Node node(raw_node);
-    must(troupe_node_start(node.get()));
+    troupe_joined_t *raw_member = nullptr;
+    must(troupe_join(nullptr, &raw_member));
+    Member member(raw_member);
 
     troupe_ref_t counter = troupe_ref_none();
-    must(troupe_node_spawn(node.get(), &behavior, nullptr, &counter));
-    troupe_inbox_t *raw_inbox = nullptr;
-    must(troupe_inbox_open(node.get(), nullptr, &raw_inbox));
-    Inbox inbox(raw_inbox);
+    must(troupe_node_spawn(member->node, &behavior, nullptr, &counter));
 
     for (std::uint32_t i = 1; i <= 1000; i++) {
-        must(troupe_inbox_tell(inbox.get(), counter, TROUPE_TYPE_BYTES, &i, sizeof(i), 5000));
+        must(troupe_inbox_tell(member->inbox, counter, TROUPE_TYPE_BYTES, &i, sizeof(i), 5000));
     }
     troupe_letter_t *raw_letter = nullptr;
-    must(troupe_inbox_ask(inbox.get(), counter, TROUPE_TYPE_BYTES, "sum?", 5, 5000, &raw_letter));
+    must(troupe_inbox_ask(member->inbox, counter, TROUPE_TYPE_BYTES, "sum?", 5, 5000, &raw_letter));
     Letter letter(raw_letter);
     const troupe_message_t *message = troupe_letter_message(letter.get());
     std::printf("counted %llu\n", static_cast<unsigned long long>(
                                       *static_cast<const std::uint64_t *>(message->body)));
-
-    letter.reset();
-    inbox.reset();
-    must(troupe_node_stop(node.get(), 5000));
 }
 
 } // namespace

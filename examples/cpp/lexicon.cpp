@@ -101,10 +101,12 @@ troupe_err_t words(troupe_actor_t *, void *, troupe_call_t *call)
 
 // ---- calling ------------------------------------------------------------------------------------
 
-struct NodeDeleter {
-    void operator()(troupe_node_t *node) const
+struct MemberDeleter {
+    void operator()(troupe_joined_t *member) const
     {
-        troupe_node_destroy(&node);
+        if (troupe_leave(&member) != TROUPE_OK) {
+            std::fputs("the node has not stopped in order\n", stderr);
+        }
     }
 };
 struct ProxyDeleter {
@@ -113,7 +115,7 @@ struct ProxyDeleter {
         troupe_proxy_close(&proxy);
     }
 };
-using Node = std::unique_ptr<troupe_node_t, NodeDeleter>;
+using Member = std::unique_ptr<troupe_joined_t, MemberDeleter>;
 using Proxy = std::unique_ptr<troupe_proxy_t, ProxyDeleter>;
 
 // It holds what its reply points to.
@@ -164,30 +166,25 @@ void list(troupe_proxy_t *desk)
 
 void run()
 {
-    troupe_node_options_t node_options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *raw_node = nullptr;
-    must(troupe_node_create(&node_options, &raw_node));
-    Node node(raw_node);
-    must(troupe_node_start(node.get()));
+    troupe_joined_t *raw_member = nullptr;
+    must(troupe_join(nullptr, &raw_member));
+    Member member(raw_member);
 
     lexicon_desk_methods_t methods = lexicon_desk_methods_t();
     methods.look_up = look_up;
     methods.words = words;
     const troupe_servant_t servant = lexicon_desk_servant(&methods, nullptr);
     troupe_ref_t served = troupe_ref_none();
-    must(troupe_serve(node.get(), &servant, nullptr, &served));
+    must(troupe_serve(member->node, &servant, nullptr, &served));
 
     troupe_proxy_options_t proxy_options = TROUPE_PROXY_OPTIONS_INIT;
     proxy_options.service = &lexicon_desk_service;
     troupe_proxy_t *raw_proxy = nullptr;
-    must(troupe_proxy_open(node.get(), &proxy_options, &raw_proxy));
+    must(troupe_proxy_open(member->node, &proxy_options, &raw_proxy));
     Proxy desk(raw_proxy);
     ask(desk.get(), "actor");
     ask(desk.get(), "thread");
     list(desk.get());
-
-    desk.reset();
-    must(troupe_node_stop(node.get(), 5000));
 }
 
 } // namespace

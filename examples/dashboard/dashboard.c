@@ -81,26 +81,22 @@ static bool may_join(troupe_actor_t *self, troupe_text_t group, void *context)
 static troupe_hub_t *open_hub(troupe_node_t *node)
 {
     static const troupe_hub_group_rule_t rule = {.prefix = GROUP, .history_len = 1000};
-    troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
     troupe_hub_t *hub = NULL;
-    options.group_rules = &rule;
-    options.group_rule_len = 1;
-    options.hooks.may_join = may_join;
-    must(troupe_hub_open(node, &options, &hub), "hub");
+    const troupe_hub_options_t *options =
+        TROUPE_WITH(hub, .group_rules = &rule, .group_rule_len = 1, .hooks.may_join = may_join);
+    must(troupe_hub_open(node, options, &hub), "hub");
     return hub;
 }
 
 static void serve(troupe_node_t *node, troupe_hub_t *hub, const char *address)
 {
-    troupe_websocket_options_t websocket = TROUPE_WEBSOCKET_OPTIONS_INIT;
-    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
     troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener = troupe_ref_none();
-    websocket.files = page_files;
-    websocket.file_len = PAGE_FILE_LEN;
-    options.address = address;
-    options.session.websocket = &websocket;
-    must(troupe_hub_listen(hub, &options, &listener), address);
+    const troupe_websocket_options_t *websocket =
+        TROUPE_WITH(websocket, .files = page_files, .file_len = PAGE_FILE_LEN);
+    const troupe_listener_options_t *options =
+        TROUPE_WITH(listener, .address = address, .session.websocket = websocket);
+    must(troupe_hub_listen(hub, options, &listener), address);
     must(troupe_listener_get(node, listener, &info), "listener");
     printf("open http://%s/\n", info.address);
     fflush(stdout);
@@ -136,18 +132,6 @@ static void rehearse(troupe_hub_t *hub)
     troupe_hub_probe_close(&page);
 }
 
-static troupe_node_t *start_node(const sigset_t *ends)
-{
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
-    pthread_sigmask(SIG_BLOCK, ends, NULL); /* For the node's threads. */
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-    must(troupe_node_wait_up(node, PATIENCE_MS), "up");
-    pthread_sigmask(SIG_UNBLOCK, ends, NULL);
-    return node;
-}
-
 int main(int argc, char **argv)
 {
     sigset_t ends;
@@ -158,15 +142,15 @@ int main(int argc, char **argv)
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
-    troupe_node_t *node = start_node(&ends);
-    troupe_hub_t *hub = open_hub(node);
+    troupe_joined_t *member = NULL;
+    must(troupe_join(NULL, &member), "join");
+    troupe_hub_t *hub = open_hub(member->node);
     if (argc == 2) {
-        serve(node, hub, argv[1]);
+        serve(member->node, hub, argv[1]);
         show(hub, &ends);
     } else {
         rehearse(hub);
     }
-    must(troupe_node_stop(node, PATIENCE_MS), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     return EXIT_SUCCESS;
 }

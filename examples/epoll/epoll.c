@@ -16,14 +16,6 @@
 
 #define TICKS 5
 
-static void must(troupe_err_t err, const char *what)
-{
-    if (err != TROUPE_OK) {
-        fprintf(stderr, "%s: %s\n", what, troupe_err_text(err));
-        exit(EXIT_FAILURE);
-    }
-}
-
 static void must_sys(int result, const char *what)
 {
     if (result < 0) {
@@ -77,7 +69,7 @@ static void service_watch(service_t *service, int fd)
     must_sys(epoll_ctl(service->epoll_fd, EPOLL_CTL_ADD, fd, &event), "epoll_ctl");
 }
 
-static void service_open(service_t *service, troupe_node_t *node)
+static void service_open(service_t *service, troupe_inbox_t *inbox)
 {
     struct itimerspec every_7_ms = {{0, 7000000}, {0, 7000000}};
     service->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
@@ -85,7 +77,7 @@ static void service_open(service_t *service, troupe_node_t *node)
     must_sys(service->epoll_fd, "epoll_create1");
     must_sys(service->timer_fd, "timerfd_create");
     must_sys(timerfd_settime(service->timer_fd, 0, &every_7_ms, NULL), "timerfd_settime");
-    must(troupe_inbox_open(node, NULL, &service->inbox), "inbox");
+    service->inbox = inbox;
     service_watch(service, service->timer_fd);
     service_watch(service, troupe_inbox_fd(service->inbox));
 }
@@ -104,7 +96,9 @@ static void service_on_inbox(service_t *service)
 {
     troupe_letter_t *letter = NULL;
     while (troupe_inbox_receive(service->inbox, 0, &letter) == TROUPE_OK) {
-        service->actor_ticks += service->actor_ticks < TICKS ? 1 : 0;
+        if (service->actor_ticks < TICKS) {
+            service->actor_ticks += 1;
+        }
         troupe_letter_free(&letter);
     }
 }
@@ -129,28 +123,32 @@ static void service_run(service_t *service)
     }
 }
 
-int main(void)
+static troupe_err_t count_ticks(const troupe_joined_t *member)
 {
-    service_t service = {0};
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
-    troupe_ref_t ticker = troupe_ref_none();
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-    service_open(&service, node);
-    troupe_ref_t inbox = troupe_inbox_ref(service.inbox);
-    spawn.args = &inbox;
-    spawn.args_size = sizeof(inbox);
-    must(troupe_node_spawn(node, &ticker_behavior, &spawn, &ticker), "spawn");
+    const troupe_ref_t inbox = troupe_inbox_ref(member->inbox);
+    TROUPE_TRY(troupe_node_spawn(member->node, &ticker_behavior,
+                                 TROUPE_WITH(spawn, .args = &inbox, .args_size = sizeof(inbox)),
+                                 NULL));
 
+    service_t service = {0};
+    service_open(&service, member->inbox);
     service_run(&service);
     printf("%u ticks of the timer, %u of the actor\n", service.timer_ticks, service.actor_ticks);
-
-    troupe_inbox_close(&service.inbox);
     close(service.timer_fd);
     close(service.epoll_fd);
-    must(troupe_node_stop(node, 5000), "stop");
-    troupe_node_destroy(&node);
-    return EXIT_SUCCESS;
+    return TROUPE_OK;
+}
+
+int main(void)
+{
+    troupe_joined_t *member = NULL;
+    if (troupe_join(NULL, &member) != TROUPE_OK) { /* Without seeds, the node runs alone. */
+        return EXIT_FAILURE;
+    }
+    troupe_err_t err = count_ticks(member);
+    if (err != TROUPE_OK) {
+        fprintf(stderr, "%s\n", troupe_err_text(err));
+    }
+    troupe_err_t leave_err = troupe_leave(&member);
+    return err == TROUPE_OK && leave_err == TROUPE_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -21,9 +21,9 @@ static troupe_err_t greeter_receive(troupe_actor_t *self, void *state,
     greeter_t *greeter = state;
     char text[256];
     greeter->greeted += 1;
-    int size = snprintf(text, sizeof(text), "Hello, %.*s! You are number %u.", (int)message->size,
-                        (const char *)message->body, greeter->greeted);
-    return troupe_reply(self, TROUPE_TYPE_TEXT, text, (size_t)size);
+    snprintf(text, sizeof(text), "Hello, %.*s! You are number %u.", (int)message->size,
+             (const char *)message->body, greeter->greeted);
+    return troupe_reply(self, TROUPE_TYPE_TEXT, text, strlen(text));
 }
 
 static const troupe_behavior_t greeter_behavior = {
@@ -33,46 +33,37 @@ static const troupe_behavior_t greeter_behavior = {
     .receive = greeter_receive,
 };
 
-/* Everything that can fail returns an error; here any of them ends the program. */
-static void must(troupe_err_t err, const char *what)
-{
-    if (err != TROUPE_OK) {
-        fprintf(stderr, "%s: %s\n", what, troupe_err_text(err));
-        exit(EXIT_FAILURE);
-    }
-}
-
-static void ask(troupe_inbox_t *inbox, troupe_ref_t greeter, const char *name)
+/* The main thread is no actor, so it talks through an inbox. TROUPE_TRY returns a call's error. */
+static troupe_err_t ask(troupe_inbox_t *inbox, troupe_ref_t greeter, const char *name)
 {
     troupe_letter_t *reply = NULL;
-    must(troupe_inbox_ask(inbox, greeter, TROUPE_TYPE_TEXT, name, strlen(name), 5000, &reply),
-         "ask");
+    TROUPE_TRY(
+        troupe_inbox_ask(inbox, greeter, TROUPE_TYPE_TEXT, name, strlen(name), 5000, &reply));
     const troupe_message_t *message = troupe_letter_message(reply);
     printf("%.*s\n", (int)message->size, (const char *)message->body);
     troupe_letter_free(&reply);
+    return TROUPE_OK;
+}
+
+static troupe_err_t greet(const troupe_joined_t *member)
+{
+    troupe_ref_t greeter; /* Its path is /user/greeter. */
+    TROUPE_TRY(troupe_node_spawn(member->node, &greeter_behavior,
+                                 TROUPE_WITH(spawn, .name = "greeter"), &greeter));
+    TROUPE_TRY(ask(member->inbox, greeter, "moon"));
+    return ask(member->inbox, greeter, "world");
 }
 
 int main(void)
 {
-    /* Without a bind address a node has no links: a local actor system. */
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.name = "greeter"; /* Its path is /user/greeter. */
-    troupe_ref_t greeter = troupe_ref_none();
-    must(troupe_node_spawn(node, &greeter_behavior, &spawn, &greeter), "spawn");
-
-    /* The main thread is no actor: it talks through an inbox. */
-    troupe_inbox_t *inbox = NULL;
-    must(troupe_inbox_open(node, NULL, &inbox), "inbox");
-    ask(inbox, greeter, "moon");
-    ask(inbox, greeter, "world");
-    troupe_inbox_close(&inbox);
-
-    must(troupe_node_stop(node, 5000), "stop");
-    troupe_node_destroy(&node);
-    return EXIT_SUCCESS;
+    troupe_joined_t *member = NULL;
+    if (troupe_join(NULL, &member) != TROUPE_OK) { /* Without seeds, the node runs alone. */
+        return EXIT_FAILURE;
+    }
+    troupe_err_t err = greet(member);
+    if (err != TROUPE_OK) {
+        fprintf(stderr, "%s\n", troupe_err_text(err));
+    }
+    troupe_err_t leave_err = troupe_leave(&member);
+    return err == TROUPE_OK && leave_err == TROUPE_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -56,21 +56,15 @@ static void serve(troupe_node_t *node, char ret_url[URL_SIZE])
         .name = "say", .run = on_say, .layout = &talk_line_layout};
     static const troupe_hub_handler_t talk = {.name = "talk", .actions = &say, .action_len = 1};
     static const troupe_hub_group_rule_t rule = {.prefix = ROOM, .history_len = 100};
-    troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
-    options.handlers = &talk;
-    options.handler_len = 1;
-    options.group_rules = &rule;
-    options.group_rule_len = 1;
-    options.authenticate = authenticate;
-    options.hooks.may_join = may_join;
+    const troupe_hub_options_t *options =
+        TROUPE_WITH(hub, .handlers = &talk, .handler_len = 1, .group_rules = &rule,
+                    .group_rule_len = 1, .authenticate = authenticate, .hooks.may_join = may_join);
     troupe_hub_t *hub = NULL;
-    must(troupe_hub_open(node, &options, &hub), "hub");
+    must(troupe_hub_open(node, options, &hub), "hub");
 
-    troupe_listener_options_t listener = TROUPE_LISTENER_OPTIONS_INIT;
-    listener.address = "127.0.0.1:0";
     troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t ref = troupe_ref_none();
-    must(troupe_hub_listen(hub, &listener, &ref), "listen");
+    must(troupe_hub_listen(hub, TROUPE_WITH(listener, .address = "127.0.0.1:0"), &ref), "listen");
     must(troupe_listener_get(node, ref, &info), "address");
     snprintf(ret_url, URL_SIZE, "ws://%s/", info.address);
 }
@@ -79,11 +73,10 @@ static void serve(troupe_node_t *node, char ret_url[URL_SIZE])
 
 static troupe_hub_client_t *open_client(troupe_node_t *node, const char *url, const char *token)
 {
-    troupe_hub_client_options_t options = TROUPE_HUB_CLIENT_OPTIONS_INIT;
-    options.url = url;
-    options.token = token;
+    const troupe_hub_client_options_t *options =
+        TROUPE_WITH(hub_client, .url = url, .token = token);
     troupe_hub_client_t *client = NULL;
-    must(troupe_hub_client_open(node, &options, &client), "client");
+    must(troupe_hub_client_open(node, options, &client), "client");
     return client;
 }
 
@@ -128,16 +121,14 @@ static void hear(troupe_hub_client_t *client)
 
 int main(void)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
+    troupe_joined_t *member = NULL;
     char url[URL_SIZE];
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-    serve(node, url);
+    must(troupe_join(NULL, &member), "join");
+    serve(member->node, url);
 
     /* Each connects and authenticates at its first call. */
-    troupe_hub_client_t *ann = open_client(node, url, "ann");
-    troupe_hub_client_t *bob = open_client(node, url, "bob");
+    troupe_hub_client_t *ann = open_client(member->node, url, "ann");
+    troupe_hub_client_t *bob = open_client(member->node, url, "bob");
     call(ann, (troupe_hub_call_t){.kind = TROUPE_HUB_CALL_JOIN, .group = ROOM});
     say(bob, "hello");
     hear(ann);
@@ -150,7 +141,6 @@ int main(void)
 
     troupe_hub_client_close(&ann);
     troupe_hub_client_close(&bob);
-    must(troupe_node_stop(node, 5000), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     return EXIT_SUCCESS;
 }

@@ -110,12 +110,8 @@ static troupe_err_t client_keep_pace(troupe_actor_t *self, client_t *client)
 {
     const uint64_t now = now_ns();
     const uint64_t due = (now - client->start_ns) / client->interval_ns + 1;
-    troupe_err_t err = TROUPE_OK;
-    for (uint64_t i = client->sent; i < due && err == TROUPE_OK; i++) {
-        err = client_say(self, client);
-    }
-    if (err != TROUPE_OK) {
-        return err;
+    for (uint64_t i = client->sent; i < due; i++) {
+        TROUPE_TRY(client_say(self, client));
     }
     const uint64_t next_ns = client->start_ns + client->sent * client->interval_ns;
     const uint64_t wait_ms = next_ns > now ? (next_ns - now) / 1000000 : 0;
@@ -198,11 +194,10 @@ static void must(troupe_err_t err, const char *what)
 static void serve(troupe_node_t *node, troupe_listener_info_t *ret_info)
 {
     troupe_ref_t listener = troupe_ref_none();
-    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
-    options.address = "127.0.0.1:0";
-    options.session.behavior = &echo_behavior;
-    options.session.framing.kind = TROUPE_FRAMING_LINE;
-    must(troupe_node_listen(node, &options, &listener), "listen");
+    const troupe_listener_options_t *options =
+        TROUPE_WITH(listener, .address = "127.0.0.1:0", .session.behavior = &echo_behavior,
+                    .session.framing.kind = TROUPE_FRAMING_LINE);
+    must(troupe_node_listen(node, options, &listener), "listen");
     must(troupe_listener_get(node, listener, ret_info), "listener");
 }
 
@@ -210,16 +205,13 @@ static void serve(troupe_node_t *node, troupe_listener_info_t *ret_info)
 
 static void connect_all(troupe_node_t *node)
 {
-    troupe_connect_options_t options = TROUPE_CONNECT_OPTIONS_INIT;
-    troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
-    tls.is_unverified = true;
-    options.address = plan.address;
-    options.session.behavior = &client_behavior;
-    options.session.framing.kind = TROUPE_FRAMING_LINE;
-    options.tls = plan.is_encrypted ? &tls : NULL;
+    const troupe_tls_client_options_t *tls = TROUPE_WITH(tls_client, .is_unverified = true);
+    const troupe_connect_options_t *options = TROUPE_WITH(
+        connect, .address = plan.address, .session.behavior = &client_behavior,
+        .session.framing.kind = TROUPE_FRAMING_LINE, .tls = plan.is_encrypted ? tls : NULL);
     for (unsigned i = 0; i < plan.connections; i++) {
         troupe_ref_t connector = troupe_ref_none();
-        must(troupe_node_connect(node, &options, &connector), plan.address);
+        must(troupe_node_connect(node, options, &connector), plan.address);
     }
 }
 
@@ -277,9 +269,8 @@ static bool read_plan(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_listener_info_t own = {.size = sizeof(own)};
-    troupe_node_t *node = NULL;
+    troupe_joined_t *member = NULL;
     if (!read_plan(argc, argv)) {
         fprintf(stderr,
                 "usage: %s [-c CONNECTIONS] [-r RATE] [-s BYTES] [-t SECONDS] [-f LINE] "
@@ -287,17 +278,15 @@ int main(int argc, char **argv)
                 argv[0]);
         return 2;
     }
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
+    must(troupe_join(NULL, &member), "join");
     if (plan.address == NULL) {
-        serve(node, &own);
+        serve(member->node, &own);
         plan.address = own.address;
     }
     const uint64_t start = now_ns();
-    connect_all(node);
+    connect_all(member->node);
     sleep(plan.seconds);
     report((double)(now_ns() - start) / (double)NS_PER_S);
-    must(troupe_node_stop(node, 5000), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     return atomic_load(&answered) > 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

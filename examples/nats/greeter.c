@@ -4,10 +4,11 @@
 /* A C actor that answers requests on the topic "greet". A Node.js script asks it through another node:
  *
  *     troupe node --node.bind=127.0.0.1:7001 --cluster.seeds=127.0.0.1:7001 --nats.address=127.0.0.1:4222
- *     greeter --cluster.guest=true --node.bind=127.0.0.1:0 --cluster.seeds=127.0.0.1:7001
+ *     greeter --cluster.guest=true --cluster.seeds=127.0.0.1:7001
  *     npm ci && node ask.js Ann */
 
 #include <stdio.h>
+#include <string.h>
 
 #include <troupe/troupe.h>
 
@@ -15,11 +16,9 @@
 
 static troupe_err_t greeter_init(troupe_actor_t *self, void *state, const void *args)
 {
-    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
     (void)state;
     (void)args;
-    options.no_ack = true;
-    return troupe_subscribe_pattern(self, "greet", strlen("greet"), &options);
+    return troupe_topic_subscribe(self, "greet", NULL);
 }
 
 static troupe_err_t greeter_receive(troupe_actor_t *self, void *state,
@@ -33,9 +32,9 @@ static troupe_err_t greeter_receive(troupe_actor_t *self, void *state,
     if (message->size > NAME_SIZE_MAX) {
         return troupe_reply_error(self, TROUPE_ETOOBIG);
     }
-    int size = snprintf(text, sizeof(text), "Hello, %.*s! You are number %u.", (int)message->size,
-                        (const char *)message->body, ++*count);
-    return troupe_reply(self, TROUPE_TYPE_BYTES, text, (size_t)size);
+    (void)snprintf(text, sizeof(text), "Hello, %.*s! You are number %u.", (int)message->size,
+                   (const char *)message->body, ++*count);
+    return troupe_reply(self, TROUPE_TYPE_BYTES, text, strlen(text));
 }
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)

@@ -66,22 +66,20 @@ static void broadcast_lines(troupe_hub_t *hub)
 
 static troupe_hub_t *open_hub(troupe_node_t *node, const char *url)
 {
-    troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
+    troupe_backplane_t *backplane = NULL;
     troupe_hub_t *hub = NULL;
-    must(nats_backplane_create(url, "wall", &options.backplane), "backplane");
-    options.backplane->policy.on_event = on_event;
-    must(troupe_hub_open(node, &options, &hub), "hub");
+    must(nats_backplane_create(url, "wall", &backplane), "backplane");
+    backplane->policy.on_event = on_event;
+    must(troupe_hub_open(node, TROUPE_WITH(hub, .backplane = backplane), &hub), "hub");
     return hub;
 }
 
 int main(int argc, char **argv)
 {
     setvbuf(stdout, NULL, _IOLBF, 0);
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-    troupe_hub_t *hub = open_hub(node, argc > 1 ? argv[1] : NATS_DEFAULT_URL);
+    troupe_joined_t *member = NULL;
+    must(troupe_join(NULL, &member), "join");
+    troupe_hub_t *hub = open_hub(member->node, argc > 1 ? argv[1] : NATS_DEFAULT_URL);
 
     /* A probe stands in for a browser; troupe_hub_listen would let real ones in. */
     troupe_hub_probe_t *client = NULL;
@@ -92,10 +90,10 @@ int main(int argc, char **argv)
     puts("ready");
     broadcast_lines(hub);
 
-    must(troupe_node_stop(node, WAIT_MS), "stop");
+    must(troupe_node_stop(member->node, WAIT_MS), "stop");
     pthread_join(display, NULL);
     troupe_hub_probe_close(&client);
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     nats_CloseAndWait(WAIT_MS);
     return EXIT_SUCCESS;
 }

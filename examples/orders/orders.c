@@ -7,23 +7,25 @@
  * of an order is also published to the durable topic "orders", in the same transaction. */
 
 #include <stdio.h>
+#include <string.h>
 
-#include <troupe/durable.h>
-#include <troupe/main.h>
+#include <troupe/troupe.h>
 
 #include "shop.troupe.h"
 
 #define SLOT_TIMER 0
 #define SLOT_RETRY_MS 1000
 
-static troupe_type_t order_type;
 static troupe_kind_t *scheduler;
 
 /* The state of both kinds is a shop_order_t. */
 static troupe_err_t restore(troupe_actor_t *self, void *state, const troupe_message_t *saved)
 {
-    (void)self;
-    *(shop_order_t *)state = *(const shop_order_t *)saved->body;
+    const shop_order_t *order = TROUPE_BODY_OF(self, shop_order, saved);
+    if (order == NULL) {
+        return TROUPE_ETYPE;
+    }
+    *(shop_order_t *)state = *order;
     return TROUPE_OK;
 }
 
@@ -35,11 +37,8 @@ static troupe_err_t scheduler_receive(troupe_actor_t *self, void *state,
 {
     shop_order_t *last = state;
     last->slot++;
-    troupe_err_t err = troupe_entity_save(self, order_type, last, 0);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    return shop_order_tell(self, message->sender, order_type, last);
+    TROUPE_TRY(troupe_entity_save(self, TROUPE_BODY(self, shop_order, last)));
+    return troupe_tell(self, message->sender, TROUPE_BODY(self, shop_order, last));
 }
 
 /* ---- orders ---------------------------------------------------------------------------------- */
@@ -50,12 +49,9 @@ static troupe_err_t order_commit(troupe_actor_t *self, const shop_order_t *order
 {
     const troupe_text_t number = troupe_entity_self(self).key;
     char text[TROUPE_ENTITY_KEY_SIZE_MAX + 32];
-    int size = snprintf(text, sizeof(text), "order %.*s %s", (int)number.size, number.data, change);
-    troupe_err_t err = troupe_entity_save(self, order_type, order, 0);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    return troupe_entity_publish(self, "orders", NULL, TROUPE_TYPE_TEXT, text, (size_t)size);
+    (void)snprintf(text, sizeof(text), "order %.*s %s", (int)number.size, number.data, change);
+    TROUPE_TRY(troupe_entity_save(self, TROUPE_BODY(self, shop_order, order)));
+    return troupe_entity_publish(self, "orders", NULL, TROUPE_TYPE_TEXT, text, strlen(text));
 }
 
 /* A caller repeats a call whose answer was lost, so placing the same order again changes nothing. */
@@ -63,16 +59,13 @@ static troupe_err_t order_place(troupe_actor_t *self, void *state, troupe_call_t
                                 const shop_order_t *request)
 {
     shop_order_t *order = state;
-    troupe_err_t err = TROUPE_OK;
     if (order->cents != request->cents) {
         order->cents = request->cents;
-        err = order_commit(self, order, "placed");
+        TROUPE_TRY(order_commit(self, order, "placed"));
     }
-    if (err == TROUPE_OK && order->slot == 0) {
-        err = troupe_entity_timer_every(self, SLOT_TIMER, SLOT_RETRY_MS, TROUPE_TYPE_TEXT, "", 0);
-    }
-    if (err != TROUPE_OK) {
-        return err;
+    if (order->slot == 0) {
+        TROUPE_TRY(
+            troupe_entity_timer_every(self, SLOT_TIMER, SLOT_RETRY_MS, TROUPE_TYPE_TEXT, "", 0));
     }
     return shop_orders_place_reply(call, order);
 }
@@ -88,17 +81,16 @@ static troupe_err_t order_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     shop_order_t *order = state;
-    if (message->type.id != order_type.id) { /* The timer. */
-        return troupe_entity_tell(self, troupe_entity(scheduler, ""), order_type, order, 0);
+    const shop_order_t *answer = TROUPE_BODY_OF(self, shop_order, message);
+    if (answer == NULL) { /* The timer. */
+        return troupe_entity_tell(self, troupe_entity(scheduler, ""),
+                                  TROUPE_BODY(self, shop_order, order));
     }
     if (order->slot != 0) { /* A second answer. */
         return TROUPE_OK;
     }
-    order->slot = ((const shop_order_t *)message->body)->slot;
-    troupe_err_t err = troupe_entity_timer_cancel(self, SLOT_TIMER);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    order->slot = answer->slot;
+    TROUPE_TRY(troupe_entity_timer_cancel(self, SLOT_TIMER));
     return order_commit(self, order, "scheduled");
 }
 
@@ -110,13 +102,10 @@ static troupe_err_t offer_scheduler(troupe_node_t *node)
                                                .name = "scheduler",
                                                .state_size = sizeof(shop_order_t),
                                                .receive = scheduler_receive};
-    troupe_kind_options_t kind = TROUPE_KIND_OPTIONS_INIT;
-    kind.name = "scheduler";
-    kind.behavior = &behavior;
-    kind.is_durable = true;
-    kind.is_singleton = true;
-    kind.restore = restore;
-    return troupe_kind_offer(node, &kind, &scheduler);
+    const troupe_kind_options_t *kind =
+        TROUPE_WITH(kind, .name = "scheduler", .behavior = &behavior, .is_durable = true,
+                    .is_singleton = true, .restore = restore);
+    return troupe_kind_offer(node, kind, &scheduler);
 }
 
 /* The key of a call picks the order. */
@@ -128,27 +117,16 @@ static troupe_err_t serve_orders(troupe_node_t *node)
                                                .receive = order_receive};
     static const shop_orders_methods_t methods = {.place = order_place, .show = order_show};
     const troupe_servant_t servant = shop_orders_servant(&methods, &behavior);
-    troupe_kind_options_t kind = TROUPE_KIND_OPTIONS_INIT;
-    troupe_serve_options_t options = TROUPE_SERVE_OPTIONS_INIT;
-    troupe_ref_t front;
-    kind.is_durable = true;
-    kind.restore = restore;
-    options.kind = &kind;
-    return troupe_serve(node, &servant, &options, &front);
+    const troupe_kind_options_t *kind = TROUPE_WITH(kind, .is_durable = true, .restore = restore);
+    return troupe_serve(node, &servant, TROUPE_WITH(serve, .kind = kind), NULL);
 }
 
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
     (void)config;
     (void)user;
-    troupe_err_t err = shop_order_type(node, &order_type);
-    if (err == TROUPE_OK) {
-        err = offer_scheduler(node);
-    }
-    if (err == TROUPE_OK) {
-        err = serve_orders(node);
-    }
-    return err;
+    TROUPE_TRY(offer_scheduler(node));
+    return serve_orders(node);
 }
 
 int main(int argc, char **argv)

@@ -63,14 +63,14 @@ static double now_ms(void)
 
 int main(int argc, char **argv)
 {
-    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
     run_t run = {.host = NULL};
     char line[64];
-    options.service = &ping_host_service;
-    options.address = argc > 1 ? argv[1] : "troupe+tcp://127.0.0.1:7000";
-    troupe_err_t err = troupe_proxy_open(NULL, &options, &run.host);
+    const troupe_proxy_options_t *options =
+        TROUPE_WITH(proxy, .service = &ping_host_service,
+                    .address = argc > 1 ? argv[1] : "troupe+tcp://127.0.0.1:7000");
+    troupe_err_t err = troupe_proxy_open(NULL, options, &run.host);
     if (err != TROUPE_OK) {
-        fprintf(stderr, "%s: %s\n", options.address, troupe_err_text(err));
+        fprintf(stderr, "%s: %s\n", options->address, troupe_err_text(err));
         return EXIT_FAILURE;
     }
     while (fgets(line, sizeof(line), stdin) != NULL) {

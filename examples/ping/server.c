@@ -61,11 +61,8 @@ int main(int argc, char **argv)
                                                .state_size = sizeof(counts_t),
                                                .stop = stop};
     const troupe_servant_t servant = ping_host_servant(&methods, &behavior);
-    troupe_node_options_t node_options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
     troupe_listener_info_t info = {.size = sizeof(info)};
-    troupe_node_t *node = NULL;
-    troupe_ref_t host;
+    troupe_joined_t *member = NULL;
     troupe_ref_t endpoint;
     sigset_t ends;
     int signal_number = 0;
@@ -73,16 +70,15 @@ int main(int argc, char **argv)
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
     pthread_sigmask(SIG_BLOCK, &ends, NULL); /* For the node's threads as well. */
-    must(troupe_node_create(&node_options, &node), "create");
-    must(troupe_node_start(node), "start");
-    must(troupe_serve(node, &servant, NULL, &host), "serve");
-    options.listener.address = argc > 1 ? argv[1] : "127.0.0.1:7000";
-    must(troupe_endpoint_open(node, &options, &endpoint), options.listener.address);
-    must(troupe_listener_get(node, endpoint, &info), "endpoint");
+    must(troupe_join(NULL, &member), "join");
+    must(troupe_serve(member->node, &servant, NULL, NULL), "serve");
+    const char *address = argc > 1 ? argv[1] : "127.0.0.1:7000";
+    const troupe_endpoint_options_t *options = TROUPE_WITH(endpoint, .listener.address = address);
+    must(troupe_endpoint_open(member->node, options, &endpoint), address);
+    must(troupe_listener_get(member->node, endpoint, &info), "endpoint");
     printf("listening at %s\n", info.address);
     fflush(stdout);
     sigwait(&ends, &signal_number);
-    must(troupe_node_stop(node, 10000), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     return EXIT_SUCCESS;
 }

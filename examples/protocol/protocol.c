@@ -58,9 +58,9 @@ static troupe_err_t on_say(troupe_incoming_t *in)
     guest_t *guest = in->state;
     guest->said += 1;
     char body[64];
-    int size = snprintf(body, sizeof(body), "{\"heard\":%u}", guest->said);
+    snprintf(body, sizeof(body), "{\"heard\":%u}", guest->said);
     return troupe_protocol_send(in->self, in->protocol, troupe_key_name("heard"), body,
-                                (size_t)size);
+                                strlen(body));
 }
 
 static const troupe_field_t login_fields[] = {{"name", TROUPE_KIND_TEXT, false, 16}};
@@ -127,11 +127,11 @@ static void must(troupe_err_t err, const char *what)
 /* The first error of all these calls is kept: it is enough to look at the last. */
 static void make_protocol(void)
 {
-    troupe_protocol_options_t options = TROUPE_PROTOCOL_OPTIONS_INIT;
-    options.key_kind = TROUPE_KEY_MEMBER; /* "type" */
-    options.has_error_key = true;
-    options.error_key = troupe_key_name("error");
-    must(troupe_protocol_create(&options, &protocol), "options");
+    /* The key is the JSON member "type". */
+    const troupe_protocol_options_t *options =
+        TROUPE_WITH(protocol, .key_kind = TROUPE_KEY_MEMBER, .has_error_key = true,
+                    .error_key = troupe_key_name("error"));
+    must(troupe_protocol_create(options, &protocol), "options");
     (void)troupe_protocol_use_metrics(protocol);
     (void)troupe_protocol_use_rate(protocol, 100, 20);
     for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
@@ -144,11 +144,10 @@ static void make_protocol(void)
 static troupe_ref_t serve(troupe_node_t *node, const char *address)
 {
     troupe_ref_t listener = troupe_ref_none();
-    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
-    options.address = address;
-    options.session.behavior = &guest_behavior;
-    options.session.framing.kind = TROUPE_FRAMING_LINE;
-    must(troupe_node_listen(node, &options, &listener), "listen");
+    const troupe_listener_options_t *options =
+        TROUPE_WITH(listener, .address = address, .session.behavior = &guest_behavior,
+                    .session.framing.kind = TROUPE_FRAMING_LINE);
+    must(troupe_node_listen(node, options, &listener), "listen");
     return listener;
 }
 
@@ -178,20 +177,17 @@ static void try_out(const char *address)
 
 int main(int argc, char **argv)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
+    troupe_joined_t *member = NULL;
     make_protocol();
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-    troupe_ref_t listener = serve(node, argc > 1 ? argv[1] : "127.0.0.1:0");
+    must(troupe_join(NULL, &member), "join");
+    troupe_ref_t listener = serve(member->node, argc > 1 ? argv[1] : "127.0.0.1:0");
     if (argc > 1) {
         pause();
     }
     troupe_listener_info_t info = {.size = sizeof(info)};
-    must(troupe_listener_get(node, listener, &info), "listener");
+    must(troupe_listener_get(member->node, listener, &info), "listener");
     try_out(info.address);
-    must(troupe_node_stop(node, 5000), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     troupe_protocol_destroy(&protocol); /* When no session is left. */
     return EXIT_SUCCESS;
 }

@@ -32,13 +32,13 @@ static troupe_err_t on_tick(troupe_actor_t *self, void *state, const troupe_mess
     static uint8_t frame[HEIGHT][WIDTH];
     static const troupe_header_t headers[] = {{TROUPE_TEXT("dtype"), TROUPE_TEXT("uint8")},
                                               {TROUPE_TEXT("shape"), TROUPE_TEXT("[1080, 1920]")}};
-    const troupe_request_options_t options = {
-        .size = sizeof(options), .headers = headers, .headers_len = 2};
+    const troupe_request_options_t *options =
+        TROUPE_WITH(request, .headers = headers, .headers_len = 2);
     const size_t number = ++*(size_t *)state;
     (void)tick;
     memset(frame, 0, sizeof(frame));
     frame[number % HEIGHT][2 * number % WIDTH] = 255;
-    return troupe_request(self, "frames", &options, TROUPE_TYPE_BULK, frame, sizeof(frame), 5000,
+    return troupe_request(self, "frames", options, TROUPE_TYPE_BULK, frame, sizeof(frame), 5000,
                           on_result, (void *)(uintptr_t)number);
 }
 
@@ -56,10 +56,9 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
                                              .state_size = sizeof(size_t),
                                              .init = start_ticking,
                                              .receive = on_tick};
-    troupe_ref_t ref;
     (void)config;
     (void)user;
-    return troupe_node_spawn(node, &camera, NULL, &ref);
+    return troupe_node_spawn(node, &camera, NULL, NULL);
 }
 
 int main(int argc, char **argv)

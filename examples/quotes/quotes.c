@@ -46,8 +46,8 @@ static troupe_err_t watch_share(troupe_actor_t *self, void *state, troupe_call_t
     watch_t *watch = state;
     memcpy(watch->name, share->name.data, share->name.size); /* The contract bounds it. */
     watch->cents = 10000;
-    troupe_err_t err = troupe_timer_every(self, 1, TICK_MS, TROUPE_TYPE_TEXT, "tick", 4);
-    return err == TROUPE_OK ? troupe_call_defer(call, &watch->due) : err;
+    TROUPE_TRY(troupe_timer_every(self, 1, TICK_MS, TROUPE_TYPE_TEXT, "tick", 4));
+    return troupe_call_defer(call, &watch->due);
 }
 
 /* A tick. */
@@ -88,24 +88,21 @@ static void serve(troupe_node_t *node)
                                                .state_size = sizeof(watch_t),
                                                .receive = watch_receive};
     troupe_servant_t servant = market_feed_servant(&methods, &behavior);
-    troupe_serve_options_t options = TROUPE_SERVE_OPTIONS_INIT;
-    troupe_ref_t ref;
     servant.on_due = watch_on_due;
-    options.instances = TROUPE_INSTANCE_CALL;
-    must(troupe_serve(node, &servant, &options, &ref), "serve");
+    must(troupe_serve(node, &servant, TROUPE_WITH(serve, .instances = TROUPE_INSTANCE_CALL), NULL),
+         "serve");
 }
 
 /* ---- who listens --------------------------------------------------------------------------------------- */
 
 static void listen_for_a_while(troupe_node_t *node)
 {
-    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
     troupe_result_t result = TROUPE_RESULT_INIT;
     const market_share_t share = {TROUPE_TEXT("TRP")};
     troupe_proxy_t *feed = NULL;
     troupe_slot_t *slot = NULL;
-    options.service = &market_feed_service;
-    must(troupe_proxy_open(node, &options, &feed), "proxy");
+    must(troupe_proxy_open(node, TROUPE_WITH(proxy, .service = &market_feed_service), &feed),
+         "proxy");
     must(market_feed_watch_begin(feed, &share, NULL, &slot), "watch");
     for (int i = 0; i < QUOTES; i++) {
         must(troupe_slot_next(slot, 10000, &result), "quote");
@@ -130,24 +127,23 @@ static void wait_for_the_end(const sigset_t *ends)
 
 int main(int argc, char **argv)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
+    troupe_joined_t *member = NULL;
     sigset_t ends;
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
     pthread_sigmask(SIG_BLOCK, &ends, NULL); /* For the node's threads as well. */
     sem_init(&unheard, 0, 0);
-    options.admin_socket = argc > 1 ? argv[1] : NULL;
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_node_start(node), "start");
-    serve(node);
+    if (argc > 1) {
+        setenv("TROUPE_ADMIN_SOCKET", argv[1], 1); /* troupe_join reads the environment. */
+    }
+    must(troupe_join(NULL, &member), "join");
+    serve(member->node);
     if (argc > 1) {
         wait_for_the_end(&ends);
     } else {
-        listen_for_a_while(node);
+        listen_for_a_while(member->node);
     }
-    must(troupe_node_stop(node, 10000), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     return EXIT_SUCCESS;
 }

@@ -33,8 +33,8 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     (void)state;
-    return troupe_publish_name(self, topic_name, sizeof(topic_name) - 1, message->type,
-                               message->body, message->size);
+    return troupe_topic_publish(self, topic_name, NULL, message->type, message->body,
+                                message->size);
 }
 
 static const troupe_behavior_t worker_behavior = {
@@ -68,30 +68,23 @@ static void service_on_state(troupe_node_t *node, troupe_node_state_t state, tro
     pthread_mutex_unlock(&service->mutex);
 }
 
-/* All that belongs to one node is made here: types, actors, topics, listeners. What is to outlive it is kept
+/* All that belongs to one node is made here: actors, topics, listeners. What is to outlive it is kept
  * by the program. */
 static troupe_err_t service_open(service_t *service)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    options.cluster_name = "rejoin";
-    options.bind = service->address;
-    options.seeds = (troupe_string_list_t){&service->seed, 1};
-    options.on_state = service_on_state;
-    options.on_state_user = service;
+    const troupe_node_options_t *options = TROUPE_WITH(
+        node, .cluster_name = "rejoin", .bind = service->address, .seeds = {&service->seed, 1},
+        .on_state = service_on_state, .on_state_user = service);
     service->state = TROUPE_NODE_CREATED;
     /* The next node inherits the peers of the last one, and whether it lost a split. */
-    troupe_err_t err = service->node == NULL ? troupe_node_create(&options, &service->node)
-                                             : troupe_node_recreate(&options, &service->node);
-    if (err == TROUPE_OK) {
-        err = troupe_node_start(service->node);
+    if (service->node == NULL) {
+        TROUPE_TRY(troupe_node_create(options, &service->node));
+    } else {
+        TROUPE_TRY(troupe_node_recreate(options, &service->node));
     }
-    if (err == TROUPE_OK) {
-        err = troupe_node_wait_up(service->node, 60000);
-    }
-    if (err == TROUPE_OK) {
-        err = troupe_node_spawn(service->node, &worker_behavior, NULL, NULL);
-    }
-    return err;
+    TROUPE_TRY(troupe_node_start(service->node));
+    TROUPE_TRY(troupe_node_wait_up(service->node, 60000));
+    return troupe_node_spawn(service->node, &worker_behavior, NULL, NULL);
 }
 
 /* Waits until the node is no member any more. A node that is told to leave has `left`. */
@@ -141,16 +134,9 @@ typedef struct judge {
 
 static troupe_err_t judge_init(troupe_actor_t *self, void *state, const void *args)
 {
-    troupe_topic_t topic;
     (void)state;
     (void)args;
-    troupe_err_t err = troupe_topic_open(troupe_actor_node(self), topic_name,
-                                         sizeof(topic_name) - 1, NULL, &topic);
-    if (err == TROUPE_OK) {
-        err = troupe_subscribe(self, topic, NULL);
-        troupe_topic_close(troupe_actor_node(self), &topic);
-    }
-    return err;
+    return troupe_topic_subscribe(self, topic_name, NULL);
 }
 
 static troupe_err_t judge_receive(troupe_actor_t *self, void *state,
@@ -158,9 +144,6 @@ static troupe_err_t judge_receive(troupe_actor_t *self, void *state,
 {
     judge_t *judge = state;
     uint64_t who = message->sender.node;
-    if (message->type.id != TROUPE_TYPE_TEXT.id) {
-        return TROUPE_OK; /* That it is subscribed. */
-    }
     if (judge->first == 0) {
         judge->first = who;
         return troupe_cluster_down(troupe_actor_node(self), who);
@@ -182,24 +165,17 @@ static const troupe_behavior_t judge_behavior = {
 
 static int run_beside_a_judge(service_t *service)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *other = NULL;
+    const char *defaults = "{cluster.name: rejoin, node.bind: '127.0.0.1:0', log.level: error}";
+    troupe_joined_t *other = NULL;
+    if (troupe_join(TROUPE_WITH(join, .defaults = defaults), &other) != TROUPE_OK) {
+        return EXIT_FAILURE;
+    }
     int result = EXIT_FAILURE;
-    options.cluster_name = "rejoin";
-    options.bind = "127.0.0.1:0";
-    troupe_err_t err = troupe_node_create(&options, &other);
-    if (err == TROUPE_OK) {
-        err = troupe_node_start(other);
-    }
-    if (err == TROUPE_OK) {
-        err = troupe_node_spawn(other, &judge_behavior, NULL, NULL);
-    }
-    if (err == TROUPE_OK) {
-        service->seed = troupe_node_address(other);
+    if (troupe_node_spawn(other->node, &judge_behavior, NULL, NULL) == TROUPE_OK) {
+        service->seed = troupe_node_address(other->node);
         result = service_run(service);
     }
-    troupe_node_destroy(&other);
-    return result;
+    return troupe_leave(&other) == TROUPE_OK ? result : EXIT_FAILURE;
 }
 
 int main(int argc, char **argv)

@@ -28,9 +28,7 @@ typedef struct reading {
     double value;
 } reading_t;
 
-TROUPE_TYPE_ASSERT_FIXED(reading_t, 32);
-
-static troupe_type_t reading_type; /* Registered before the node starts. */
+TROUPE_STRUCT(reading, "example.reading");
 
 /* ---- the collector ----------------------------------------------------------------------------------- */
 
@@ -70,10 +68,10 @@ static troupe_err_t collector_tell_all(troupe_actor_t *self, const collector_t *
     size_t size = 0;
     for (size_t i = 0; i < QUANTITIES_MAX && collector->quantities[i].count > 0; i++) {
         const quantity_t *quantity = &collector->quantities[i];
-        size += (size_t)snprintf(text + size, sizeof(text) - size,
-                                 "%-23s %6u readings, %.5g to %.5g, on average %.5g\n",
-                                 quantity->name, quantity->count, quantity->min, quantity->max,
-                                 quantity->sum / quantity->count);
+        snprintf(text + size, sizeof(text) - size,
+                 "%-23s %6u readings, %.5g to %.5g, on average %.5g\n", quantity->name,
+                 quantity->count, quantity->min, quantity->max, quantity->sum / quantity->count);
+        size += strlen(text + size);
     }
     return troupe_reply(self, TROUPE_TYPE_TEXT, text, size);
 }
@@ -81,12 +79,11 @@ static troupe_err_t collector_tell_all(troupe_actor_t *self, const collector_t *
 static troupe_err_t collector_receive(troupe_actor_t *self, void *state,
                                       const troupe_message_t *message)
 {
-    reading_t reading;
-    if (message->type.id != reading_type.id) {
+    const reading_t *reading = TROUPE_BODY_OF(self, reading, message);
+    if (reading == NULL) {
         return collector_tell_all(self, state);
     }
-    memcpy(&reading, message->body, sizeof(reading));
-    return collector_count(self, state, &reading);
+    return collector_count(self, state, reading);
 }
 
 static const troupe_behavior_t collector_behavior = {
@@ -151,7 +148,7 @@ static troupe_err_t device_receive(troupe_actor_t *self, void *state,
         (void)troupe_session_send(self, "what?", 5);
         return TROUPE_OK;
     }
-    return troupe_ask(self, device->collector, reading_type, &reading, sizeof(reading), 5000,
+    return troupe_ask(self, device->collector, TROUPE_BODY(self, reading, &reading), 5000,
                       device_on_answer, NULL);
 }
 
@@ -227,47 +224,35 @@ static troupe_listener_info_t serve(troupe_node_t *node, const char *address,
 {
     troupe_ref_t listener = troupe_ref_none();
     troupe_listener_info_t info = {.size = sizeof(info)};
-    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
-    options.address = address;
-    options.session.transport = TROUPE_TRANSPORT_DATAGRAM;
-    options.session.behavior = &device_behavior;
-    options.session.args = collector;
-    options.session.args_size = sizeof(*collector);
-    options.connections_max = 100000; /* Addresses can be forged. */
-    must(troupe_node_listen(node, &options, &listener), "listen");
+    /* Addresses can be forged, so the connections have a bound. */
+    const troupe_listener_options_t *options =
+        TROUPE_WITH(listener, .address = address, .session.transport = TROUPE_TRANSPORT_DATAGRAM,
+                    .session.behavior = &device_behavior, .session.args = collector,
+                    .session.args_size = sizeof(*collector), .connections_max = 100000);
+    must(troupe_node_listen(node, options, &listener), "listen");
     must(troupe_listener_get(node, listener, &info), "listener");
     return info;
 }
 
 int main(int argc, char **argv)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_type_options_t type = TROUPE_TYPE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
-    troupe_inbox_t *inbox = NULL;
+    troupe_joined_t *member = NULL;
     troupe_ref_t collector = troupe_ref_none();
-    type.name = "example.reading";
-    type.fixed_size = sizeof(reading_t);
-    must(troupe_node_create(&options, &node), "create");
-    must(troupe_type_register(node, &type, &reading_type), "type");
-    must(troupe_node_start(node), "start");
-    must(troupe_node_spawn(node, &collector_behavior, NULL, &collector), "spawn");
-    must(troupe_inbox_open(node, NULL, &inbox), "inbox");
+    must(troupe_join(NULL, &member), "join");
+    must(troupe_node_spawn(member->node, &collector_behavior, NULL, &collector), "spawn");
 
     const char *address = argc > 1 ? argv[1] : "127.0.0.1:0";
-    const troupe_listener_info_t info = serve(node, address, &collector);
+    const troupe_listener_info_t info = serve(member->node, address, &collector);
     if (argc > 1) {
         printf("listening at %s\n", info.address);
         while (getchar() != EOF) {
-            print_totals(inbox, collector);
+            print_totals(member->inbox, collector);
         }
     } else {
         pretend(info.address);
-        print_totals(inbox, collector);
+        print_totals(member->inbox, collector);
     }
 
-    troupe_inbox_close(&inbox);
-    must(troupe_node_stop(node, 5000), "stop");
-    troupe_node_destroy(&node);
+    must(troupe_leave(&member), "leave");
     return EXIT_SUCCESS;
 }

@@ -85,15 +85,11 @@ static troupe_hub_t *open_hub(troupe_node_t *node)
     static const troupe_hub_handler_t chat = {.name = "chat", .actions = &say, .action_len = 1};
     static const troupe_hub_group_rule_t rooms = {
         .prefix = "", .has_presence = true, .history_len = 100};
-    troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
     troupe_hub_t *hub = NULL;
-    options.handlers = &chat;
-    options.handler_len = 1;
-    options.group_rules = &rooms;
-    options.group_rule_len = 1;
-    options.authenticate = authenticate;
-    options.hooks.may_join = may_join;
-    must(troupe_hub_open(node, &options, &hub), "hub");
+    const troupe_hub_options_t *options =
+        TROUPE_WITH(hub, .handlers = &chat, .handler_len = 1, .group_rules = &rooms,
+                    .group_rule_len = 1, .authenticate = authenticate, .hooks.may_join = may_join);
+    must(troupe_hub_open(node, options, &hub), "hub");
     return hub;
 }
 
@@ -112,15 +108,14 @@ static void on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_
     }
 }
 
+/* Each node is a server with a vote. It needs on_state, which troupe_join does not take. */
 static troupe_node_t *start_node(const char *address, const char *seed)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node = NULL;
-    options.cluster_name = "webchat";
-    options.bind = address;
-    options.on_state = on_state;
-    options.seeds = (troupe_string_list_t){&seed, seed != NULL ? 1 : 0};
-    must(troupe_node_create(&options, &node), "create");
+    const troupe_node_options_t *options =
+        TROUPE_WITH(node, .cluster_name = "webchat", .bind = address, .on_state = on_state,
+                    .seeds = {&seed, seed != NULL ? 1 : 0});
+    must(troupe_node_create(options, &node), "create");
     must(troupe_node_start(node), "start");
     must(troupe_node_wait_up(node, PATIENCE_MS), "join");
     return node;
@@ -134,15 +129,13 @@ static void stop_node(troupe_node_t *node)
 
 static void serve(troupe_node_t *node, troupe_hub_t *hub, const char *address)
 {
-    troupe_websocket_options_t websocket = TROUPE_WEBSOCKET_OPTIONS_INIT;
-    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
     troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener = troupe_ref_none();
-    websocket.files = page_files;
-    websocket.file_len = PAGE_FILE_LEN;
-    options.address = address;
-    options.session.websocket = &websocket;
-    must(troupe_hub_listen(hub, &options, &listener), address);
+    const troupe_websocket_options_t *websocket =
+        TROUPE_WITH(websocket, .files = page_files, .file_len = PAGE_FILE_LEN);
+    const troupe_listener_options_t *options =
+        TROUPE_WITH(listener, .address = address, .session.websocket = websocket);
+    must(troupe_hub_listen(hub, options, &listener), address);
     must(troupe_listener_get(node, listener, &info), "listener");
     printf("open http://%s/\n", info.address);
     fflush(stdout);

@@ -3,7 +3,8 @@
 
 /* A pool of supervised workers. Each hands its slow part to the offload threads, so that no dispatcher
  * ever blocks, and takes no further job until that has come back. Every tenth job fails: the worker
- * is restarted by its supervisor, keeps its mailbox, and the job is done by another one.
+ * is restarted by its supervisor, keeps its mailbox, and the job is done by another one. The node
+ * logs these failures as warnings.
  *
  *     main --jobs--> boss --job--> worker 0..3 --offload--> pool threads
  *                     ^---- done ----'   */
@@ -18,23 +19,24 @@
 #define WORKERS 4
 #define JOBS 100
 
-/* A job, and the answer to it. Small and without padding, so it is sent as it is. */
+/* A job, and the answer to it. Neither has pointers or padding, so they are sent as they are. */
 typedef struct job {
     uint32_t number;
     uint32_t try;
-    uint64_t result;
 } job_t;
 
-TROUPE_TYPE_ASSERT_FIXED(job_t, 16);
+typedef struct done {
+    uint64_t sum;
+} done_t;
 
-/* Types are registered per node; main fills these in before the actors start. */
-static troupe_type_t job_type;
-static troupe_type_t done_type;
+TROUPE_STRUCT(job, "example.job");
+TROUPE_STRUCT(done, "example.done");
 
 /* ---- the slow part: runs on an offload thread and touches no actor -------------------------------- */
 
 typedef struct work {
     job_t job;
+    done_t done;
     troupe_ref_t boss;
 } work_t;
 
@@ -49,7 +51,7 @@ static troupe_err_t work_run(void *context)
     for (uint64_t i = 1; i <= work->job.number; i++) {
         sum += i;
     }
-    work->job.result = sum;
+    work->done.sum = sum;
     return TROUPE_OK;
 }
 
@@ -59,31 +61,34 @@ static troupe_err_t work_run(void *context)
 static troupe_err_t worker_done(troupe_actor_t *self, void *state, troupe_err_t result,
                                 void *context)
 {
-    work_t *work = context;
+    work_t work = *(const work_t *)context;
     (void)state;
+    free(context);
     if (self == NULL) { /* The worker has ended meanwhile. */
-        free(work);
         return TROUPE_OK;
     }
     troupe_release(self);
-    work->job.try += 1;
-    troupe_err_t told = troupe_tell(self, work->boss, result == TROUPE_OK ? done_type : job_type,
-                                    &work->job, sizeof(work->job));
-    free(work);
-    /* An error is a failure of this worker: its supervisor restarts it. */
-    return result != TROUPE_OK ? result : told;
+    if (result != TROUPE_OK) {
+        work.job.try += 1;
+        TROUPE_TRY(troupe_tell(self, work.boss, TROUPE_BODY(self, job, &work.job)));
+        return result; /* An error is a failure of this worker: its supervisor restarts it. */
+    }
+    return troupe_tell(self, work.boss, TROUPE_BODY(self, done, &work.done));
 }
 
 static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     (void)state;
+    const job_t *job = TROUPE_BODY_OF(self, job, message);
+    if (job == NULL) {
+        return TROUPE_ETYPE;
+    }
     work_t *work = malloc(sizeof(*work));
     if (work == NULL) {
         return TROUPE_ENOMEM;
     }
-    memcpy(&work->job, message->body, sizeof(work->job));
-    work->boss = message->sender;
+    *work = (work_t){.job = *job, .boss = message->sender};
     troupe_err_t err = troupe_offload(self, work_run, worker_done, work);
     if (err != TROUPE_OK) {
         free(work);
@@ -113,10 +118,7 @@ static troupe_err_t boss_init(troupe_actor_t *self, void *state, const void *arg
     boss_t *boss = state;
     (void)args;
     for (size_t i = 0; i < WORKERS; i++) {
-        troupe_err_t err = troupe_spawn(self, &worker_behavior, NULL, &boss->workers[i]);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(troupe_spawn(self, &worker_behavior, NULL, &boss->workers[i]));
     }
     return TROUPE_OK;
 }
@@ -127,9 +129,8 @@ static troupe_err_t boss_finish(troupe_actor_t *self, const boss_t *boss)
     if (boss->done < JOBS || boss->failures < JOBS / 10) {
         return TROUPE_OK;
     }
-    int size = snprintf(text, sizeof(text), "%u jobs done, %u failures survived", boss->done,
-                        boss->failures);
-    return troupe_tell(self, boss->customer, TROUPE_TYPE_TEXT, text, (size_t)size);
+    snprintf(text, sizeof(text), "%u jobs done, %u failures survived", boss->done, boss->failures);
+    return troupe_tell(self, boss->customer, TROUPE_TYPE_TEXT, text, strlen(text));
 }
 
 /* Asked what to do about a worker that failed. */
@@ -146,30 +147,25 @@ static troupe_err_t boss_hand_out(troupe_actor_t *self, boss_t *boss, const job_
 {
     troupe_ref_t worker = boss->workers[boss->next % WORKERS];
     boss->next += 1;
-    return troupe_tell(self, worker, job_type, job, sizeof(*job));
+    return troupe_tell(self, worker, TROUPE_BODY(self, job, job));
 }
 
 static troupe_err_t boss_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
     boss_t *boss = state;
-    job_t job;
-    if (message->type.id == TROUPE_TYPE_TEXT.id) { /* The order to begin. */
-        boss->customer = message->sender;
-        for (uint32_t i = 0; i < JOBS; i++) {
-            job = (job_t){i, 0, 0};
-            troupe_err_t err = boss_hand_out(self, boss, &job);
-            if (err != TROUPE_OK) {
-                return err;
-            }
-        }
-        return TROUPE_OK;
+    const job_t *failed = TROUPE_BODY_OF(self, job, message);
+    if (failed != NULL) {
+        return boss_hand_out(self, boss, failed);
     }
-    memcpy(&job, message->body, sizeof(job));
-    if (message->type.id == job_type.id) { /* A worker failed at it. */
-        return boss_hand_out(self, boss, &job);
+    if (TROUPE_BODY_OF(self, done, message) != NULL) {
+        boss->done += 1;
+        return boss_finish(self, boss);
     }
-    boss->done += 1;
-    return boss_finish(self, boss);
+    boss->customer = message->sender; /* Any other message is the order to begin. */
+    for (uint32_t i = 0; i < JOBS; i++) {
+        TROUPE_TRY(boss_hand_out(self, boss, &(job_t){.number = i}));
+    }
+    return TROUPE_OK;
 }
 
 static const troupe_behavior_t boss_behavior = {
@@ -183,46 +179,28 @@ static const troupe_behavior_t boss_behavior = {
 
 /* ---- main ------------------------------------------------------------------------------------------ */
 
-static void must(troupe_err_t err, const char *what)
+static troupe_err_t run_jobs(const troupe_joined_t *member)
 {
-    if (err != TROUPE_OK) {
-        fprintf(stderr, "%s: %s\n", what, troupe_err_text(err));
-        exit(EXIT_FAILURE);
-    }
-}
-
-static troupe_type_t register_type(troupe_node_t *node, const char *name)
-{
-    troupe_type_t type;
-    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
-    options.name = name;
-    options.fixed_size = sizeof(job_t);
-    must(troupe_type_register(node, &options, &type), name);
-    return type;
+    troupe_ref_t boss;
+    troupe_letter_t *reply = NULL;
+    TROUPE_TRY(troupe_node_spawn(member->node, &boss_behavior, NULL, &boss));
+    TROUPE_TRY(troupe_inbox_ask(member->inbox, boss, TROUPE_TYPE_TEXT, "go", 2, 20000, &reply));
+    const troupe_message_t *message = troupe_letter_message(reply);
+    printf("%.*s\n", (int)message->size, (const char *)message->body);
+    troupe_letter_free(&reply);
+    return TROUPE_OK;
 }
 
 int main(void)
 {
-    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
-    troupe_node_t *node = NULL;
-    troupe_inbox_t *inbox = NULL;
-    troupe_letter_t *letter = NULL;
-    troupe_ref_t boss = troupe_ref_none();
-    options.offload_threads = 2;
-    must(troupe_node_create(&options, &node), "create");
-    job_type = register_type(node, "example.job");
-    done_type = register_type(node, "example.done");
-    must(troupe_node_start(node), "start");
-    must(troupe_node_spawn(node, &boss_behavior, NULL, &boss), "spawn");
-    must(troupe_inbox_open(node, NULL, &inbox), "inbox");
-
-    must(troupe_inbox_ask(inbox, boss, TROUPE_TYPE_TEXT, "go", 2, 20000, &letter), "ask");
-    const troupe_message_t *message = troupe_letter_message(letter);
-    printf("%.*s\n", (int)message->size, (const char *)message->body);
-
-    troupe_letter_free(&letter);
-    troupe_inbox_close(&inbox);
-    must(troupe_node_stop(node, 5000), "stop");
-    troupe_node_destroy(&node);
-    return EXIT_SUCCESS;
+    troupe_joined_t *member = NULL;
+    if (troupe_join(TROUPE_WITH(join, .defaults = "offload.threads: 2"), &member) != TROUPE_OK) {
+        return EXIT_FAILURE;
+    }
+    troupe_err_t err = run_jobs(member);
+    if (err != TROUPE_OK) {
+        fprintf(stderr, "%s\n", troupe_err_text(err));
+    }
+    troupe_err_t leave_err = troupe_leave(&member);
+    return err == TROUPE_OK && leave_err == TROUPE_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }
