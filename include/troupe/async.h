@@ -3,9 +3,7 @@
 
 /* Asks, lookups and watches for threads that must not block, such as event loops and bindings of other languages.
  *
- *     troupe_ask_options_t options = TROUPE_ASK_OPTIONS_INIT;
- *     options.tag = 7;
- *     err = troupe_inbox_ask_begin(inbox, stock, &options, TROUPE_TYPE_TEXT, "tea", 3);
+ *     err = troupe_inbox_ask_begin(inbox, stock, TROUPE_WITH(ask, .tag = 7), TROUPE_TYPE_TEXT, "tea", 3);
  *     ... when troupe_inbox_fd is readable, receive a letter:
  *     if (troupe_letter_answer(letter, &tag, &error)) { ... }
  *

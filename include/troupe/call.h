@@ -4,9 +4,7 @@
 /* Calling services. A *proxy* represents a service, wherever it runs. Any number of threads and
  * actors may share a proxy. Programs normally call the typed functions that troupec generates:
  *
- *     troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
- *     options.service = &bank_teller_service;           // any servant in the cluster
- *     err = troupe_proxy_open(node, &options, &teller);
+ *     err = troupe_proxy_open(node, TROUPE_WITH(proxy, .service = &bank_teller_service), &teller);
  *
  *     troupe_result_t result = TROUPE_RESULT_INIT;
  *     err = bank_teller_open(teller, &account, NULL, &result);

@@ -6,10 +6,7 @@
  *     err = troupe_producer_open(node, "orders", 0, &producer);
  *     err = troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "tea", 3, 5000, &seq);
  *
- *     troupe_consumer_options_t options = TROUPE_CONSUMER_OPTIONS_INIT;
- *     options.topic = "orders";
- *     options.name = "billing";
- *     err = troupe_consumer_run(node, &options, 60000, bill, NULL);
+ *     err = troupe_consumer_run(node, TROUPE_WITH(consumer, .topic = "orders", .name = "billing"), 60000, bill, NULL);
  *
  * At least one node needs the option `store.url`. Any node can publish and consume. A durable topic has nothing to do
  * with a plain topic of the same name. docs/reference/durable-topics.md has the guarantees and the limits.

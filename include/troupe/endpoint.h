@@ -5,9 +5,7 @@
  * endpoint is a listener (<troupe/gateway.h>) that forwards calls to any servant that this node
  * knows, preferring local ones. All listener functions work on it, such as troupe_listener_drain.
  *
- *     troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
- *     options.listener.address = "*:7000";
- *     err = troupe_endpoint_open(node, &options, &endpoint);
+ *     err = troupe_endpoint_open(node, TROUPE_WITH(endpoint, .listener.address = "*:7000"), &endpoint);
  *
  * Clients open a proxy (<troupe/call.h>) to "troupe+tcp://host:7000" or "troupe+tls://...", and
  * need no node. docs/reference/wire/rpc.md specifies the protocol. Any client that may connect can list the

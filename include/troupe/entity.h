@@ -3,10 +3,7 @@
 
 /* Entities: actors that are addressed by kind and key, and of which the cluster runs one for each key.
  *
- *     troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
- *     options.name = "cart";
- *     options.behavior = &cart_behavior;
- *     err = troupe_kind_offer(node, &options, &carts);
+ *     err = troupe_kind_offer(node, TROUPE_WITH(kind, .name = "cart", .behavior = &cart_behavior), &carts);
  *
  *     err = troupe_entity_tell(self, troupe_entity(carts, "ann"), TROUPE_TYPE_TEXT, "tea", 3);
  *

@@ -7,11 +7,8 @@
  *
  *     static const troupe_hub_action_t actions[] = {{.name = "say", .run = on_say}};
  *     static const troupe_hub_handler_t chat = {"chat", actions, .action_len = 1};
- *     options.handlers = &chat;
- *     options.handler_len = 1;
- *     err = troupe_hub_open(node, &options, &hub);
- *     listener.address = "*:8080";
- *     if (err == TROUPE_OK) err = troupe_hub_listen(hub, &listener, &ref);
+ *     TROUPE_TRY(troupe_hub_open(node, TROUPE_WITH(hub, .handlers = &chat, .handler_len = 1), &hub));
+ *     TROUPE_TRY(troupe_hub_listen(hub, TROUPE_WITH(listener, .address = "*:8080"), &ref));
  *
  * Since 0.1. */
 

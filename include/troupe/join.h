@@ -3,10 +3,10 @@
 
 /* One call that makes a program a member of a cluster, with a port and an inbox for its threads.
  *
- *     troupe_joined_t *my;
- *     if (troupe_join(TROUPE_WITH(join, .seeds = "10.0.0.1:7001"), &my) != TROUPE_OK) return 1;
- *     err = troupe_port_publish(my->port, "news", TROUPE_TYPE_TEXT, "hello", 5, 1000);
- *     err = troupe_leave(&my);
+ *     troupe_joined_t *member;
+ *     TROUPE_TRY(troupe_join(TROUPE_WITH(join, .seeds = "10.0.0.1:7001"), &member));
+ *     err = troupe_port_publish(member->port, "news", TROUPE_TYPE_TEXT, "hello", 5, 1000);
+ *     err = troupe_leave(&member);
  *
  * Unlike troupe_main, it leaves the process and its signals to the program, and does not rejoin. If the cluster downs
  * the node, its inbox returns ESTOPPED. Then leave, and join again.

@@ -3,16 +3,7 @@
 
 /* Nodes: what a program starts to have actors, and to be a member of a cluster.
  *
- *     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
- *     options.bind = "127.0.0.1:7001";
- *     options.seeds = (troupe_string_list_t){seeds, 1};
- *     troupe_node_t *node = NULL;
- *     troupe_err_t err = troupe_node_create(&options, &node);
- *     if (err == TROUPE_OK) err = troupe_node_start(node);
- *     if (err == TROUPE_OK) err = troupe_node_wait_up(node, 10000);
- *     ...
- *     err = troupe_node_stop(node, 5000);
- *     troupe_node_destroy(&node);
+ * Most programs leave the start and the stop to troupe_main, or to troupe_join and troupe_leave.
  *
  * A node without a bind address has no links: it is a plain local actor system. Several nodes may live
  * in one process; they share nothing. A node installs no signal handler, never exits, prints nothing

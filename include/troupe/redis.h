@@ -2,13 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* A backplane (<troupe/backplane.h>) on one pub/sub channel of a Redis server.
- *
- *     troupe_redis_options_t redis = TROUPE_REDIS_OPTIONS_INIT;
- *     redis.address = "rediss://:secret@cache.internal:6379";
- *     redis.channel = "shop.production";
- *     err = troupe_redis_create(&redis, &options.backplane);
- *     if (err == TROUPE_OK) err = troupe_hub_open(node, &options, &hub);
- *     if (err != TROUPE_OK) troupe_backplane_destroy(&options.backplane);
+ * docs/guide/backplanes.md has an example.
  *
  * Since 0.1. */
 

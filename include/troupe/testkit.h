@@ -3,10 +3,8 @@
 
 /* The test kit: whole nodes in a deterministic simulator, with virtual time and faults.
  *
- *     troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
- *     options.nodes = 3;
  *     troupe_sim_t *sim = NULL;
- *     err = troupe_sim_create(&options, &sim);
+ *     err = troupe_sim_create(TROUPE_WITH(sim, .nodes = 3), &sim);
  *     err = troupe_sim_start_all(sim);
  *     err = troupe_sim_crash(sim, 2);
  *     troupe_sim_sleep(sim, 60000);       a minute passes in milliseconds

@@ -18,7 +18,7 @@ FOLDER = ROOT / "docs/reference/api"
 NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write. -->"
 
 SUBJECTS = {
-    "Nodes": "join node node_options config settings main cluster lookup",
+    "Nodes": "main join node node_options config settings cluster lookup",
     "Actors": "actor ref type object packed ask abort timer offload router",
     "Topics": "messages pubsub publish history",
     "Threads": "inbox topics async",
@@ -32,6 +32,25 @@ SUBJECTS = {
     "Testing": "testkit",
     "Errors and versions": "error version api",
 }
+
+# The preferred calls, and their variants, which the index lists last. The names lack their `troupe_`.
+VARIANTS = {
+    "troupe_main": "main_with",
+    "troupe_join": "node_create node_create_from_config node_start node_wait_up",
+    "troupe_leave": "node_leave node_stop node_destroy",
+    "troupe_tell": "tell_object tell_shared tell_selection tell_with_headers message_tell",
+    "TROUPE_BODY": "type_register type_register_packed type_register_generated type_resolve",
+    "troupe_topic_subscribe": "subscribe subscribe_pattern",
+    "troupe_topic_unsubscribe": "unsubscribe unsubscribe_pattern",
+    "troupe_topic_publish": "topic_open topic_close publish publish_name publish_with publish_shared "
+                            "publish_to_groups publish_confirmed publish_committed",
+    "troupe_port_publish": "port_publish_with port_publish_confirmed",
+    "troupe_inbox_subscribe": "inbox_subscribe_topic",
+    "troupe_inbox_unsubscribe": "inbox_unsubscribe_topic",
+    "troupe_inbox_receive": "inbox_receive_many inbox_run",
+    "troupe_inbox_request": "port_request",
+}
+SPECIAL = {f"troupe_{variant}" for variants in VARIANTS.values() for variant in variants.split()}
 
 INTRODUCTION = """\
 `<troupe/troupe.h>` includes every header. Each header also compiles by itself, in C and in C++.
@@ -147,6 +166,7 @@ def cpp_page() -> str:
 
 def generate() -> dict[str, str]:
     pages = {}
+    links: dict[str, str] = {}
     index = [NOTICE, "# API reference", INTRODUCTION, "[API: C++](cpp.md) covers `<troupe/troupe.hpp>`."]
     for subject, headers in SUBJECTS.items():
         name = subject.split()[0].lower() + ".md"
@@ -155,9 +175,13 @@ def generate() -> dict[str, str]:
         for header in headers.split():
             functions: dict[str, str] = {}
             blocks += section(header, functions)
-            links = [f"[{function}]({name}#{anchor})" for function, anchor in functions.items()]
-            index.append(f"**[`{header}.h`]({name}#{header}h)**" + ",".join("\n" + link for link in links))
+            links.update({function: f"\n[{function}]({name}#{anchor})" for function, anchor in functions.items()})
+            usual = [links[function] for function in functions if function not in SPECIAL]
+            index.append(f"**[`{header}.h`]({name}#{header}h)**" + ",".join(usual))
         pages[name] = "\n\n".join(blocks) + "\n"
+    index.append("## For speed and special cases")
+    for call, variants in VARIANTS.items():
+        index.append(f"**Instead of `{call}`:**" + ",".join(links[f"troupe_{each}"] for each in variants.split()))
     return {**pages, "cpp.md": cpp_page(), "README.md": "\n\n".join(index) + "\n"}
 
 
