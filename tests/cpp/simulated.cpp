@@ -15,6 +15,26 @@
 namespace
 {
 
+struct Sum {
+    static constexpr auto name = "sum";
+    int64_t value;
+};
+
+struct Add {
+    static constexpr auto name = "add";
+    using reply = Sum;
+    int64_t amount;
+};
+
+struct Adder {
+    using protocol = troupe::takes<Add>;
+    int64_t total = 0;
+    Sum on(troupe::context &, Add add) { return {total += add.amount}; }
+};
+
+/* Registers two types on only this node, so that the nodes give later types different ids. */
+Sum five(troupe::node &node) { return node.ask(node.spawn<Adder>(), Add{5}, 1s); }
+
 /* A durable entity that awaits. */
 struct Tab {
     using protocol = troupe::takes<Quote, void(Order), Quiet>;
