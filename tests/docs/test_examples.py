@@ -24,6 +24,7 @@ DEFINITION = re.compile(r"(/\*.*?\*/\s*)*(#|static |typedef |enum |\w+ \w+\(.*?\
 OWN_CONTRACT = re.compile(r"^<!-- file: (\w+\.troupe) -->\n```\n(.*?)^```", re.M | re.S)
 CONTRACTS = {
     "contracts.md": ["tests/contracts/bank.troupe", "tests/contracts/market.troupe"],
+    "durable-topics.md": ["examples/orders/shop.troupe"],
     "hub.md": ["examples/bank/bank.troupe"],
     "hub-clients.md": ["examples/hubclient/talk.troupe"],
     "services.md": ["examples/bank/bank.troupe", "examples/quotes/market.troupe"],
