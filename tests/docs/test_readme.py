@@ -55,7 +55,7 @@ def the_readme_runs_in_order():
                 expected += shown
         (folder / "script").write_text("\n".join([*script, "wait", ""]))
         try:
-            shell.communicate("source script\n", timeout=150 * SLOWNESS)
+            shell.communicate("source ./script\n", timeout=150 * SLOWNESS)
         except subprocess.TimeoutExpired:
             pass
         printed = (folder / "printed").read_text().splitlines()

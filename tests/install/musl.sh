@@ -31,5 +31,6 @@ ninja -j "$(nproc)" -k 0 troupe_shared troupe troupec
 
 # The links above have shown that musl has every function. This one leaves out the libraries that hello does not call.
 musl-gcc -static -o hello -I "$source/include" "$source/examples/hello/hello.c" libtroupe.a "/usr/lib/$system/libz.a" \
-    -Wl,--unresolved-symbols=ignore-all,--defsym=OPENSSL_init_crypto=getpid # Every node calls it, and ignores the result.
+    -Wl,--unresolved-symbols=ignore-all \
+    -Wl,--defsym={OPENSSL_init_crypto,CRYPTO_get_mem_functions,CRYPTO_malloc}=getpid # Every program calls these.
 timeout 60 ./hello
