@@ -126,6 +126,9 @@ static void act_event(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_out
     if (hooks->on_event != NULL) {
         hooks->on_event(hooks->context, d, &event);
     }
+    if (output->event == TROUPE_MEMBER_EVENT_EXITED && !output->unreachable) {
+        trp_link_note_exit(cluster->link, output->uid);
+    }
     /* A member that leaves is never down, so both events count. Reporting a node twice is harmless. */
     bool is_gone =
         output->event == TROUPE_MEMBER_EVENT_DOWN || output->event == TROUPE_MEMBER_EVENT_REMOVED;

@@ -81,6 +81,7 @@ static uint64_t loop_marked_bodies(trp_peer_t *peer, trp_link_mark_t mark)
 static void loop_count_marked(trp_peer_t *peer, void *context)
 {
     trp_command_t *command = context;
+    trp_credit_ack_now(peer->link, peer); /* A guest is removed before its timer would fire. */
     if (!peer->session.is_closing) {
         *(trp_credit_is_stalled(&peer->parking) ? &command->marked.stalled
                                                 : &command->marked.moving) +=
@@ -502,6 +503,15 @@ void trp_link_forget(trp_link_t *link, uint64_t uid)
     }
     peer->forget = (trp_work_item_t){NULL, TRP_WORK_ITEM_FORGET};
     trp_work_queue_push(&link->work_queue, &peer->forget);
+}
+
+void trp_link_note_exit(trp_link_t *link, uint64_t uid)
+{
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, uid);
+    if (peer != NULL) {
+        atomic_store(&peer->has_exited, true);
+    }
+    trp_peer_unref(&peer);
 }
 
 /* ---- messages in flight ---------------------------------------------------------------------- */

@@ -206,6 +206,7 @@ struct trp_peer {
     _Atomic uint64_t capabilities; /* Read it with trp_peer_can. */
     _Atomic bool was_described;    /* It was sent a type's description. */
     _Atomic uint64_t bulk_next;    /* Id for the next bulk body. */
+    _Atomic bool has_exited;       /* See trp_link_note_exit. */
     _Atomic bool is_forgotten;     /* `forget` has been queued. */
     trp_work_item_t forget;        /* With a reference. */
     trp_bulk_late_t late;          /* Its large bodies that wait for dispatchers here. */
@@ -320,6 +321,12 @@ static inline trp_notice_level_t trp_peer_notice_level(const trp_peer_t *peer)
                                                              : TRP_NOTICES_CREDITS;
     }
     return (capabilities & TRP_LINK_CAP_NOTICES) != 0 ? TRP_NOTICES_PAUSES : TRP_NOTICES_NONE;
+}
+
+/* How a queued message counts, which would otherwise be dropped for `reason`. */
+static inline troupe_drop_t trp_peer_drop_reason(trp_peer_t *peer, troupe_drop_t reason)
+{
+    return atomic_load(&peer->has_exited) ? TROUPE_DROP_STOPPED : reason;
 }
 
 #endif

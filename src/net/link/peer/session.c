@@ -75,8 +75,8 @@ static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reas
     trp_retransmit_tally_t unsent = {0, 0, 0};
     trp_retransmit_clear(&peer->ordinary, &sent, &unsent);
     trp_retransmit_clear(&peer->control, &sent, &unsent);
-    session_count(link, &sent, TROUPE_DROP_LINK_LOST);
-    session_count(link, &unsent, reason);
+    session_count(link, &sent, trp_peer_drop_reason(peer, TROUPE_DROP_LINK_LOST));
+    session_count(link, &unsent, trp_peer_drop_reason(peer, reason));
     trp_credit_dequeue(peer, TRP_PARK_FRAMES, sent.size + unsent.size);
     trp_bulk_lane_clear(link, peer);
     trp_service_queue_release(&peer->services, peer->services.last);

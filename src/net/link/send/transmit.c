@@ -320,7 +320,8 @@ void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame)
     }
     trp_session_prepare(link, peer);
     if (trp_peer_state(peer) == TRP_LINK_DEAD) {
-        transmit_drop(link, peer, frame, (troupe_drop_t)atomic_load(&peer->drop_reason));
+        transmit_drop(link, peer, frame,
+                      trp_peer_drop_reason(peer, (troupe_drop_t)atomic_load(&peer->drop_reason)));
     } else if (frame->epoch != atomic_load_explicit(&peer->epoch, memory_order_relaxed)) {
         transmit_drop(link, peer, frame, TROUPE_DROP_LINK_LOST);
         trp_credit_unpark(link, peer); /* No ack will come for it. */
