@@ -42,6 +42,8 @@ typedef struct trp_cluster_hooks {
     void (*on_promise)(void *context, trp_dispatcher_t *d);
     /* This node's link to a member has been missing for long, or is back. */
     void (*on_link)(void *context, const troupe_member_t *member, trp_member_link_t link);
+    /* This guest has no server left. Finish its work, and then call trp_cluster_leave. A guest must have this hook. */
+    void (*on_servers_lost)(void *context);
 } trp_cluster_hooks_t;
 
 typedef struct trp_cluster_driver_options {

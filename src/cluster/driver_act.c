@@ -249,6 +249,9 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
     case TRP_OUTPUT_LINK:
         act_link(cluster, output);
         break;
+    case TRP_OUTPUT_SERVERS_LOST:
+        cluster->options.hooks.on_servers_lost(cluster->options.hooks.context);
+        break;
     case TRP_OUTPUT_HANGUP:
         act_hangup(cluster, output->address);
         break;

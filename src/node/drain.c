@@ -153,10 +153,17 @@ static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit,
     return err;
 }
 
+static bool drain_is_leaving(trp_node_t *node)
+{
+    const troupe_node_state_t state = troupe_node_state(&node->base);
+    return state == TROUPE_NODE_LEAVING ||
+           (state == TROUPE_NODE_UP && atomic_load(&node->is_orphan));
+}
+
 static troupe_err_t drain_await_members(trp_node_t *node, trp_visit_fn visit, uint64_t deadline_ns)
 {
     troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && troupe_node_state(&node->base) == TROUPE_NODE_LEAVING) {
+    while (err == TROUPE_OK && drain_is_leaving(node)) {
         drain_look_t look;
         err = drain_gather(node, visit, NULL, deadline_ns, &look);
         if (err != TROUPE_OK || look.have_members_answered) {
@@ -170,7 +177,7 @@ static troupe_err_t drain_await_members(trp_node_t *node, trp_visit_fn visit, ui
 /* Takes the node's subscribers out of topics and groups, and waits until the other members know. */
 static troupe_err_t drain_withdraw(trp_node_t *node, uint64_t deadline_ns)
 {
-    if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
+    if (node->cluster != NULL && troupe_node_is_up(&node->base) && !drain_is_leaving(node)) {
         trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
     }
     return drain_await_members(node, drain_visit_registry, deadline_ns);
@@ -460,9 +467,11 @@ static troupe_err_t drain_incoming(trp_node_t *node, uint64_t deadline_ns)
     return drain_bytes(node, TRP_MARK_INCOMING, deadline_ns);
 }
 
+/* As on any node that goes down, the messages for a crashed server only count as dropped. */
 static troupe_err_t drain_outgoing(trp_node_t *node, uint64_t deadline_ns)
 {
-    return drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns);
+    const troupe_err_t err = drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns);
+    return atomic_load(&node->is_orphan) && trp_clock_now() < deadline_ns ? TROUPE_OK : err;
 }
 
 static bool drain_log_lost_jobs(trp_node_t *node, const char *reason)
@@ -531,6 +540,35 @@ static troupe_err_t drain_stop_system(trp_node_t *node, uint64_t deadline_ns)
     trp_runtime_stop(node->base.runtime);
     trp_node_cluster_save(node->cluster);
     return err;
+}
+
+/* The mail that no actor or thread has taken yet. UINT64_MAX: a dispatcher does not answer. */
+static uint64_t drain_backlog(trp_node_t *node, uint64_t deadline_ns)
+{
+    drain_look_t look;
+    if (drain_gather(node, drain_visit_work, &(drain_progress_t){0}, deadline_ns, &look) !=
+        TROUPE_OK) {
+        return UINT64_MAX;
+    }
+    const uint64_t held = look.work.owed - trp_min(look.work.owed, look.work.in_flight);
+    return look.counts[DRAIN_MAIL] + look.work.unread + held;
+}
+
+/* Nobody waits for a guest that has lost its servers. So it gets the time anew as long as its backlog shrinks. */
+static troupe_err_t drain_whole_backlog(trp_node_t *node, uint64_t time_ns)
+{
+    uint64_t before = drain_backlog(node, trp_clock_now() + time_ns);
+    for (;;) {
+        const troupe_err_t err = drain_work(node, trp_clock_now() + time_ns);
+        if (err != TROUPE_ETIMEOUT) {
+            return err;
+        }
+        const uint64_t left = drain_backlog(node, trp_clock_now() + time_ns);
+        if (left == 0 || left >= before) {
+            return left == 0 ? TROUPE_OK : TROUPE_ETIMEOUT;
+        }
+        before = left;
+    }
 }
 
 /* The conditions of a phase. */
@@ -622,7 +660,13 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
         if (reason == IF_LEAVE && phase->of_modules == TRP_PHASE_HAND_OVER) {
             end_ns = trp_max(end_ns, trp_clock_now() + trp_clock_from_ms(DRAIN_HAND_OVER_MS));
         }
-        const troupe_err_t err = drain_run_phase(node, phase, end_ns);
+        troupe_err_t err = TROUPE_OK;
+        if (reason == IF_LEAVE && phase->run == drain_work && atomic_load(&node->is_orphan)) {
+            err = drain_whole_backlog(node, trp_clock_from_ms(timeout_ms));
+            end_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+        } else {
+            err = drain_run_phase(node, phase, end_ns);
+        }
         if (atomic_load(&node->is_leave_canceled)) {
             return TROUPE_ECANCELED;
         }
@@ -635,11 +679,18 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
 
 troupe_err_t trp_node_shut_down(trp_node_t *node, uint32_t timeout_ms)
 {
-    const troupe_err_t err = drain_run_phases(node, IF_STOP, timeout_ms);
+    troupe_err_t err = drain_run_phases(node, IF_STOP, timeout_ms);
+    if (err == TROUPE_OK && atomic_load(&node->is_orphan)) {
+        err = (troupe_err_t)atomic_load(&node->leave_error);
+    }
     if (err != TROUPE_OK) { /* Otherwise the mail that was left belongs to endless work. */
         (void)drain_log_lost_jobs(node, "the stop's time was over before a member took them");
     }
-    return err;
+    const uint64_t lost = atomic_load(&node->base.runtime->lost_tells);
+    TRP_LOG(lost > 0 ? &node->log : NULL, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.tells_lost",
+            "count=%llu reason=%s", (unsigned long long)lost,
+            "no server took them for their entities");
+    return err == TROUPE_OK && lost > 0 ? TROUPE_ETIMEOUT : err;
 }
 
 static void *drain_leave_main(void *context)
@@ -654,6 +705,33 @@ static void *drain_leave_main(void *context)
         (void)!trp_cluster_leave(trp_node_cluster_driver(node->cluster));
     }
     return NULL;
+}
+
+/* Does nothing if a leave or a stop has begun. */
+static troupe_err_t drain_begin_leave(trp_node_t *node, bool is_orphan)
+{
+    troupe_err_t err = TROUPE_OK;
+    pthread_mutex_lock(&node->mutex);
+    if (!node->is_leave_begun && !node->is_stop_begun) {
+        if (is_orphan) { /* Threads learn it at once, because their publishes would reach nobody. */
+            atomic_store(&node->is_orphan, true);
+            trp_runtime_close(node->base.runtime, TRP_CLOSED_PORTS);
+        }
+        err = trp_thread_start("troupe-leave", drain_leave_main, node, &node->leave_thread);
+        node->is_leave_begun = err == TROUPE_OK;
+    }
+    pthread_mutex_unlock(&node->mutex);
+    return err;
+}
+
+void trp_node_lose_servers(trp_node_t *node)
+{
+    TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.servers_lost", "next=%s",
+            "this guest finishes the mail that it holds");
+    trp_runtime_close(node->base.runtime, TRP_CLOSED_SERVERS);
+    if (drain_begin_leave(node, true) != TROUPE_OK) {
+        (void)!trp_cluster_leave(trp_node_cluster_driver(node->cluster));
+    }
 }
 
 troupe_err_t troupe_node_leave(troupe_node_t *public_node)
@@ -671,12 +749,5 @@ troupe_err_t troupe_node_leave(troupe_node_t *public_node)
         trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
         return TROUPE_OK;
     }
-    troupe_err_t err = TROUPE_OK;
-    pthread_mutex_lock(&node->mutex);
-    if (!node->is_leave_begun && !node->is_stop_begun) {
-        err = trp_thread_start("troupe-leave", drain_leave_main, node, &node->leave_thread);
-        node->is_leave_begun = err == TROUPE_OK;
-    }
-    pthread_mutex_unlock(&node->mutex);
-    return err;
+    return drain_begin_leave(node, false);
 }

@@ -19,6 +19,7 @@
 #include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
+#include "node/drain.h"
 #include "node/module.h"
 #include "node/node_private.h"
 
@@ -166,7 +167,7 @@ static void cluster_tell_self(trp_node_cluster_t *own, trp_dispatcher_t *d,
                (event->kind == TROUPE_MEMBER_EVENT_WEAKLY_UP &&
                 own->node->settings.values.node.guest)) {
         trp_node_set_state(own->node, TROUPE_NODE_UP, TROUPE_OK);
-    } else if (event->kind == TROUPE_MEMBER_EVENT_LEAVING) {
+    } else if (event->kind == TROUPE_MEMBER_EVENT_LEAVING && !atomic_load(&own->node->is_orphan)) {
         trp_history_owner_leave(own->node->history_owner);
         trp_node_set_state(own->node, TROUPE_NODE_LEAVING, TROUPE_OK);
     }
@@ -234,6 +235,12 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
     trp_node_set_state(own->node, has_left ? TROUPE_NODE_LEFT : TROUPE_NODE_DOWN,
                        has_left ? (troupe_err_t)atomic_load(&own->node->leave_error)
                                 : TROUPE_EUNREACHABLE);
+}
+
+static void cluster_on_servers_lost(void *context)
+{
+    const trp_node_cluster_t *own = context;
+    trp_node_lose_servers(own->node);
 }
 
 /* The peers carry the promise to the next incarnation, in the file or through troupe_node_recreate. */
@@ -375,7 +382,8 @@ static troupe_err_t cluster_make(trp_node_cluster_t *own)
                                           cluster_on_stop,
                                           cluster_on_refused,
                                           cluster_on_promise,
-                                          cluster_on_link};
+                                          cluster_on_link,
+                                          cluster_on_servers_lost};
     cluster_fill_options(own, &options.core);
     const trp_runtime_hook_t hook = {own, cluster_attach, cluster_detach};
     troupe_err_t err = trp_runtime_add_hook(own->node->base.runtime, &hook);

@@ -75,7 +75,9 @@ typedef struct trp_node {
     bool is_leave_begun; /* `leave_thread` runs, or is to be joined. */
     pthread_t leave_thread;
     _Atomic bool is_leave_canceled; /* While a stop waits for that thread. */
-    _Atomic uint32_t leave_error;   /* The troupe_err_t of its drain. */
+    _Atomic bool
+        is_orphan; /* A guest leaves because it has lost its servers. It stays up until it is down. */
+    _Atomic uint32_t leave_error; /* The troupe_err_t of its drain. */
     /* troupe_main runs the node. It stops a leaving node, and cannot know when the program's threads are done with
      * it. */
     bool is_of_main;

@@ -269,7 +269,8 @@ static bool world_act(world_t *world, size_t index, const trp_output_t *output)
     case TRP_OUTPUT_NOTE:
         world_note(world, output);
         break;
-    case TRP_OUTPUT_RECHECK: /* This world has no aliases, and no topics. */
+    case TRP_OUTPUT_RECHECK: /* This world has no aliases, no guests and no topics. */
+    case TRP_OUTPUT_SERVERS_LOST:
     case TRP_OUTPUT_LINK:
         break;
     case TRP_OUTPUT_PROMISE:

@@ -58,6 +58,7 @@ enum {
     TRP_CLOSED_NODES = 1 << 2,   /* Messages from the program's actors to other nodes. */
     TRP_CLOSED_TICKERS =
         1 << 3, /* The program's repeating timers. Only this bit is cleared again. */
+    TRP_CLOSED_SERVERS = 1 << 4, /* On a guest that has lost them: threads' mail for entities. */
 };
 
 /* After the start, only the atomic fields and `types` change. */
@@ -76,10 +77,11 @@ typedef struct trp_runtime {
     /* TRP_THROTTLED_MEMORY and _SENDERS. The low half is the throttles' epoch: even, and 0 without throttles. */
     _Atomic uint64_t throttled;
     _Atomic bool is_running;
-    _Atomic bool has_blocked;             /* See blocked.h. */
-    _Atomic uint8_t closed;               /* TRP_CLOSED_*. */
-    _Atomic uint32_t fork_depth;          /* trp_fork_depth at the start; UINT32_MAX before. */
-    sigset_t program_signals;             /* These stay blocked in offloaded jobs. */
+    _Atomic bool has_blocked;    /* See blocked.h. */
+    _Atomic uint8_t closed;      /* TRP_CLOSED_*. */
+    _Atomic uint32_t fork_depth; /* trp_fork_depth at the start; UINT32_MAX before. */
+    _Atomic uint64_t lost_tells; /* A guest's tells that no entity took. Its stop reports them. */
+    sigset_t program_signals;    /* These stay blocked in offloaded jobs. */
     trp_node_cleanup_t *_Atomic cleanups; /* The newest first. */
     trp_remote_port_t remote;             /* All NULL: there are no other nodes. */
     trp_topic_hooks_t topics;

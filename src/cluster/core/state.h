@@ -243,6 +243,8 @@ typedef struct trp_keep_all {
 
 typedef struct trp_guests {
     bool is_ready; /* On a guest, this replaces TRP_FLAG_READY. */
+    trp_stop_reason_t
+        stop_reason; /* Not 0: this guest has lost its servers, and its leave ends with this reason. */
     uint64_t check_at;
     uint64_t spared_until; /* No guest is downed before this time. */
 } trp_guests_t;

@@ -29,12 +29,23 @@ static void guests_advance_self(trp_cluster_core_t *core)
     if (core->self->state >= TROUPE_MEMBER_LEAVING) {
         trp_view_set_state(core, core->self, TROUPE_MEMBER_EXITING);
         guests_tell_all(core, core->self);
-        trp_gossip_send_stop(core, TRP_STOP_LEFT);
+        trp_gossip_send_stop(core, core->guests.stop_reason != 0 ? core->guests.stop_reason
+                                                                 : TRP_STOP_LEFT);
     } else if (core->self->state == TROUPE_MEMBER_JOINING && core->guests.is_ready &&
                core->holders.oldest != NULL) {
         trp_view_set_state(core, core->self, TROUPE_MEMBER_WEAKLY_UP);
         guests_tell_all(core, core->self);
     }
+}
+
+bool trp_guests_defer_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
+{
+    if (!trp_member_is_guest(core->self) || core->self->state != TROUPE_MEMBER_WEAKLY_UP) {
+        return false;
+    }
+    core->guests.stop_reason = core->split.expects_leave ? TRP_STOP_LEFT : reason;
+    trp_outputs_push(&core->outputs, &(trp_output_t){.kind = TRP_OUTPUT_SERVERS_LOST});
+    return true;
 }
 
 /* ---- on a server ------------------------------------------------------------------------------ */

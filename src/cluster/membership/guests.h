@@ -17,6 +17,10 @@
 void trp_guests_tick(trp_cluster_core_t *core);
 uint64_t trp_guests_wakeup(const trp_cluster_core_t *core);
 
+/* This node has no server left. Returns true for a working guest, which then leaves the other guests in order, so that
+ * their messages to each other arrive. Any other node must stop at once. */
+bool trp_guests_defer_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
+
 /* Another server has had an answer to an indirect probe, which may be that of a guest. */
 void trp_guests_on_relayed(trp_cluster_core_t *core, const trp_wire_t *wire);
 

@@ -12,6 +12,7 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/detector.h"
 #include "cluster/gossip/suspicion.h"
+#include "cluster/membership/guests.h"
 #include "cluster/membership/split_lease.h"
 #include "cluster/membership/voter_set.h"
 
@@ -383,7 +384,9 @@ static void split_brain_judge_newcomer(trp_cluster_core_t *core)
             return;
         }
     }
-    split_brain_give_up(core);
+    if (!trp_guests_defer_stop(core, TRP_STOP_SPLIT)) {
+        split_brain_give_up(core);
+    }
 }
 
 /* If no member is heard, the whole network may be out, and then no side would win. It is not out if the targets have
@@ -513,8 +516,7 @@ static bool split_brain_is_orphaned(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
     if (trp_uids_has(&core->settle.settled, core->self->uid) || trp_voters_leader(core) != NULL ||
-        core->self->state >= TROUPE_MEMBER_LEAVING ||
-        (split->expects_leave && trp_member_is_guest(core->self))) {
+        core->self->state >= TROUPE_MEMBER_LEAVING) {
         split->orphan_since = TRP_CLOCK_NEVER;
         return false;
     }
@@ -542,12 +544,14 @@ static void split_brain_note_pair(trp_cluster_core_t *core)
 void trp_split_brain_tick(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
-    if (core->settle.epoch == 0) {
+    if (core->settle.epoch == 0 || core->guests.stop_reason != 0) {
         return;
     }
     split_brain_note_pair(core);
     if (split_brain_is_orphaned(core)) {
-        trp_gossip_send_stop(core, TRP_STOP_JOIN_LOST);
+        if (!trp_guests_defer_stop(core, TRP_STOP_JOIN_LOST)) {
+            trp_gossip_send_stop(core, TRP_STOP_JOIN_LOST);
+        }
         return;
     }
     if (!split_brain_follow(core)) {
@@ -565,6 +569,9 @@ void trp_split_brain_tick(trp_cluster_core_t *core)
 uint64_t trp_split_brain_wakeup(const trp_cluster_core_t *core)
 {
     const trp_split_t *split = &core->split;
+    if (core->guests.stop_reason != 0) {
+        return TRP_CLOCK_NEVER;
+    }
     if (split->orphan_since != TRP_CLOCK_NEVER) {
         return split->orphan_since + core->timings.stable_after / 2;
     }

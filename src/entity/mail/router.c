@@ -146,6 +146,25 @@ static void router_mark_states(router_search_t *search, bool has_states)
     pthread_mutex_unlock(&kind->entities->mutex);
 }
 
+/* An asker learns of a drop, and a durable topic's client repeats its mail. But nobody misses a tell. */
+static bool router_is_guests_tell(const trp_local_t *local, const trp_routes_t *routes,
+                                  const trp_message_t *message)
+{
+    return local->entities->self.is_guest && routes != NULL && !trp_kind_has_topics(routes->kind) &&
+           !trp_id_is_ask(message->sender);
+}
+
+static void router_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
+                        troupe_drop_t reason)
+{
+    if ((envelope->trailer.flags & TRP_MAIL_CALL) == 0 &&
+        router_is_guests_tell(local, local->kinds[envelope->trailer.origin_kind].routes,
+                              envelope->message)) {
+        atomic_fetch_add(&local->d->runtime->lost_tells, 1);
+    }
+    trp_envelope_drop(local, envelope, reason);
+}
+
 /* Sends a queue with the ticket that was just given, or drops it if that is none. */
 static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mail_queue_t *queue,
                          troupe_ref_t ticket, uint64_t front)
@@ -154,7 +173,7 @@ static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mai
     while (queue->first != NULL) {
         trp_envelope_view_t envelope = router_unkeep(local, queue);
         if (troupe_ref_is_none(ticket)) {
-            trp_envelope_drop(local, &envelope, TROUPE_DROP_NO_ACTOR);
+            router_drop(local, &envelope, TROUPE_DROP_NO_ACTOR);
         } else if ((envelope.trailer.flags & TRP_MAIL_CALL) == 0 || ticket.node == local->d->uid) {
             router_send_to(local, &envelope, ticket);
         } else if ((message = trp_envelope_open(local, &envelope)) != NULL) {
@@ -233,6 +252,26 @@ static void router_probe(trp_local_t *local, const router_search_t *search)
     }
 }
 
+static bool router_has_tell(const trp_local_t *local, const trp_routes_t *routes,
+                            const trp_mail_queue_t *queue)
+{
+    const trp_message_t *at = queue->first;
+    while (at != NULL && !router_is_guests_tell(local, routes, at)) {
+        at = at->next;
+    }
+    return at != NULL;
+}
+
+/* A node that stops waits for no new offer. But a guest's servers outlive it, so it waits for the sake of its tells. */
+static bool router_is_hopeless(const trp_local_t *local, const router_search_t *search)
+{
+    const trp_routes_t *routes = search->routes;
+    return trp_runtime_is_closed(local->d->runtime, TRP_CLOSED_SERVERS) ||
+           (troupe_ref_is_none(search->asked) && trp_kind_is_withdrawn(routes->kind) &&
+            !router_has_tell(local, routes, &search->returned) &&
+            !router_has_tell(local, routes, &search->waiting));
+}
+
 /* Markers leave only from the alarm, because a lane of this dispatcher answers inside the call. */
 static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
@@ -243,9 +282,7 @@ static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
     bool is_needless = !search->is_flushing && !search->has_states &&
                        search->returned.first == NULL && search->waiting.first == NULL;
-    bool is_hopeless =
-        troupe_ref_is_none(search->asked) && trp_kind_is_withdrawn(search->routes->kind);
-    if (is_needless || is_hopeless || d->now >= search->until_ns) {
+    if (is_needless || router_is_hopeless(local, search) || d->now >= search->until_ns) {
         router_end_search(local, search, troupe_ref_none(), 0);
         return;
     }
@@ -372,12 +409,12 @@ void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope)
         return;
     }
     if ((flags & TRP_MAIL_STATE) == 0 && routes != NULL && router_is_overtaken(routes, envelope)) {
-        trp_envelope_drop(local, envelope, TROUPE_DROP_NODE_UNREACHABLE);
+        router_drop(local, envelope, TROUPE_DROP_NODE_UNREACHABLE);
         return;
     }
     router_search_t *search = router_search(local, routes, shard);
     if (search == NULL) {
-        trp_envelope_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
+        router_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
         return;
     }
     router_bind_ask(local->d, envelope->message, 0);
@@ -394,13 +431,13 @@ static TRP_NOINLINE void router_send_later(trp_local_t *local, trp_envelope_view
 {
     trp_dispatcher_t *d = local->d;
     if (local->waiting_len >= TRP_MAILBOX_LEN_MAX || local->waiting_size >= TRP_MAILBOX_SIZE_MAX) {
-        trp_envelope_drop(local, envelope, TROUPE_DROP_MAILBOX_FULL);
+        router_drop(local, envelope, TROUPE_DROP_MAILBOX_FULL);
         return;
     }
     router_search_t *search = router_search(
         local, router_routes(local, envelope->trailer.origin_kind), envelope->trailer.shard);
     if (search == NULL) {
-        trp_envelope_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
+        router_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
         return;
     }
     /* A front actor serves all keys, so it is not parked for one. */

@@ -250,6 +250,10 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     trp_runtime_t *runtime = inbox != NULL ? trp_inbox_runtime(inbox) : NULL;
     trp_view_t bytes;
     troupe_err_t err = send_check(runtime, to);
+    /* The relay is on this node, and would take mail that can no longer leave it. */
+    if (err == TROUPE_OK && trp_runtime_is_closed(runtime, TRP_CLOSED_NODES | TRP_CLOSED_SERVERS)) {
+        return TROUPE_ESTOPPED;
+    }
     err = err == TROUPE_OK ? trp_typed_body_encode(&runtime->types, body, out, &bytes) : err;
     if (err != TROUPE_OK) {
         return err;

@@ -20,7 +20,8 @@ static void readiness_skip_seed(void *context TRP_UNUSED, const trp_cluster_seed
 static const char *readiness_of_state(trp_node_t *node, char out[TRP_READINESS_SIZE])
 {
     pthread_mutex_lock(&node->mutex);
-    const bool is_draining = node->is_stop_begun;
+    const bool is_draining =
+        node->is_stop_begun || (atomic_load(&node->is_orphan) && troupe_node_is_up(&node->base));
     pthread_mutex_unlock(&node->mutex);
     const troupe_node_state_t state = troupe_node_state(&node->base);
     if (is_draining) {

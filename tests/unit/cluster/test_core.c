@@ -68,6 +68,7 @@ static void drain(trp_cluster_core_t *core, wanted_t *wanted)
         case TRP_OUTPUT_RECHECK:
         case TRP_OUTPUT_LINK:
         case TRP_OUTPUT_PROMISE:
+        case TRP_OUTPUT_SERVERS_LOST:
             break;
         }
         trp_output_fini(&output);
