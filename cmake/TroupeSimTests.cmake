@@ -48,6 +48,15 @@ troupe_add_sim_program(troupe-sim ${sources})
 target_include_directories(troupe-sim SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 troupe_contract(troupe-sim "${folder}/load.troupe")
 
+# The delivery table.
+file(GLOB sources CONFIGURE_DEPENDS "${folder}/delivery/*.c")
+troupe_add_sim_program(troupe-delivery ${sources})
+troupe_contract(troupe-delivery "${folder}/delivery/desk.troupe")
+target_link_libraries(troupe-delivery PRIVATE troupe_sim_checks)
+target_link_options(troupe-delivery PRIVATE LINKER:--wrap=sigtimedwait,--wrap=sigaction,--wrap=pthread_kill)
+add_test(NAME simulator.delivery COMMAND troupe-delivery)
+troupe_describe_test(simulator.delivery simulator)
+
 # The program of scripts/lib/judge.py.
 file(GLOB sources CONFIGURE_DEPENDS "${folder}/judge/*.c")
 troupe_add_sim_program(troupe-judge ${sources})
