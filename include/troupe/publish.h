@@ -113,7 +113,7 @@ TROUPE_API troupe_err_t troupe_request(troupe_actor_t *self, const char *topic,
 
 /* The answer to a confirmed publish with `wants_report`. `missed` has the uids of the first members whose subscribers it
  * may have missed. With keep-all, a member that this side goes on without is named, but is no error if another
- * subscriber took the message. Since 0.3. */
+ * subscriber took the message. Nor is a guest without a link, unless it is known to subscribe. Since 0.3. */
 typedef struct troupe_publish_report {
     troupe_published_t published;
     uint64_t missed_len;

@@ -128,7 +128,8 @@ TROUPE_API troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_to
                                                  const troupe_confirm_options_t *options,
                                                  troupe_body_t *body);
 
-/* The answer to a confirmed publish. Its error is EUNREACHABLE if this node has long had no link to a member. */
+/* The answer to a confirmed publish. Its error is EUNREACHABLE if this node has long had no link to a server, or to a
+ * guest with a known subscriber. */
 typedef struct troupe_published {
     uint64_t tag;
     uint64_t subscribers; /* Mailboxes that took it. */

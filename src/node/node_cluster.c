@@ -23,10 +23,9 @@
 #include "node/module.h"
 #include "node/node_private.h"
 
-/* A joining node is up once it has the other members' subscriptions. These are the first interval and the timeout
- * of that check. The interval grows by an eighth of the time waited. */
+/* A joining node is up once it has the other members' subscriptions. This is the first interval of that check.
+ * The interval grows by an eighth of the time waited. */
 #define CLUSTER_SYNC_LOOK_MS 1u
-#define CLUSTER_SYNC_MAX_MS 5000u
 #define CLUSTER_LEN_MARGIN 16u /* Members that may join between two looks at how many there are. */
 
 struct trp_node_cluster {
@@ -69,6 +68,16 @@ static bool cluster_takes_part(const trp_node_cluster_t *own, const troupe_membe
     return role == NULL || troupe_member_has_role(member, role);
 }
 
+/* Topics do not wait for a guest to which this node has no link, even if other members reach it. */
+static void cluster_tell_guest_reach(trp_node_cluster_t *own, uint64_t uid)
+{
+    troupe_member_t guest;
+    if (trp_cluster_member(own->cluster, uid, &guest) == TROUPE_OK) {
+        trp_pubsub_node_reachable(own->node->pubsub, uid,
+                                  !guest.is_unreachable && !guest.is_unlinked);
+    }
+}
+
 static void cluster_tell_topics(trp_node_cluster_t *own, const troupe_member_event_t *event)
 {
     trp_pubsub_t *pubsub = own->node->pubsub;
@@ -86,7 +95,11 @@ static void cluster_tell_topics(trp_node_cluster_t *own, const troupe_member_eve
         trp_pubsub_node_reachable(pubsub, member->uid, false);
         break;
     case TROUPE_MEMBER_EVENT_REACHABLE:
-        trp_pubsub_node_reachable(pubsub, member->uid, true);
+        if (troupe_member_has_role(member, TROUPE_ROLE_GUEST)) {
+            cluster_tell_guest_reach(own, member->uid);
+        } else {
+            trp_pubsub_node_reachable(pubsub, member->uid, true);
+        }
         break;
     case TROUPE_MEMBER_EVENT_DOWN:
     case TROUPE_MEMBER_EVENT_REMOVED:
@@ -104,8 +117,15 @@ static void cluster_tell_topics(trp_node_cluster_t *own, const troupe_member_eve
 static void cluster_on_link(void *context, const troupe_member_t *member, trp_member_link_t link)
 {
     trp_node_cluster_t *own = context;
-    if (own->node->pubsub != NULL && cluster_takes_part(own, member)) {
-        trp_pubsub_node_link(own->node->pubsub, member->uid, (trp_missing_kind_t)link);
+    if (own->node->pubsub == NULL || !cluster_takes_part(own, member)) {
+        return;
+    }
+    const bool is_guest = troupe_member_has_role(member, TROUPE_ROLE_GUEST);
+    trp_pubsub_node_link(own->node->pubsub, member->uid,
+                         is_guest && link == TRP_MEMBER_UNLINKED ? TRP_MISSING_GUEST
+                                                                 : (trp_missing_kind_t)link);
+    if (is_guest) {
+        cluster_tell_guest_reach(own, member->uid);
     }
 }
 
@@ -115,7 +135,7 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     uint64_t now = trp_clock_now();
     bool is_synced =
         trp_cluster_knows_settled(own->cluster) && trp_pubsub_is_synced(own->node->pubsub);
-    const uint64_t until = own->sync_since + trp_clock_from_ms(CLUSTER_SYNC_MAX_MS);
+    const uint64_t until = own->sync_since + trp_clock_from_ms(TRP_CLUSTER_SYNC_MAX_MS);
     if (!is_synced && now < until) {
         const uint64_t interval =
             trp_clock_from_ms(CLUSTER_SYNC_LOOK_MS) + (now - own->sync_since) / 8;
@@ -123,7 +143,7 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         return;
     }
     TRP_LOG(is_synced ? NULL : &own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN,
-            "node.topics_late", "waited_ms=%u", CLUSTER_SYNC_MAX_MS);
+            "node.topics_late", "waited_ms=%u", TRP_CLUSTER_SYNC_MAX_MS);
     trp_history_owner_ready(own->node->history_owner);
     /* Fails only when the node has stopped meanwhile. */
     (void)!trp_cluster_ready(own->cluster);

@@ -75,6 +75,7 @@ bool trp_missing_name_all(trp_missing_t *missing, troupe_publish_report_t *repor
     }
     pthread_mutex_lock(&missing->mutex);
     const bool has_unlinked = missing_name_kind(missing, TRP_MISSING_UNLINKED, report);
+    (void)missing_name_kind(missing, TRP_MISSING_GUEST, report);
     (void)missing_name_kind(missing, TRP_MISSING_ABSENT, report);
     pthread_mutex_unlock(&missing->mutex);
     return has_unlinked;

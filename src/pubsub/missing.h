@@ -20,6 +20,7 @@ typedef enum trp_missing_kind {
     TRP_MISSING_NONE = 0,
     TRP_MISSING_UNLINKED = 1,
     TRP_MISSING_ABSENT = 2, /* With keep-all: this side goes on without it. */
+    TRP_MISSING_GUEST = 3,  /* An unlinked guest: only its known subscribers count. */
 } trp_missing_kind_t;
 
 typedef struct trp_missing {
@@ -42,7 +43,7 @@ trp_missing_kind_t trp_missing_kind(trp_missing_t *missing, uint64_t uid);
 
 /* Adds a member to the report, once. */
 void trp_missing_name(troupe_publish_report_t *report, uint64_t uid);
-/* Adds all missing members to the report, the unlinked ones first. Returns whether any is unlinked. */
+/* Adds all missing members to the report, the unlinked ones first. Returns whether a server is unlinked. */
 bool trp_missing_name_all(trp_missing_t *missing, troupe_publish_report_t *report);
 
 #endif

@@ -65,6 +65,7 @@ typedef enum trp_node_change {
     TRP_NODE_LINKED = 5,
     TRP_NODE_UNLINKED = 6,
     TRP_NODE_ABSENT = 7,
+    TRP_NODE_GUEST_UNLINKED = 8,
 } trp_node_change_t;
 
 void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size);

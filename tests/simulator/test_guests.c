@@ -373,6 +373,108 @@ static void a_missing_link_or_a_blackout_restarts_no_guest(void)
     end();
 }
 
+static void cut_link(uint32_t one, uint32_t other)
+{
+    REQUIRE_OK(troupe_sim_cut(world.sim, one, other, true));
+    REQUIRE_OK(troupe_sim_cut(world.sim, other, one, true));
+}
+
+static void subscribe_at(uint32_t index, const char *name)
+{
+    troupe_probe_t *probe = NULL;
+    REQUIRE_OK(troupe_sim_probe(world.sim, index, &probe));
+    CHECK_OK(troupe_probe_subscribe(probe, name));
+}
+
+static troupe_err_t confirm_at(uint32_t index, const char *name)
+{
+    troupe_port_t *port = NULL;
+    troupe_topic_t topic;
+    REQUIRE_OK(troupe_port_open(node_at(index), &port));
+    REQUIRE_OK(troupe_topic_open(node_at(index), name, strlen(name), NULL, &topic));
+    const troupe_err_t err =
+        troupe_port_publish_confirmed(port, topic, NULL, TROUPE_TYPE_TEXT, "!", 1, NULL);
+    troupe_port_close(&port);
+    return err;
+}
+
+/* Follows a history, subscribes and drains. */
+static troupe_err_t drainer_init(troupe_actor_t *self, void *state, const void *args TRP_UNUSED)
+{
+    troupe_ref_t follower;
+    troupe_topic_t *topic = state;
+    CHECK_OK(troupe_history_subscribe(self, troupe_text_from("log"), NULL, &follower));
+    CHECK_OK(troupe_topic_open(troupe_actor_node(self), "brief", 5, NULL, topic));
+    return troupe_subscribe(self, *topic, TROUPE_WITH(subscribe, .cluster = true));
+}
+
+static troupe_err_t drainer_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    const troupe_topic_t *topic = state;
+    if (message->type.id != TROUPE_TYPE_PUBSUB_ACK.id) {
+        return TROUPE_OK;
+    }
+    CHECK_OK((troupe_err_t)((const troupe_pubsub_ack_t *)message->body)->error);
+    return ++world.count == 1
+               ? troupe_unsubscribe(self, *topic, TROUPE_WITH(subscribe, .drain = true))
+               : TROUPE_OK;
+}
+
+static const troupe_behavior_t drainer = {.size = sizeof(drainer),
+                                          .name = "drainer",
+                                          .state_size = sizeof(troupe_topic_t),
+                                          .init = drainer_init,
+                                          .receive = drainer_receive};
+
+static void check_work_and_stop(uint32_t index)
+{
+    world.count = 0;
+    REQUIRE_OK(troupe_node_spawn(node_at(index), &drainer, NULL, NULL));
+    pass(1500);
+    CHECK_EQ_U64(world.count, 2);
+    CHECK_OK(confirm_at(index, "orders"));
+    CHECK_ERR(confirm_at(index, "nothing"), TROUPE_ENOSUBSCRIBER);
+    check_entities(index, 1000);
+    subscribe_at(index, "news");
+    CHECK_OK(troupe_node_stop(node_at(index), 3000));
+    (void)stop(index);
+}
+
+/* A server and a guest first lose their link to the last guest. After their restart, they have never had one. */
+static void a_guest_without_a_link_fails_no_bystander(void)
+{
+    for (uint32_t bystander = 2; bystander <= 3; bystander++) {
+        begin((world_t){.servers = 3, .guests = 2});
+        subscribe_at(0, "orders");
+        cut_link(bystander, 4);
+        pass(20000);
+        check_work_and_stop(bystander);
+        (void)start(bystander);
+        check_work_and_stop(bystander);
+        CHECK_EQ_U64(downs_of(0, nodes_len()), 0);
+        end();
+    }
+}
+
+static void a_confirmed_publish_fails_if_it_misses_a_guests_subscriber(void)
+{
+    for (uint32_t publisher = 2; publisher <= 3; publisher++) {
+        begin((world_t){.servers = 3, .guests = 2});
+        subscribe_at(0, "orders");
+        subscribe_at(4, "orders");
+        cut_link(publisher, 4);
+        pass(20000);
+        CHECK_ERR(confirm_at(publisher, "orders"), TROUPE_EUNREACHABLE);
+        subscribe_at(publisher, "news");
+        mend();
+        pass(15000);
+        CHECK_OK(confirm_at(publisher, "orders"));
+        CHECK_OK(confirm_at(4, "news"));
+        end();
+    }
+}
+
 static void guests_come_back_after_all_servers_have_restarted(void)
 {
     static const troupe_split_policy_t policies[] = {TROUPE_SPLIT_KEEP_MAJORITY,
@@ -612,6 +714,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(guests_that_reach_all_sides_save_no_loser),
     CHECK_CASE(an_operator_can_down_servers_through_a_guest),
     CHECK_CASE(a_missing_link_or_a_blackout_restarts_no_guest),
+    CHECK_CASE(a_guest_without_a_link_fails_no_bystander),
+    CHECK_CASE(a_confirmed_publish_fails_if_it_misses_a_guests_subscriber),
     CHECK_CASE(guests_come_back_after_all_servers_have_restarted),
     CHECK_CASE(a_guest_ends_by_itself_after_a_long_pause),
     CHECK_CASE(entities_move_while_a_guest_is_silent),

@@ -34,6 +34,10 @@
 #include "cluster/core/output.h"
 #include "cluster/membership/quorum.h"
 
+/* The longest that a newcomer waits for the members' subscriptions. A guest's link is awaited no longer, or else the
+ * newcomer's first calls would wait for it again. */
+#define TRP_CLUSTER_SYNC_MAX_MS 5000u
+
 typedef struct trp_cluster_core trp_cluster_core_t;
 
 /* All in milliseconds; 0 takes the default. */

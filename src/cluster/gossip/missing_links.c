@@ -20,9 +20,10 @@ static trp_member_link_t missing_links_judge(const trp_cluster_core_t *core,
         now >= member->suspect_until + patience) {
         return TRP_MEMBER_ABSENT;
     }
-    return now - member->unlinked_since >= trp_clock_from_ms(MISSING_LINKS_LONG_MS)
-               ? TRP_MEMBER_UNLINKED
-               : TRP_MEMBER_LINKED;
+    const uint32_t long_ms =
+        trp_member_is_guest(member) ? TRP_CLUSTER_SYNC_MAX_MS : MISSING_LINKS_LONG_MS;
+    return now - member->unlinked_since >= trp_clock_from_ms(long_ms) ? TRP_MEMBER_UNLINKED
+                                                                      : TRP_MEMBER_LINKED;
 }
 
 static void missing_links_set(trp_cluster_core_t *core, trp_member_t *member,

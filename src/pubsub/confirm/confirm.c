@@ -547,7 +547,10 @@ static void confirm_words(const trp_confirm_t *confirm, trp_routing_words_t *ret
 /* A publish to a missing member waits in the link's queue, or is counted as dropped. */
 static void confirm_await(trp_confirm_t *confirm, uint64_t node, uint32_t answers, bool is_sent)
 {
-    if (node != 0 && trp_missing_kind(&confirm->shard->pubsub->missing, node) != TRP_MISSING_NONE) {
+    const trp_missing_kind_t kind =
+        node != 0 ? trp_missing_kind(&confirm->shard->pubsub->missing, node) : TRP_MISSING_NONE;
+    if (kind != TRP_MISSING_NONE) {
+        confirm->has_unlinked |= kind == TRP_MISSING_GUEST;
         confirm->has_missing = true;
     } else if (is_sent) {
         trp_pending_acks_expect(&confirm->awaited, node, answers);
