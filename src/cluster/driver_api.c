@@ -86,6 +86,9 @@ static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *
     switch (event->kind) {
     case TRP_LINK_EVENT_UP:
         trp_cluster_core_peer_connected(core, now, event->uid, event->address);
+        if (event->is_guest) {
+            trp_cluster_core_peer_is_guest(core, event->uid);
+        }
         break;
     case TRP_LINK_EVENT_DIALLED:
         trp_cluster_core_peer_alias(core, now, event->uid, event->address);
@@ -96,9 +99,12 @@ static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *
         break;
     case TRP_LINK_EVENT_LOST:
     case TRP_LINK_EVENT_BYE:
-    case TRP_LINK_EVENT_REPLACED:
     case TRP_LINK_EVENT_GONE:
         trp_cluster_core_peer_disconnected(core, now, event->uid);
+        break;
+    case TRP_LINK_EVENT_REPLACED:
+        trp_cluster_core_peer_disconnected(core, now, event->uid);
+        trp_cluster_core_peer_replaced(core, event->uid);
         break;
     case TRP_LINK_EVENT_REFUSED:
     case TRP_LINK_EVENT_FAILED:

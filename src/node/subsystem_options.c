@@ -109,6 +109,7 @@ troupe_err_t trp_node_make_link(trp_node_t *node)
     options.log = &node->log;
     options.uid = node->uid;
     options.cluster = own->cluster_name;
+    options.is_guest = own->guest;
     (void)trp_text_copy(options.program, sizeof(options.program),
                         own->program_version != NULL ? own->program_version : "");
     options.name = own->name != NULL ? own->name : bind;

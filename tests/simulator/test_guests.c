@@ -475,6 +475,33 @@ static void a_confirmed_publish_fails_if_it_misses_a_guests_subscriber(void)
     }
 }
 
+/* A host without power closes no connection. */
+static void a_guest_waits_out_no_blackout_for_rebooted_servers(void)
+{
+    for (uint32_t servers = 1; servers <= 3; servers += 2) {
+        begin((world_t){.servers = servers, .guests = 1});
+        hit(CUT, all_guests());
+        hit(CRASH, ~all_guests());
+        pass(5000);
+        mend();
+        pass(10000);
+        CHECK(is_whole());
+        end();
+    }
+}
+
+static void guests_do_not_delay_their_only_servers_restart(void)
+{
+    for (uint64_t away_ms = 0; away_ms <= 4000; away_ms += 500) {
+        begin((world_t){.servers = 1, .guests = 2});
+        hit(CRASH, ~all_guests());
+        pass(away_ms);
+        CHECK_LT_U64(start(0), 2500);
+        check_recovery(15000);
+        end();
+    }
+}
+
 static void guests_come_back_after_all_servers_have_restarted(void)
 {
     static const troupe_split_policy_t policies[] = {TROUPE_SPLIT_KEEP_MAJORITY,
@@ -716,6 +743,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_missing_link_or_a_blackout_restarts_no_guest),
     CHECK_CASE(a_guest_without_a_link_fails_no_bystander),
     CHECK_CASE(a_confirmed_publish_fails_if_it_misses_a_guests_subscriber),
+    CHECK_CASE(a_guest_waits_out_no_blackout_for_rebooted_servers),
+    CHECK_CASE(guests_do_not_delay_their_only_servers_restart),
     CHECK_CASE(guests_come_back_after_all_servers_have_restarted),
     CHECK_CASE(a_guest_ends_by_itself_after_a_long_pause),
     CHECK_CASE(entities_move_while_a_guest_is_silent),

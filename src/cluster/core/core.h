@@ -167,6 +167,11 @@ void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address,
 /* The address of the member `uid` accepts no connection. That counts as a failed probe, but not as proof of the
  * member's end, because a firewall has the same effect. */
 void trp_cluster_core_port_closed(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
+/* Follows peer_disconnected if another process answers at the peer's address. A guest then does not take the peer's
+ * silence for a blackout. */
+void trp_cluster_core_peer_replaced(trp_cluster_core_t *core, uint64_t uid);
+/* Follows peer_connected if the peer's handshake says that it is a guest. A founder does not wait for its answer. */
+void trp_cluster_core_peer_is_guest(trp_cluster_core_t *core, uint64_t uid);
 /* An operator's command to found a cluster, whatever the seeds and the last view say. The node still
  * joins a cluster that it finds. EEXIST: it is a member. EPERM: it is a guest. */
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now);

@@ -462,6 +462,19 @@ void trp_cluster_core_port_closed(trp_cluster_core_t *core, uint64_t now, uint64
     core_end(core);
 }
 
+void trp_cluster_core_peer_replaced(trp_cluster_core_t *core, uint64_t uid)
+{
+    trp_member_t *member = trp_members_find(&core->members, uid);
+    if (member != NULL && trp_member_is_guest(core->self)) {
+        member->was_closed = true;
+    }
+}
+
+void trp_cluster_core_peer_is_guest(trp_cluster_core_t *core, uint64_t uid)
+{
+    trp_contacts_mark_guest(core, uid);
+}
+
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now)
 {
     if (trp_member_is_guest(core->self)) {

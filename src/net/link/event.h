@@ -42,6 +42,7 @@ typedef struct trp_link_event {
     uint64_t cluster;
     uint64_t closed_uid; /* FAILED: the peer whose address has accepted no connection, or 0. */
     bool by_us;          /* REFUSED: this node refused the peer. */
+    bool is_guest;       /* UP: the peer says that it is a guest. */
     bool is_repeat; /* LOST, UP: a session that was up is replaced, or a STALLED lane is retried. */
     uint64_t missed;   /* Earlier events that were dropped: no memory, or too many refusals. */
     char name[64];     /* The node's name, truncated. */

@@ -254,6 +254,7 @@ void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *p
                      troupe_err_t reason, const char *text)
 {
     trp_link_event_t event = {.kind = kind, .reason = reason, .uid = peer->uid};
+    event.is_guest = trp_peer_can(peer, TRP_LINK_CAP_GUEST);
     event.is_repeat =
         peer->is_renewing && (kind == TRP_LINK_EVENT_LOST || kind == TRP_LINK_EVENT_UP);
     (void)trp_text_copy(event.name, sizeof(event.name), peer->name);

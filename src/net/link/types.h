@@ -59,6 +59,7 @@ typedef struct trp_link_options {
     uint32_t unverified_peer_ms; /* 0: TRP_LINK_UNVERIFIED_PEER_MS. For tests. */
     uint32_t tries_max;          /* 0: TRP_LINK_TRIES_MAX. For tests. */
     char program[TRP_LINK_PROGRAM_SIZE]; /* The program's version, for peers to show. */
+    bool is_guest;                       /* The handshake tells the peers. */
 } trp_link_options_t;
 
 typedef enum trp_link_mark {

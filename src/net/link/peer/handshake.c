@@ -84,6 +84,7 @@ troupe_err_t trp_handshake_send_hello(trp_link_t *link, trp_outbound_t *conn)
         .uid = link->options.uid,
         .expect = conn->expect,
         .capabilities = (TRP_LINK_CAPS & ~lacks) |
+                        (link->options.is_guest ? TRP_LINK_CAP_GUEST : 0) |
                         (link->direct != NULL ? TRP_LINK_CAP_DIRECT | TRP_LINK_CAP_DIRECT_BULK : 0),
         .member = atomic_load_explicit(&link->member, memory_order_relaxed),
         .is_recheck = conn->dial != NULL && conn->dial->is_recheck,

@@ -58,6 +58,8 @@
 #define TRP_LINK_CAP_DIRECT UINT64_C(65536)
 #define TRP_LINK_CAP_DIRECT_BULK UINT64_C(16777216) /* Likewise: a direct lane for chunks. */
 
+#define TRP_LINK_CAP_GUEST UINT64_C(536870912) /* Only a guest announces this. */
+
 typedef struct trp_hello_section {
     trp_view_t name;
     trp_view_t data;
