@@ -346,13 +346,16 @@ static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
 static troupe_err_t cluster_take_peers(trp_node_cluster_t *own, const trp_known_peers_t *inherited)
 {
     const char *path = own->node->settings.values.node.peers_file;
+    const bool is_guest = own->node->settings.values.node.guest;
     char problem[TRP_OPTION_PROBLEM_SIZE];
     troupe_err_t err = TROUPE_OK;
     if (inherited != NULL) {
         own->peers = *inherited;
     } else if (path != NULL) {
-        err = trp_known_peers_read(&own->peers, path, problem);
+        err = is_guest ? trp_known_peers_read_as_guest(&own->peers, path, problem)
+                       : trp_known_peers_read(&own->peers, path, problem);
     }
+    own->peers.is_guest = is_guest;
     if (err == TROUPE_ECONFIG) {
         TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file",
                 "path=%s problem=%s", trp_file_path_given(path), problem);

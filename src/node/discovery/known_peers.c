@@ -6,6 +6,7 @@
 #include "node/discovery/known_peers.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,12 +28,14 @@
 #define KNOWN_PEERS_TIMER_KEY 1u
 #define KNOWN_PEERS_LOST "# lost-split "
 #define KNOWN_PEERS_MARK "\n# cluster "
+#define KNOWN_PEERS_GUEST "# A guest wrote this file.\n"
 #define KNOWN_PEERS_UID_LEN 16u /* Hexadecimal digits, as in the log. */
 
 static const char known_peers_head[] = "# Addresses of members that this node knew, the newest "
                                        "first. The node overwrites this file.\n";
 
-_Static_assert(sizeof(known_peers_head) + TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE +
+_Static_assert(sizeof(known_peers_head) + sizeof(KNOWN_PEERS_GUEST) +
+                       TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE +
                        (TRP_LAST_VIEW_MAX + 4) *
                            (sizeof(KNOWN_PEERS_LOST "member ") + TROUPE_MEMBER_ADDRESS_SIZE) <=
                    TRP_KNOWN_PEERS_FILE_SIZE_MAX,
@@ -194,11 +197,42 @@ troupe_err_t trp_known_peers_read(trp_known_peers_t *peers, const char *path,
     return TROUPE_ECONFIG;
 }
 
+/* The file that a guest may write. An unmarked file may be a server's, of any release. */
+static const char *known_peers_guest_path(const char *path, char beside[PATH_MAX])
+{
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    const troupe_err_t err = trp_text_file_read(&file, path, TRP_KNOWN_PEERS_FILE_SIZE_MAX);
+    if (err == TROUPE_ENOENT ||
+        (err == TROUPE_OK && (file.size == 0 || strstr(file.text, KNOWN_PEERS_GUEST) != NULL))) {
+        return path;
+    }
+    trp_text_format(beside, PATH_MAX, "%s.guest", path);
+    return beside;
+}
+
+troupe_err_t trp_known_peers_read_as_guest(trp_known_peers_t *peers, const char *path,
+                                           char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    char beside[PATH_MAX];
+    const char *own = known_peers_guest_path(path, beside);
+    troupe_err_t err = trp_known_peers_read(peers, own, ret_problem);
+    if (err == TROUPE_OK && own != path && peers->len == 0) {
+        err = trp_known_peers_read(peers, path, ret_problem);
+    }
+    peers->last_view = (trp_last_view_t){0}; /* Only a server loses a split. */
+    return err;
+}
+
 troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *path,
                                    char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     char text[TRP_KNOWN_PEERS_FILE_SIZE_MAX];
     size_t size = trp_text_copy(text, sizeof(text), known_peers_head);
+    char beside[PATH_MAX];
+    if (peers->is_guest) {
+        path = known_peers_guest_path(path, beside);
+        size += trp_text_copy(text + size, sizeof(text) - size, KNOWN_PEERS_GUEST);
+    }
     for (size_t i = 0; i < peers->len; i++) {
         size += trp_text_format(text + size, sizeof(text) - size, "%s\n", peers->addresses[i]);
     }

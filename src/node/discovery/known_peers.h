@@ -17,6 +17,9 @@
  *
  * A promise is written at once, because the cluster holds back its answer until the write has ended.
  *
+ * A guest may have a server's configuration. So it marks its file with a comment, and if it finds an unmarked file, it
+ * writes to PATH.guest instead.
+ *
  * Thread rule: the system dispatcher while it runs, and otherwise the thread that creates or destroys the node. */
 
 #ifndef TROUPE_NODE_DISCOVERY_KNOWN_PEERS_H
@@ -44,6 +47,7 @@ typedef struct trp_known_peers {
     size_t len;
     uint64_t mark; /* The mark of their cluster (trp_cluster_mark); 0: unknown. */
     trp_last_view_t last_view;
+    bool is_guest;   /* This node is a guest. */
     bool is_changed; /* Since it was written. */
 } trp_known_peers_t;
 
@@ -55,6 +59,9 @@ void trp_known_peers_remove(trp_known_peers_t *peers, const char *address);
  * cannot be read, and `ret_problem` says why; the good lines were added. ENOMEM. */
 troupe_err_t trp_known_peers_read(trp_known_peers_t *peers, const char *path,
                                   char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+/* The same for an empty list. Reads an unmarked file only if no guest has left addresses beside it. */
+troupe_err_t trp_known_peers_read_as_guest(trp_known_peers_t *peers, const char *path,
+                                           char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 /* Replaces the file, as a whole or not at all. Blocks on the disk. ESYSTEM: `ret_problem` says why. */
 troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *path,
