@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "base/cond.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/random.h"
 #include "base/text.h"
 #include "base/thread.h"
@@ -23,6 +24,7 @@
 #include "node/config/config_private.h"
 #include "node/config/paths.h"
 #include "node/discovery/guest_address.h"
+#include "node/discovery/seeds.h"
 #include "node/drain.h"
 #include "node/lookup.h"
 #include "node/module.h"
@@ -112,8 +114,28 @@ typedef struct node_inherited {
     const trp_node_address_t *address;
 } node_inherited_t;
 
+/* `last` and `wait` may be NULL. */
+static troupe_err_t node_choose_address(trp_node_t *node, const trp_node_address_t *last,
+                                        const trp_seed_wait_t *wait, char *ret_problem)
+{
+    troupe_err_t err = trp_guest_address_choose(&node->settings, last, ret_problem);
+    if (err == TROUPE_EAGAIN && wait != NULL) {
+        TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.waits_for_seed", "problem=%s",
+                ret_problem);
+    }
+    while (err == TROUPE_EAGAIN && wait != NULL && trp_clock_now() < wait->deadline_ns) {
+        const uint64_t next_ns = trp_clock_now() + trp_clock_from_ms(TRP_SEEDS_LOOK_MS);
+        if (!wait->sleep(wait->context, trp_min(next_ns, wait->deadline_ns))) {
+            return TROUPE_ECANCELED;
+        }
+        err = trp_guest_address_choose(&node->settings, last, ret_problem);
+    }
+    return err == TROUPE_EAGAIN ? TROUPE_ECONFIG : err;
+}
+
 static troupe_err_t node_init_settings(trp_node_t *node, const troupe_node_options_t *options,
-                                       const node_inherited_t *inherited, char *ret_problem)
+                                       const node_inherited_t *inherited,
+                                       const trp_seed_wait_t *wait, char *ret_problem)
 {
     troupe_err_t err =
         trp_settings_init_in(&node->settings, options, inherited->folder, ret_problem);
@@ -123,7 +145,8 @@ static troupe_err_t node_init_settings(trp_node_t *node, const troupe_node_optio
     if (node->settings.values.node.guest) { /* It may share a server's file or environment. */
         node->admin_choice = TRP_ADMIN_FIRST_FREE;
     }
-    err = trp_guest_address_choose(&node->settings, inherited->address, ret_problem);
+    node_open_log(node);
+    err = node_choose_address(node, inherited->address, wait, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(&node->settings);
     }
@@ -133,7 +156,7 @@ static troupe_err_t node_init_settings(trp_node_t *node, const troupe_node_optio
 /* If `config` is not NULL, a problem with the options becomes one of its errors. */
 static troupe_err_t node_create(const troupe_node_options_t *options,
                                 const node_inherited_t *inherited, troupe_config_t *config,
-                                troupe_node_t **ret_node)
+                                const trp_seed_wait_t *wait, troupe_node_t **ret_node)
 {
     static const trp_config_place_t whole = {TROUPE_CONFIG_FILE, "configuration", 0};
     char problem[TRP_OPTION_PROBLEM_SIZE];
@@ -144,16 +167,18 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
     if (node == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = node_init_settings(node, options, inherited, problem);
+    troupe_err_t err = node_init_settings(node, options, inherited, wait, problem);
     if (err != TROUPE_OK) {
         trp_free(node);
+        if (err == TROUPE_ECANCELED) {
+            return err;
+        }
         if (config != NULL && err != TROUPE_ENOMEM) {
             return trp_config_complain(config, &whole, "%s", problem);
         }
         node_complain(options, problem);
         return err;
     }
-    node_open_log(node);
     trp_node_options_log_ignored(options, &node->log);
     node_init_state(node);
     troupe_node_t *made = &node->base;
@@ -172,7 +197,14 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
 troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_node_t **ret_node)
 {
     TRP_DEFER_CANCEL();
-    return node_create(options, &(node_inherited_t){0}, NULL, ret_node);
+    return node_create(options, &(node_inherited_t){0}, NULL, NULL, ret_node);
+}
+
+troupe_err_t trp_node_create_waiting(const troupe_node_options_t *options, troupe_config_t *config,
+                                     const trp_seed_wait_t *wait, troupe_node_t **ret_node)
+{
+    TRP_DEFER_CANCEL();
+    return node_create(options, &(node_inherited_t){0}, config, wait, ret_node);
 }
 
 troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
@@ -197,7 +229,7 @@ troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_n
     const trp_node_address_t address = trp_node_of(*node)->settings.advertise;
     const node_inherited_t last = {inherited, folder, cluster != NULL ? &address : NULL};
     troupe_node_destroy(node);
-    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, &last, NULL, node);
+    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, &last, NULL, NULL, node);
     trp_free(inherited);
     return err;
 }
@@ -210,7 +242,7 @@ troupe_err_t troupe_node_create_from_config(troupe_config_t *config, troupe_node
         return err;
     }
     const troupe_node_options_t options = trp_config_node_options(config);
-    return node_create(&options, &(node_inherited_t){0}, config, ret_node);
+    return node_create(&options, &(node_inherited_t){0}, config, NULL, ret_node);
 }
 
 troupe_err_t troupe_node_recreate_from_config(const troupe_config_t *config, troupe_node_t **node)

@@ -17,6 +17,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include <troupe/config.h>
 #include <troupe/node.h>
 
 #include "base/log.h"
@@ -85,6 +86,18 @@ typedef struct trp_node {
     _Atomic bool awaits_setup;       /* The `setup` of troupe_main has yet to return. */
     _Atomic uint64_t declared;       /* Unfinished work of troupe_node_work_begin. */
 } trp_node_t;
+
+/* How a guest without node.bind waits until a seed has a name and a route. */
+typedef struct trp_seed_wait {
+    uint64_t deadline_ns;
+    bool (*sleep)(void *context, uint64_t until_ns); /* False cancels the wait. */
+    void *context;
+} trp_seed_wait_t;
+
+/* As troupe_node_create, with that wait. If `config` is not NULL, a problem with the options becomes one of its errors.
+ * ECANCELED. */
+troupe_err_t trp_node_create_waiting(const troupe_node_options_t *options, troupe_config_t *config,
+                                     const trp_seed_wait_t *wait, troupe_node_t **ret_node);
 
 /* Whether the calling thread is one of the node's dispatchers. */
 bool trp_node_is_dispatcher(const trp_node_t *node);

@@ -9,6 +9,8 @@
 
 #include <troupe/troupe.h>
 
+#include "base/clock.h"
+#include "base/file.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "market.troupe.h"
@@ -120,6 +122,51 @@ static void a_failed_join_says_why(void)
     CHECK_ERR(troupe_join(NULL, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_join(&(troupe_join_options_t){0}, &guest), TROUPE_EINVAL);
     CHECK_OK(troupe_leave(&server));
+}
+
+/* No socket can connect to the broadcast address of loopback. */
+#define NO_ROUTE "127.255.255.255:1"
+
+typedef struct late_seed {
+    const char *address;
+    uint32_t delay_ms;
+    const char *path;
+} late_seed_t;
+
+static void supply_seed(const troupe_log_record_t *record, void *user)
+{
+    const late_seed_t *seed = user;
+    if (strcmp(record->event, "node.waits_for_seed") == 0) {
+        usleep(seed->delay_ms * 1000);
+        CHECK_OK(trp_file_replace(seed->path, seed->address, strlen(seed->address)));
+    }
+}
+
+static troupe_err_t join_late(const char *address, uint32_t delay_ms, uint32_t timeout_ms)
+{
+    char path[] = "/tmp/troupe-joined-XXXXXX";
+    char text[128];
+    late_seed_t seed = {address, delay_ms, path};
+    const int fd = mkstemp(path);
+    REQUIRE(dprintf(fd, NO_ROUTE) > 0 && close(fd) == 0);
+    trp_text_format(text, sizeof(text), QUIET "cluster.seeds_file: %s\nnode.join_timeout_ms: %u",
+                    path, timeout_ms);
+    const troupe_err_t err = troupe_join(
+        TROUPE_WITH(join, .defaults = text, .log = supply_seed, .log_user = &seed), &guest);
+    unlink(path);
+    return err;
+}
+
+static void a_guest_waits_for_a_route_within_its_joins_time(void)
+{
+    REQUIRE_OK(join(NULL, SERVER, &server));
+    CHECK_OK(join_late(troupe_node_address(server->node), 0, WAIT_MS));
+    CHECK_OK(troupe_leave(&guest));
+    CHECK_OK(troupe_leave(&server));
+    check_fails(NO_ROUTE, QUIET "node.join_timeout_ms: 200", TROUPE_ECONFIG, NO_ROUTE);
+    const uint64_t since = trp_clock_now();
+    CHECK_ERR(join_late("127.0.0.1:1", 2000, 4000), TROUPE_ETIMEOUT);
+    CHECK_LT_U64(trp_clock_now() - since, trp_clock_from_ms(6400));
 }
 
 static void a_guest_avoids_its_servers_direct_port_and_socket(void)
@@ -271,6 +318,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_later_source_wins),
     CHECK_CASE(a_join_needs_no_folder_for_its_admin_socket),
     CHECK_CASE(a_failed_join_says_why),
+    CHECK_CASE(a_guest_waits_for_a_route_within_its_joins_time),
     CHECK_CASE(a_guest_avoids_its_servers_direct_port_and_socket),
     CHECK_CASE(a_join_without_memory_leaks_nothing),
     CHECK_CASE(typed_messages_cross_nodes_that_number_them_differently),

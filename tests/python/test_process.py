@@ -377,5 +377,28 @@ def a_guest_avoids_its_servers_admin_socket():
             troupe.Node(options)
 
 
+@case
+async def a_guest_waits_for_a_route_to_its_seed():
+    from troupe import aio
+    seeds, options, records = Path("seeds"), {"cluster.seeds_file": "seeds"}, []
+    seeds.write_text("127.255.255.255:1")  # No socket can connect to the broadcast address of loopback.
+    logging.getLogger("troupe.node").addFilter(lambda record: records.append(record.getMessage()))
+    with raises(troupe.Invalid, "no seed can be reached"):
+        troupe.Node(options, timeout=1.2)
+    assert sum("node.waits_for_seed" in record for record in records) == 1
+    threading.Timer(0.5, os.kill, (os.getpid(), signal.SIGINT)).start()
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    with raises(KeyboardInterrupt):
+        troupe.Node(options, timeout=PATIENCE)
+    node = aio.Node(options, timeout=PATIENCE)
+    assert node.state == "joining"
+    with raises(troupe.Stopped):
+        await node.publish("early", "tea")
+    Path("new").write_text(SEED)
+    Path("new").replace(seeds)
+    async with node:
+        assert node.state == "up"
+
+
 if __name__ == "__main__":
     main()

@@ -124,13 +124,24 @@ static PyObject *node_option(PyObject *object, PyObject *args)
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
+/* A guest looks up its seeds' names here, which can take seconds. */
+static troupe_err_t node_create_first(py_node_t *self)
+{
+    troupe_node_t *node = NULL;
+    PyThreadState *thread = PyEval_SaveThread();
+    const troupe_err_t err = troupe_node_create_from_config(self->config, &node);
+    PyEval_RestoreThread(thread);
+    self->node = node;
+    return err;
+}
+
 static PyObject *node_create(PyObject *object, PyObject *Py_UNUSED(args))
 {
     py_node_t *self = (py_node_t *)object;
     PyDict_Clear(self->type_names);
     const troupe_err_t err = self->node != NULL
                                  ? troupe_node_recreate_from_config(self->config, &self->node)
-                                 : troupe_node_create_from_config(self->config, &self->node);
+                                 : node_create_first(self);
     if (err != TROUPE_OK) {
         return py_fail(err, troupe_config_errors(self->config));
     }

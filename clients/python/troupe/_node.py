@@ -37,6 +37,7 @@ T = TypeVar("T")
 
 # All times are seconds.
 PAUSE = 0.02  # Between two looks at a node that rejoins, or for a service.
+SEED_PAUSE = 0.5  # Between two looks for a seed that has no name or no route yet.
 DISCOVERY = 2  # A new member may need this long to hear of a service.
 CLOSE_TIMEOUT = 10
 PRODUCERS_MAX = 64
@@ -198,6 +199,7 @@ class BaseNode:
         self._is_closing = self._is_inherited = self._was_cut_short = False
         self._stop_timeout: float = GRACE
         self._failure: Error | None = None
+        self._seed_error: Error | None = None  # Set while a guest cannot start for want of a seed.
         self._joined, self._ended = threading.Event(), threading.Event()
         self._log, self._wake = socket.socketpair(type=socket.SOCK_SEQPACKET)
         self._log.setblocking(False)
@@ -206,7 +208,9 @@ class BaseNode:
             path = os.environ.get("TROUPE_CONFIG", "") if file is None else file
             self._native = _native.Node(os.fsencode(path), self._wake.fileno())
             configure(self._native, {} if options is None else options, bind, seeds)
-            self._start()
+            self._session = Session(self._native)
+            self._try_start()
+            close_at_exit(self)
         except BaseException as error:
             self._end()
             self._explain(error)
@@ -221,7 +225,7 @@ class BaseNode:
     @property
     def state(self) -> str:
         """For example "joining", "up" or "stopped"."""
-        return self._native.state()
+        return "joining" if self._seed_error and not self._is_closing else self._native.state()
 
     @property
     def address(self) -> str:
@@ -244,10 +248,23 @@ class BaseNode:
         self._session = Session(self._native)
         self._native.start()
         self._session.watcher = self._native.open_inbox()
-        close_at_exit(self)
+
+    def _try_start(self) -> None:
+        """If a seed has no name or no route yet, the owner's thread tries again, so that no event loop waits."""
+        try:
+            self._start()
+            self._seed_error = None
+        except Error as error:
+            if "so far, no seed" not in str(error):
+                raise
+            if self._seed_error is None:
+                log.getChild("node").warning("node.waits_for_seed problem=%s", error)
+            self._seed_error = error
 
     def _wait_up(self) -> None:
         if not self._joined.wait(self._join_timeout) and self.state != "up":
+            if error := self._seed_error:
+                raise error
             raise self._explain(Timeout(f"the node has not joined a cluster within {self._join_timeout} s; its seeds "
                                         f"are {self._native.option('cluster.seeds') or 'in a file or in DNS'}"))
         self._check_failure()
@@ -282,6 +299,11 @@ class BaseNode:
 
     def _own(self) -> None:
         try:
+            while self._seed_error is not None:
+                time.sleep(SEED_PAUSE)
+                if self._is_closing:
+                    return
+                self._try_start()
             while self._follow() == "down" and not self._is_closing:
                 if self._native.option("node.rejoin") == "false":
                     raise Stopped("the cluster has downed this node, and node.rejoin is false")

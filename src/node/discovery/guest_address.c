@@ -42,13 +42,14 @@ static const char *guest_address_route(const char *numeric, trp_node_address_t *
     return problem;
 }
 
-/* A route over loopback counts only until a seed on the network is found, whose host could not dial that address. */
-static void guest_address_try(const char *text, trp_node_address_t *own, char *ret_problem)
+/* A route over loopback counts only until a seed on the network is found, whose host could not dial that address.
+ * Returns true if the seed has failed, but may work later. A name with an empty label never resolves. */
+static bool guest_address_try(const char *text, trp_node_address_t *own, char *ret_problem)
 {
     trp_node_address_t seed;
     if ((own->host[0] != '\0' && !trp_node_address_is_loopback(own)) ||
         trp_node_address_parse(text, &seed) != TROUPE_OK) {
-        return;
+        return false;
     }
     trp_address_list_t found;
     trp_address_look_up(seed.host, seed.port, AF_INET, &found);
@@ -56,10 +57,11 @@ static void guest_address_try(const char *text, trp_node_address_t *own, char *r
     for (uint32_t i = 0; i < found.len; i++) {
         problem = guest_address_route(found.items[i], own);
         if (problem == NULL) {
-            return;
+            return false;
         }
     }
     trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE, "%s: %s", text, problem);
+    return seed.host[0] != '.' && strstr(seed.host, "..") == NULL;
 }
 
 troupe_err_t trp_guest_address_choose(trp_settings_t *settings, const trp_node_address_t *last,
@@ -71,23 +73,28 @@ troupe_err_t trp_guest_address_choose(trp_settings_t *settings, const trp_node_a
     troupe_node_options_t *node = &settings->values.node;
     char cause[TRP_OPTION_PROBLEM_SIZE];
     troupe_string_list_t seeds;
-    const troupe_err_t err = trp_seeds_gather(settings, &settings->arena, &seeds, cause);
+    TRP_CLEANUP(trp_arena_fini) trp_arena_t arena;
+    trp_arena_init(&arena);
+    const troupe_err_t err = trp_seeds_gather(settings, &arena, &seeds, cause);
     if (err != TROUPE_OK) {
         return err;
     }
     trp_node_address_t own = {0};
+    bool may_appear = false;
     for (size_t i = 0; i < seeds.len; i++) {
-        guest_address_try(seeds.items[i], &own, cause);
+        may_appear |= guest_address_try(seeds.items[i], &own, cause);
     }
     if (node->seeds_dns != NULL) {
-        guest_address_try(node->seeds_dns, &own, cause);
+        may_appear |= guest_address_try(node->seeds_dns, &own, cause);
     }
     if (own.host[0] == '\0' && last == NULL) {
+        /* The Python package waits if it finds "so far, no seed". */
         trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
-                        "cluster.seeds: no seed can be reached (%s); correct the seeds, or set "
-                        "node.bind to wait for them",
+                        "cluster.seeds: %sno seed can be reached (%s); correct the seeds, or set "
+                        "node.bind to start without them",
+                        may_appear ? "so far, " : "",
                         cause[0] != '\0' ? cause : "the seeds file is empty");
-        return TROUPE_ECONFIG;
+        return may_appear ? TROUPE_EAGAIN : TROUPE_ECONFIG;
     }
     if (own.host[0] == '\0') {
         memcpy(own.host, last->host, sizeof(own.host));

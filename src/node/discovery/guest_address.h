@@ -12,7 +12,7 @@
 
 /* If the settings leave the address open, takes the one from which this host reaches the seeds. `last` is NULL, or the
  * address of the node's last incarnation, which serves while no seed has a route. ECONFIG and EPERM with a problem;
- * ENOMEM. */
+ * EAGAIN with a problem, if a seed may yet get a name or a route; ENOMEM. */
 troupe_err_t trp_guest_address_choose(trp_settings_t *settings, const trp_node_address_t *last,
                                       char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 

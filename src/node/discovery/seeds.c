@@ -23,7 +23,6 @@
 #include "node/discovery/address.h"
 #include "node/node_private.h"
 
-#define SEEDS_LOOK_MS 500u
 #define SEEDS_LOOK_UP_MS 30000u /* The interval of refreshes once the node is up. */
 #define SEEDS_TIMER_KEY 1u
 #define SEEDS_WAIT_MS 50u /* For all lookups of one refresh. Slower ones are taken by the next. */
@@ -279,8 +278,8 @@ static void seeker_refresh(troupe_actor_t *self, seeker_t *seeker)
 static troupe_err_t seeker_set_timer(troupe_actor_t *self, const seeker_t *seeker)
 {
     return troupe_timer_every(self, SEEDS_TIMER_KEY,
-                              seeker->is_up ? SEEDS_LOOK_UP_MS : SEEDS_LOOK_MS, TROUPE_TYPE_BYTES,
-                              NULL, 0);
+                              seeker->is_up ? SEEDS_LOOK_UP_MS : TRP_SEEDS_LOOK_MS,
+                              TROUPE_TYPE_BYTES, NULL, 0);
 }
 
 static troupe_err_t seeker_init(troupe_actor_t *self, void *state, const void *args)

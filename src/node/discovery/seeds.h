@@ -23,6 +23,8 @@
 #include "base/arena.h"
 #include "node/config/settings.h"
 
+#define TRP_SEEDS_LOOK_MS 500u /* The interval of refreshes until the node is up. */
+
 typedef struct trp_node trp_node_t;
 
 #define TRP_SEEDS_MAX TRP_SETTINGS_SEEDS_MAX

@@ -11,7 +11,9 @@
 
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "base/latch.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "cluster/driver.h"
@@ -138,7 +140,26 @@ static void join_name_addresses(const trp_node_t *node, troupe_err_t err, char t
     }
 }
 
-static troupe_err_t join_start(troupe_config_t *config, troupe_node_t **node)
+static bool join_sleep(void *context TRP_UNUSED, uint64_t until_ns)
+{
+    trp_latch_t never;
+    trp_latch_init(&never);
+    (void)trp_latch_wait(&never, until_ns);
+    return true;
+}
+
+/* Takes the time that it needs from `*left_ms`. */
+static troupe_err_t join_create(troupe_config_t *config, uint32_t *left_ms, troupe_node_t **node)
+{
+    TROUPE_TRY(troupe_config_check(config));
+    const troupe_node_options_t options = trp_config_node_options(config);
+    const trp_seed_wait_t wait = {trp_clock_now() + trp_clock_from_ms(*left_ms), join_sleep, NULL};
+    TROUPE_TRY(trp_node_create_waiting(&options, config, &wait, node));
+    *left_ms = (uint32_t)trp_max(trp_clock_left_ms(wait.deadline_ns), 1);
+    return TROUPE_OK;
+}
+
+static troupe_err_t join_start(troupe_config_t *config, uint32_t *left_ms, troupe_node_t **node)
 {
     char text[JOIN_TEXT_SIZE];
     const bool has_default_socket = config->values.node.admin_socket == NULL &&
@@ -146,7 +167,7 @@ static troupe_err_t join_start(troupe_config_t *config, troupe_node_t **node)
     if (has_default_socket) {
         TROUPE_TRY(join_set_default(config, "admin.socket", text));
     }
-    TROUPE_TRY(join_report_config(config, troupe_node_create_from_config(config, node)));
+    TROUPE_TRY(join_report_config(config, join_create(config, left_ms, node)));
     trp_node_t *own = trp_node_of(*node);
     if (has_default_socket) {
         own->admin_choice = TRP_ADMIN_OPTIONAL;
@@ -172,10 +193,10 @@ static void join_add_seed(void *context, const trp_cluster_seed_t *seed)
     }
 }
 
-static troupe_err_t join_wait(const troupe_config_t *config, troupe_node_t *node)
+static troupe_err_t join_wait(const troupe_config_t *config, uint32_t timeout_ms,
+                              troupe_node_t *node)
 {
-    const uint32_t timeout_ms = config->values.join_timeout_ms;
-    const troupe_err_t err = troupe_node_wait_up(node, timeout_ms != 0 ? timeout_ms : UINT32_MAX);
+    const troupe_err_t err = troupe_node_wait_up(node, timeout_ms);
     trp_node_cluster_t *cluster = trp_node_of(node)->cluster;
     char text[JOIN_TEXT_SIZE];
     (void)trp_text_copy(text, sizeof(text),
@@ -189,8 +210,10 @@ static troupe_err_t join_wait(const troupe_config_t *config, troupe_node_t *node
 
 static troupe_err_t join_open(troupe_config_t *config, troupe_joined_t *joined)
 {
-    TROUPE_TRY(join_start(config, &joined->node));
-    TROUPE_TRY(join_wait(config, joined->node));
+    const uint32_t timeout_ms = config->values.join_timeout_ms;
+    uint32_t left_ms = timeout_ms != 0 ? timeout_ms : UINT32_MAX;
+    TROUPE_TRY(join_start(config, &left_ms, &joined->node));
+    TROUPE_TRY(join_wait(config, left_ms, joined->node));
     TROUPE_TRY(join_report(config, troupe_port_open(joined->node, &joined->port), ""));
     return join_report(config, troupe_inbox_open(joined->node, NULL, &joined->inbox), "");
 }
