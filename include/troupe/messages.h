@@ -11,7 +11,7 @@
  * such as shop_order for shop_order_t. Their `owner` is an actor's `self`, or a node.
  *
  * A node knows each type that its process names in these macros. It registers the type at its first use, or when the
- * first message of that type arrives (since 0.7). So a shared library that uses them must stay loaded as long as the node.
+ * first message of that type arrives (since 0.7). In the second case, the type's shared library stays loaded for good.
  *
  * Thread rule: with `self`, in that actor's callbacks; with a node, any thread. Since 0.6. */
 
@@ -54,7 +54,7 @@ TROUPE_API troupe_err_t troupe_topic_publish(troupe_actor_t *self, const char *n
 
 /* Registers the type, and then calls troupe_topic_subscribe. Messages of other types arrive too. */
 #define TROUPE_SUBSCRIBE(self, prefix, name, ...)                                                  \
-    troupe_detail_subscribe(self, TROUPE_DETAIL_NAMED(prefix##_type), name, __VA_ARGS__)
+    troupe_detail_subscribe(self, TROUPE_DETAIL_LIST(prefix##_type, 0), name, __VA_ARGS__)
 
 /* Registers the type at once, and gives the errors of troupe_type_register. A program needs this only for a type that no
  * other macro names, or to choose between two types of one name. */
@@ -62,15 +62,20 @@ TROUPE_API troupe_err_t troupe_topic_publish(troupe_actor_t *self, const char *n
 
 /* The type's troupe_type_t on this node. Its id is 0 if it cannot be registered. */
 #define TROUPE_TYPE_OF(owner, prefix)                                                              \
-    troupe_type_resolve(TROUPE_DETAIL_NODE(owner), TROUPE_DETAIL_NAMED(prefix##_type))
+    troupe_type_resolve(TROUPE_DETAIL_NODE(owner), TROUPE_DETAIL_LIST(prefix##_type, 0))
 
 /* Declares the plain struct PREFIX_t as the type `type_name`, and defines the function PREFIX_type. Use it outside
  * functions. The struct crosses links as its bytes, so it must have no pointers and no padding. Unlike a contract's
  * message, it cannot change, and the commands cannot show its fields. */
 #define TROUPE_STRUCT(prefix, type_name)                                                           \
+    static inline const char *troupe_detail_name_##prefix(void)                                    \
+    {                                                                                              \
+        return (type_name);                                                                        \
+    }                                                                                              \
     TROUPE_DETAIL_UNUSED static inline troupe_err_t prefix##_type(troupe_node_t *troupe_node,      \
                                                                   troupe_type_t *troupe_ret)       \
     {                                                                                              \
+        (void)TROUPE_DETAIL_LIST(prefix##_type, troupe_detail_name_##prefix);                      \
         return troupe_type_register(                                                               \
             troupe_node, TROUPE_WITH(type, .name = (type_name), .fixed_size = sizeof(prefix##_t)), \
             troupe_ret);                                                                           \
@@ -81,59 +86,14 @@ TROUPE_API troupe_err_t troupe_topic_publish(troupe_actor_t *self, const char *n
     }                                                                                              \
     _Static_assert(_Alignof(prefix##_t) <= 8, "a message's body is aligned to only 8 bytes")
 
-/* Registers one type, always the same, on any thread. troupec generates such a function for each message. */
+/* Registers one type, always the same. troupec generates such a function for each message. */
 typedef troupe_err_t (*troupe_type_fn)(troupe_node_t *node, troupe_type_t *ret_type);
 
 /* Returns the type that `fn` registers, or the id 0 if that fails. After a success, the node remembers the result, and
  * further calls take no lock. The function must stay loaded as long as the node. */
 TROUPE_API troupe_type_t troupe_type_resolve(troupe_node_t *node, troupe_type_fn fn);
 
-/* ---- internal -------------------------------------------------------------------------------- */
-
-/* One use of a macro. The linker collects these entries in a section of the program or shared library. */
-typedef struct troupe_detail_entry {
-    troupe_type_fn volatile fn; /* The macro reads this field, so that no optimizer removes the entry. */
-    uint64_t tag;
-} troupe_detail_entry_t;
-
-typedef struct troupe_detail_section {
-    troupe_detail_entry_t *begin;
-    troupe_detail_entry_t *end;
-    struct troupe_detail_section *next;
-} troupe_detail_section_t;
-
-/* Adds a section to the list of the process, or removes it. A repeated call changes nothing. */
-TROUPE_API void troupe_detail_section_set(troupe_detail_section_t *section, bool is_loaded);
-
 /* clang-format off */
-extern troupe_detail_entry_t troupe_detail_begin[] __asm__("__start_troupe_types") __attribute__((weak));
-extern troupe_detail_entry_t troupe_detail_end[] __asm__("__stop_troupe_types") __attribute__((weak));
-
-static inline void troupe_detail_announce(bool is_loaded)
-{
-    static troupe_detail_section_t section;
-    /* gcc ignores the attribute `visibility` on a renamed symbol. */
-    __asm__(".hidden __start_troupe_types, __stop_troupe_types");
-    if (is_loaded && section.begin == NULL) {
-        section.begin = troupe_detail_begin;
-        section.end = troupe_detail_end;
-    }
-    troupe_detail_section_set(&section, is_loaded);
-}
-
-static inline void troupe_detail_on_load(void) { troupe_detail_announce(true); }
-static inline void troupe_detail_on_unload(void) { troupe_detail_announce(false); }
-
-#ifdef __cplusplus /* The variables of inline functions and of other functions cannot share a section. */
-#define TROUPE_DETAIL_NAMED(type_fn) type_fn
-#else
-/* With the priority 101, the types are known in the program's own constructors and destructors too. */
-#define TROUPE_DETAIL_NAMED(type_fn) __extension__({ \
-    static void (*troupe_detail_load)(void) __attribute__((used, section(".init_array.00101"))) = troupe_detail_on_load; \
-    static void (*troupe_detail_unload)(void) __attribute__((used, section(".fini_array.00101"))) = troupe_detail_on_unload; \
-    static troupe_detail_entry_t troupe_detail_use __attribute__((section("troupe_types"))) = {type_fn, 0}; \
-    troupe_detail_use.fn; })
-#endif
 #define TROUPE_DETAIL_UNUSED __attribute__((unused))
 /* NOLINTNEXTLINE(bugprone-macro-parentheses): a type takes none. */
 #define TROUPE_DETAIL_POINTER(type, body) _Generic(body, type *: body, const type *: body)

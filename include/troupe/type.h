@@ -17,6 +17,7 @@
 #ifndef TROUPE_TYPE_H
 #define TROUPE_TYPE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -105,6 +106,55 @@ TROUPE_API troupe_err_t troupe_type_find(troupe_node_t *node, const char *name,
 
 /* The type's name, valid as long as the node; NULL when there is no such type. Any thread. */
 TROUPE_API const char *troupe_type_name(troupe_node_t *node, troupe_type_t type);
+
+/* ---- internal -------------------------------------------------------------------------------- */
+
+/* The definition of a type, or one use of it by a macro of <troupe/messages.h>. The linker collects these entries in a
+ * section of the program or shared library. `fn` is volatile, so that no optimizer removes the entry. */
+typedef struct troupe_detail_entry {
+    troupe_err_t (*volatile fn)(troupe_node_t *node, troupe_type_t *ret_type);
+    const char *(*name)(void); /* NULL in a use. */
+} troupe_detail_entry_t;
+
+typedef struct troupe_detail_section {
+    troupe_detail_entry_t *begin;
+    troupe_detail_entry_t *end;
+    struct troupe_detail_section *next;
+} troupe_detail_section_t;
+
+/* Adds a section to the list of the process, or removes it. A repeated call changes nothing. */
+TROUPE_API void troupe_detail_section_set(troupe_detail_section_t *section, bool is_loaded);
+
+/* clang-format off */
+extern troupe_detail_entry_t troupe_detail_begin[] __asm__("__start_troupe_types") __attribute__((weak));
+extern troupe_detail_entry_t troupe_detail_end[] __asm__("__stop_troupe_types") __attribute__((weak));
+
+static inline void troupe_detail_announce(bool is_loaded)
+{
+    static troupe_detail_section_t section;
+    /* gcc ignores the attribute `visibility` on a renamed symbol. */
+    __asm__(".hidden __start_troupe_types, __stop_troupe_types");
+    if (is_loaded && section.begin == NULL) {
+        section.begin = troupe_detail_begin;
+        section.end = troupe_detail_end;
+    }
+    troupe_detail_section_set(&section, is_loaded);
+}
+
+static inline void troupe_detail_on_load(void) { troupe_detail_announce(true); }
+static inline void troupe_detail_on_unload(void) { troupe_detail_announce(false); }
+
+#ifdef __cplusplus /* The variables of inline functions and of other functions cannot share a section. */
+#define TROUPE_DETAIL_LIST(type_fn, name_fn) ((void)(name_fn), type_fn)
+#else
+/* With the priority 101, the types are known in the program's own constructors and destructors too. */
+#define TROUPE_DETAIL_LIST(type_fn, name_fn) __extension__({ \
+    static void (*troupe_detail_load)(void) __attribute__((used, section(".init_array.00101"))) = troupe_detail_on_load; \
+    static void (*troupe_detail_unload)(void) __attribute__((used, section(".fini_array.00101"))) = troupe_detail_on_unload; \
+    static troupe_detail_entry_t troupe_detail_own __attribute__((section("troupe_types"))) = {type_fn, name_fn}; \
+    troupe_detail_own.fn; })
+#endif
+/* clang-format on */
 
 TROUPE_END_DECLS
 

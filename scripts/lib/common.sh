@@ -158,8 +158,10 @@ run_tests() {
     [[ $folder = /* ]] && junit=$folder/tests.xml
     local skips=${junit%/*}/skipped.txt
     rm -f "$junit" "$skips"
+    local timeout=(timeout --kill-after=20)
+    [ ! -t 0 ] || timeout+=(--foreground) # Otherwise Ctrl-C would not reach the tests.
     # Most tests wait more than they work; those that need the processors run alone (RUN_SERIAL).
-    timeout --kill-after=20 "$limit" python3 scripts/lib/loopback.py ctest --test-dir "$folder" --output-on-failure \
+    "${timeout[@]}" "$limit" python3 scripts/lib/loopback.py ctest --test-dir "$folder" --output-on-failure \
         --no-tests=error --no-label-summary -j "${TROUPE_TEST_JOBS:-$((3 * $(nproc)))}" --output-junit "$junit" "$@" || status=$?
     if [ ! -s "$junit" ]; then
         echo "ctest ended without a result (status $status)" >&2

@@ -340,7 +340,7 @@ static void lookup_list_types(troupe_actor_t *self, trp_types_t *types, troupe_r
 {
     TRP_CLEANUP(trp_buf_fini)
     trp_buf_t names = {.limit = (size_t)TROUPE_TYPES_MAX * (TROUPE_TYPE_NAME_SIZE_MAX + 1)};
-    troupe_err_t err = TROUPE_OK;
+    troupe_err_t err = types->adopts ? TROUPE_OK : trp_named_types_list(&names);
     for (uint16_t id = 0; id < TROUPE_TYPES_MAX && !types->adopts && err == TROUPE_OK; id++) {
         const trp_type_t *type = trp_types_at(types, id);
         if (type != NULL && !type->is_local &&

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A program that prints which types reach a new node, before and after it unloads a plugin. With -DPLUGIN, that plugin.
- * Each of the two names one type, in a line that never runs. */
+/* A program that prints which types reach a new node, after it has unloaded a plugin and while that is loaded. The plugin
+ * must then stay loaded. With -DPLUGIN, that plugin. Each of the two names one type, in a line that never runs. */
 
 #include <dlfcn.h>
 #include <stdio.h>
@@ -63,10 +63,15 @@ int main(int argc, char **argv)
     if (argc != 2) {
         return TROUPE_TYPE_OF((troupe_node_t *)NULL, count).id + 2;
     }
-    void *plugin = dlopen(argv[1], RTLD_NOW);
-    return plugin == NULL ||
-           troupe_join(TROUPE_WITH(join, .defaults = DEFAULTS), &sender) != TROUPE_OK ||
-           print_arrivals(sender) != TROUPE_OK || dlclose(plugin) != 0 ||
-           print_arrivals(sender) != TROUPE_OK || troupe_leave(&sender) != TROUPE_OK;
+    if (troupe_join(TROUPE_WITH(join, .defaults = DEFAULTS), &sender) != TROUPE_OK) {
+        return 1;
+    }
+    void *unused = dlopen(argv[1], RTLD_NOW);
+    if (unused == NULL || dlclose(unused) != 0 || print_arrivals(sender) != TROUPE_OK) {
+        return 1;
+    }
+    void *used = dlopen(argv[1], RTLD_NOW);
+    return used == NULL || print_arrivals(sender) != TROUPE_OK || dlclose(used) != 0 ||
+           dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) == NULL || troupe_leave(&sender) != TROUPE_OK;
 }
 #endif

@@ -33,30 +33,41 @@ static troupe_letter_t *send_across(troupe_type_t type, const void *body, size_t
     return letter;
 }
 
-static void the_first_message_of_a_contract_arrives(void)
+static void check_contract(void)
 {
     const kinds_optionals_t sent = KINDS_OPTIONALS_INIT;
-    stage_begin(2, 0);
     troupe_letter_t *letter = send_across(TROUPE_BODY(stage_node(0), kinds_optionals, &sent));
     REQUIRE(letter != NULL);
     CHECK(TROUPE_BODY_OF(stage_node(1), kinds_optionals, troupe_letter_message(letter)) != NULL);
     CHECK(strstr(stage.warnings, "type.unknown") == NULL);
     troupe_letter_free(&letter);
-    stage_end();
 }
 
-static void a_program_may_write_a_types_function_itself(void)
+static void the_first_message_of_a_contract_arrives(void)
 {
     stage_begin(2, 0);
-    troupe_letter_t *letter =
-        send_across(TROUPE_TYPE_OF(stage_node(0), own), &seven, sizeof(seven));
-    REQUIRE(letter != NULL);
-    CHECK(TROUPE_BODY_OF(stage_node(1), own, troupe_letter_message(letter)) != NULL);
-    troupe_letter_free(&letter);
+    check_contract();
     stage_end();
 }
 
-/* This case runs first, so that it probes every entry. */
+static void it_is_a_struct_although_cpp_has_registered_its_packed_form(void)
+{
+    stage_begin(2, 0);
+    REQUIRE_OK(
+        troupe_type_register_packed(stage_node(1), &kinds_optionals_layout, &(troupe_type_t){0}));
+    check_contract();
+    stage_end();
+}
+
+/* Such a function may do anything, so the library never calls it unasked. */
+static void a_function_of_the_program_registers_its_type_at_the_first_use(void)
+{
+    stage_begin(2, 0);
+    CHECK(send_across(TROUPE_TYPE_OF(stage_node(0), own), &seven, sizeof(seven)) == NULL);
+    CHECK(TROUPE_TYPE_OF(stage_node(1), own).id != 0);
+    stage_end();
+}
+
 static void only_a_type_that_is_named_and_has_arrived_is_registered(void)
 {
     troupe_type_t type;
@@ -183,7 +194,8 @@ static void a_new_worker_reads_its_first_entry(void)
 static const check_case_t cases[] = {
     CHECK_CASE(only_a_type_that_is_named_and_has_arrived_is_registered),
     CHECK_CASE(the_first_message_of_a_contract_arrives),
-    CHECK_CASE(a_program_may_write_a_types_function_itself),
+    CHECK_CASE(it_is_a_struct_although_cpp_has_registered_its_packed_form),
+    CHECK_CASE(a_function_of_the_program_registers_its_type_at_the_first_use),
     CHECK_CASE(the_first_mail_for_an_entity_of_another_node_arrives),
     CHECK_CASE(an_entity_loads_its_state_after_a_restart),
     CHECK_CASE(a_new_worker_reads_its_first_entry),

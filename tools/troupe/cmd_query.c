@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #include <troupe/pubsub.h>
 
@@ -102,14 +101,8 @@ tool_exit_t tool_run_topics(const tool_args_t *args)
     if (tool_flag(args, "types") != NULL) {
         return tool_types_print(args);
     }
-    const tool_exit_t code = query_rows(args, query_with_limit(args, "topics", QUERY_TOPICS_LIMIT),
-                                        "topics", columns, TRP_ARRAY_LEN(columns));
-    if (code == TOOL_OK && !args->is_json &&
-        isatty(STDOUT_FILENO)) { /* Scripts expect one table. */
-        putchar('\n');
-        (void)tool_types_print(args);
-    }
-    return code;
+    return query_rows(args, query_with_limit(args, "topics", QUERY_TOPICS_LIMIT), "topics", columns,
+                      TRP_ARRAY_LEN(columns));
 }
 
 tool_exit_t tool_run_subscribers(const tool_args_t *args)

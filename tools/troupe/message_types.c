@@ -66,11 +66,16 @@ static bool types_ask(const tool_args_t *args, const cJSON *member, cJSON *rows)
         (void)tool_client_take(&client, tool_client_deadline(args->timeout_ms), &answer);
     }
     tool_client_close(&client);
+    cJSON *seen = cJSON_CreateObject();
     for (char *name = types_text(answer, "body"), *end = NULL; (end = strchr(name, '\n')) != NULL;
          name = end + 1) {
         *end = '\0';
-        types_add(rows, name, node);
+        if (cJSON_GetObjectItemCaseSensitive(seen, name) == NULL) {
+            cJSON_AddNullToObject(seen, name);
+            types_add(rows, name, node);
+        }
     }
+    cJSON_Delete(seen);
     const bool is_whole =
         cJSON_HasObjectItem(answer, "body") && !cJSON_HasObjectItem(answer, "cut");
     cJSON_Delete(answer);

@@ -7,12 +7,18 @@
 
 #include "actor/api/types.h"
 #include "base/attr.h"
+#include "base/shared_library.h"
+
+/* With the mutex held. `break` does not end this loop. */
+#define TRP_NAMED_TYPES_FOREACH(entry)                                                             \
+    for (const troupe_detail_section_t *section = named_types.sections; section != NULL;           \
+         section = section->next)                                                                  \
+        for (const troupe_detail_entry_t *(entry) = section->begin; (entry) != section->end;       \
+             (entry)++)
 
 static struct {
-    pthread_mutex_t mutex; /* Guards the other fields, and the entries. */
+    pthread_mutex_t mutex;
     troupe_detail_section_t *sections;
-    troupe_detail_entry_t *probed;
-    troupe_type_t probe_output; /* Its address tells a probe from a real registration. */
 } named_types = {.mutex = PTHREAD_MUTEX_INITIALIZER};
 
 /* A child takes the mutex when it exits, and lacks the thread that may have held it at the fork. */
@@ -42,38 +48,49 @@ void troupe_detail_section_set(troupe_detail_section_t *section, bool is_loaded)
     pthread_mutex_unlock(&named_types.mutex);
 }
 
-bool trp_named_types_answer_probe(const troupe_type_t *output, const char *name)
+static bool named_types_is_used(troupe_type_fn fn)
 {
-    if (output != &named_types.probe_output) {
-        return false;
+    TRP_NAMED_TYPES_FOREACH (entry) {
+        if (entry->name == NULL && entry->fn == fn) {
+            return true;
+        }
     }
-    named_types.probed->tag = trp_type_tag(trp_view_from_string(name), 0);
-    return true;
+    return false;
 }
 
-static troupe_type_fn named_types_search(const troupe_detail_section_t *section,
-                                         troupe_node_t *node, uint64_t tag)
+static const troupe_detail_entry_t *named_types_search(uint64_t tag)
 {
-    for (troupe_detail_entry_t *entry = section->begin; entry != section->end; entry++) {
-        if (entry->tag == 0) {
-            named_types.probed = entry;
-            (void)entry->fn(node, &named_types.probe_output);
-        }
-        if (entry->tag == tag) {
-            return entry->fn;
+    TRP_NAMED_TYPES_FOREACH (entry) {
+        if (entry->name != NULL && trp_type_tag(trp_view_from_string(entry->name()), 0) == tag &&
+            named_types_is_used(entry->fn)) {
+            return entry;
         }
     }
     return NULL;
 }
 
-troupe_type_fn trp_named_types_find(troupe_node_t *node, uint64_t tag)
+troupe_type_fn trp_named_types_find(uint64_t tag)
 {
-    troupe_type_fn fn = NULL;
     pthread_mutex_lock(&named_types.mutex);
-    for (const troupe_detail_section_t *section = named_types.sections;
-         section != NULL && fn == NULL; section = section->next) {
-        fn = named_types_search(section, node, tag);
+    const troupe_detail_entry_t *entry = named_types_search(tag);
+    const troupe_type_fn fn = entry != NULL ? entry->fn : NULL;
+    pthread_mutex_unlock(&named_types.mutex);
+    if (entry != NULL) { /* The program cannot know that a node now uses this library's code. */
+        trp_shared_library_pin(entry);
+    }
+    return fn;
+}
+
+troupe_err_t trp_named_types_list(trp_buf_t *names)
+{
+    troupe_err_t err = TROUPE_OK;
+    pthread_mutex_lock(&named_types.mutex);
+    TRP_NAMED_TYPES_FOREACH (entry) {
+        if (err == TROUPE_OK && entry->name != NULL && named_types_is_used(entry->fn)) {
+            err = trp_buf_append_string(names, entry->name());
+            err = err == TROUPE_OK ? trp_buf_append_u8(names, '\n') : err;
+        }
     }
     pthread_mutex_unlock(&named_types.mutex);
-    return fn;
+    return err;
 }

@@ -3,15 +3,12 @@
 
 /* The types that the process names in the macros of <troupe/messages.h>. A node registers one when its name arrives.
  *
- * Each use of a macro puts an entry into a linker section. The program, and each shared library, adds its section to a
- * list while it is loaded:
+ * Each definition of a type, and each use by a macro, puts an entry into a linker section. The program, and each shared
+ * library, adds its section to a list while it is loaded. A type is *named* if its function has both kinds of entry:
  *
- *     list --> program --> plugin
- *                 |           `--> | fn, tag |
- *                 `--> | fn, tag | fn, tag | fn, tag |
- *
- * Only an entry's function knows the type's name. To learn that name, a *probe* calls the function once, and the
- * registration fails without effect. The entry keeps the name's tag (trp_type_tag).
+ *     list --> program --> library
+ *                 |           `--> | shop_order_type, "shop.order" | shop_cart_type, "shop.cart" |
+ *                 `--> | shop_order_type, NULL |
  *
  * Thread rule: any thread. */
 
@@ -21,9 +18,6 @@
 #include <troupe/messages.h>
 
 /* Returns the function that registers the type with that tag, or NULL. */
-troupe_type_fn trp_named_types_find(troupe_node_t *node, uint64_t tag);
-
-/* Each registration calls this with its output argument. If the result is true, the registration must fail. */
-bool trp_named_types_answer_probe(const troupe_type_t *output, const char *name);
+troupe_type_fn trp_named_types_find(uint64_t tag);
 
 #endif

@@ -99,7 +99,7 @@ static void ship_open(ship_t *ship)
     options.runtime = ship->node.runtime;
     options.link = ship->link;
     options.hooks =
-        (trp_cluster_hooks_t){ship, ship_on_event, ship_on_stop, ship_on_refused, NULL, NULL};
+        (trp_cluster_hooks_t){ship, ship_on_event, ship_on_stop, ship_on_refused, NULL, NULL, NULL};
     options.core.uid = ship->uid;
     options.core.name = "ship";
     options.core.roles = ship->roles;

@@ -13,14 +13,13 @@
 
 #define NAME "test.sample"
 
-static uint32_t calls;
-static bool lacks_memory;
+static bool must_fork;
 static int child_status = -1;
 
-/* The first call is the probe, which holds the list's mutex. */
-static troupe_err_t sample_type(troupe_node_t *node, troupe_type_t *ret_type)
+/* A search calls this under the list's mutex. */
+static const char *sample_name(void)
 {
-    if (calls++ == 0) {
+    if (must_fork) {
         const pid_t child = fork();
         if (child == 0) {
             alarm(20);
@@ -29,55 +28,59 @@ static troupe_err_t sample_type(troupe_node_t *node, troupe_type_t *ret_type)
         }
         CHECK(waitpid(child, &child_status, 0) == child);
     }
-    return lacks_memory ? TROUPE_ENOMEM
-                        : troupe_type_register(node, TROUPE_WITH(type, .name = NAME), ret_type);
+    return NAME;
 }
+
+typedef uint64_t sample_t;
+TROUPE_STRUCT(sample, sample_name());
 
 static troupe_err_t find(troupe_node_t *node, const char *name)
 {
     return trp_types_find(&node->runtime->types, name, strlen(name), &(troupe_type_t){0});
 }
 
-static troupe_node_t *create_and_probe(void)
+static troupe_node_t *create_node(void)
 {
     const troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node = NULL;
     REQUIRE_OK(troupe_node_create(&options, &node));
-    CHECK_ERR(find(node, "test.other"), TROUPE_ENOENT);
     return node;
 }
 
 static void a_child_that_is_forked_during_a_search_can_exit(void)
 {
-    troupe_node_t *node = create_and_probe();
+    troupe_node_t *node = create_node();
+    must_fork = true;
+    CHECK_ERR(find(node, "test.other"), TROUPE_ENOENT);
+    must_fork = false;
     CHECK(child_status == 0);
     troupe_node_destroy(&node);
 }
 
-static void a_further_miss_runs_no_code_of_the_program(void)
+static void the_list_has_a_type_that_no_node_has_registered(void)
 {
-    troupe_node_t *node = create_and_probe();
-    const uint32_t before = calls;
-    CHECK_ERR(find(node, "test.third"), TROUPE_ENOENT);
-    CHECK(calls == before);
-    troupe_node_destroy(&node);
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t names = {.limit = 1024};
+    CHECK_OK(trp_named_types_list(&names));
+    CHECK_EQ_BYTES(names.data, names.size, NAME "\n", sizeof(NAME));
+}
+
+static troupe_err_t find_sample(void *node)
+{
+    return find(node, NAME);
 }
 
 /* A durable topic's worker acknowledges an entry of an unknown type, but not one that lacks memory. */
 static void a_lack_of_memory_is_no_unknown_type(void)
 {
-    troupe_node_t *node = create_and_probe();
-    lacks_memory = true;
-    CHECK_ERR(find(node, NAME), TROUPE_ENOMEM);
-    lacks_memory = false;
-    CHECK_OK(find(node, NAME));
+    troupe_node_t *node = create_node();
+    CHECK_ALLOCATIONS(find_sample, node);
     CHECK(TROUPE_TYPE_OF(node, sample).id != 0);
     troupe_node_destroy(&node);
 }
 
 static void a_node_without_a_program_names_no_type(void)
 {
-    troupe_node_t *node = create_and_probe();
+    troupe_node_t *node = create_node();
     node->runtime->types.adopts = true;
     CHECK_ERR(find(node, NAME), TROUPE_ENOENT);
     troupe_node_destroy(&node);
@@ -85,7 +88,7 @@ static void a_node_without_a_program_names_no_type(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_child_that_is_forked_during_a_search_can_exit),
-    CHECK_CASE(a_further_miss_runs_no_code_of_the_program),
+    CHECK_CASE(the_list_has_a_type_that_no_node_has_registered),
     CHECK_CASE(a_lack_of_memory_is_no_unknown_type),
     CHECK_CASE(a_node_without_a_program_names_no_type),
 };

@@ -5,7 +5,6 @@
 
 #include "net/link/direct/psk.h"
 
-#include <dlfcn.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,6 +12,7 @@
 #include <openssl/ssl.h>
 
 #include "base/memory.h"
+#include "base/shared_library.h"
 #include "base/text.h"
 
 /* OpenSSL's callbacks for plain keys imply SHA-256. */
@@ -129,17 +129,6 @@ static void psk_on_cleanup(void)
     }
 }
 
-/* OpenSSL cannot forget a handler, so a plugin that contains the static library must stay loaded. */
-static void psk_stay_loaded(void)
-{
-    Dl_info own;
-    if (dladdr(&psk_early, &own) != 0 &&
-        dlopen(own.dli_fname, RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE) == NULL) {
-        // NOLINTNEXTLINE(concurrency-mt-unsafe): each thread has its own error.
-        (void)dlerror(); /* The library is part of the program itself. */
-    }
-}
-
 static TRP_AT_LOAD void psk_disable_openssl_cleanup(void)
 {
     CRYPTO_malloc_fn before = NULL;
@@ -148,7 +137,8 @@ static TRP_AT_LOAD void psk_disable_openssl_cleanup(void)
         before == CRYPTO_malloc && CRYPTO_set_mem_functions(psk_early_alloc, NULL, NULL) == 1;
     (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
     if (has_stand_in) {
-        psk_stay_loaded();
+        /* OpenSSL cannot forget a handler, so a plugin that contains the static library must stay loaded. */
+        trp_shared_library_pin(&psk_early);
         (void)OPENSSL_atexit(psk_on_cleanup);
         (void)CRYPTO_set_mem_functions(before, NULL, NULL);
     }

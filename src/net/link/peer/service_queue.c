@@ -28,7 +28,9 @@ void trp_service_queue_add(trp_service_queue_t *queue, trp_service_out_t *out)
 void trp_service_queue_release(trp_service_queue_t *queue, uint64_t number)
 {
     for (; queue->released < number; queue->released++) {
-        trp_free(TRP_CONTAINER_OF(trp_list_pop_front(&queue->kept), trp_service_out_t, link));
+        trp_node_link_t *oldest = trp_list_pop_front(&queue->kept);
+        TRP_ASSERT(oldest != NULL);
+        trp_free(TRP_CONTAINER_OF(oldest, trp_service_out_t, link));
     }
 }
 
