@@ -7,10 +7,14 @@ set(folder "${PROJECT_SOURCE_DIR}/tests/simulator")
 
 add_custom_target(simulator-tests)
 
+add_library(troupe_sim_counts OBJECT "${folder}/final_counts.c")
+target_include_directories(troupe_sim_counts PRIVATE "${PROJECT_SOURCE_DIR}/src")
+target_link_libraries(troupe_sim_counts PRIVATE troupe_flags)
+
 function(troupe_add_sim_program target)
     add_executable(${target} ${ARGN})
     add_dependencies(simulator-tests ${target})
-    target_link_libraries(${target} PRIVATE troupe_flags troupe_sim)
+    target_link_libraries(${target} PRIVATE troupe_flags troupe_sim_counts troupe_sim)
     target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
     set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 endfunction()
@@ -43,7 +47,7 @@ target_include_directories(test_simulator_memory SYSTEM PRIVATE "${TRP_UTHASH_IN
 
 # The program of scripts/sim.
 file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.c" "${folder}/program/*.c")
-list(FILTER sources EXCLUDE REGEX "/test_[^/]*$")
+list(FILTER sources EXCLUDE REGEX "/(test_[^/]*|final_counts[.]c)$")
 troupe_add_sim_program(troupe-sim ${sources})
 target_include_directories(troupe-sim SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 troupe_contract(troupe-sim "${folder}/load.troupe")

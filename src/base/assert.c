@@ -16,3 +16,7 @@ void trp_assert_fail(const char *text, const char *file, int line)
     (void)fprintf(stderr, "troupe: assertion failed: %s (%s:%d)\n", text, file, line);
     abort();
 }
+
+TRP_WEAK void trp_expect_zero(const char *name TRP_UNUSED, uint64_t count TRP_UNUSED)
+{
+}

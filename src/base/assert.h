@@ -6,6 +6,8 @@
 #ifndef TROUPE_BASE_ASSERT_H
 #define TROUPE_BASE_ASSERT_H
 
+#include <stdint.h>
+
 #include "base/attr.h"
 
 /* Writes what failed to standard error and aborts. Any thread. */
@@ -20,5 +22,10 @@ _Noreturn void trp_assert_fail(const char *text, const char *file, int line) TRP
 #else
 #define TRP_ASSERT_DEBUG(cond) TRP_ASSERT(cond)
 #endif
+
+/* States that a count is back at zero when its owner is freed. A leak is no reason to end a user's program, so the
+ * library's definition is weak and does nothing. The project's simulated tests replace it. Any thread. */
+void trp_expect_zero(const char *name, uint64_t count);
+#define TRP_EXPECT_ZERO(count) trp_expect_zero(#count, count)
 
 #endif

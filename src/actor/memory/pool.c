@@ -95,6 +95,8 @@ static void magazines_free(trp_magazine_t *magazine)
 
 void trp_depot_fini(trp_depot_t *depot)
 {
+    TRP_EXPECT_ZERO(depot->used);
+    TRP_EXPECT_ZERO(depot->output);
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
         magazines_free(depot->classes[i].full);
         magazines_free(depot->classes[i].empty);

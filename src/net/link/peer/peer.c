@@ -42,6 +42,13 @@ TRP_NOINLINE void trp_peer_unref(trp_peer_t **peer_p)
     if (peer != NULL && trp_refs_drop(&peer->refs)) {
         TRP_ASSERT(peer->ordinary.first == NULL && peer->control.first == NULL);
         TRP_ASSERT(peer->bulk_out.first == NULL && trp_table_len(&peer->bulk_in.table) == 0);
+        TRP_EXPECT_ZERO(peer->outstanding);
+        TRP_EXPECT_ZERO(peer->bulk_outstanding);
+        TRP_EXPECT_ZERO(peer->usage.reserved[TRP_PARK_FRAMES]);
+        TRP_EXPECT_ZERO(peer->usage.reserved[TRP_PARK_BULK]);
+        TRP_EXPECT_ZERO(peer->usage.charged_size);
+        TRP_EXPECT_ZERO(peer->held_size);
+        TRP_EXPECT_ZERO(peer->blocked_bodies_size);
         trp_free(peer);
     }
 }
