@@ -64,6 +64,20 @@ static void seeds_alone_make_a_guest(void)
     CHECK_OK(troupe_leave(&server));
 }
 
+static void seeds_and_a_fixed_port_make_a_server(void)
+{
+    char fixed[128];
+    troupe_joined_t *second = NULL;
+    REQUIRE_OK(join(NULL, SERVER, &server));
+    /* The first server holds this port on 127.0.0.1, so no other test gets it. */
+    const char *seed = troupe_node_address(server->node);
+    trp_text_format(fixed, sizeof(fixed), QUIET "node.bind: 127.0.0.2%s", strchr(seed, ':'));
+    REQUIRE_OK(join(seed, fixed, &second));
+    CHECK(!in_force(second)->guest);
+    CHECK_OK(troupe_leave(&second));
+    CHECK_OK(troupe_leave(&server));
+}
+
 /* NOLINTBEGIN(concurrency-mt-unsafe): no node runs while the environment changes. */
 static void a_later_source_wins(void)
 {
@@ -315,6 +329,7 @@ static void options_in_place_have_all_their_sizes(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(seeds_alone_make_a_guest),
+    CHECK_CASE(seeds_and_a_fixed_port_make_a_server),
     CHECK_CASE(a_later_source_wins),
     CHECK_CASE(a_join_needs_no_folder_for_its_admin_socket),
     CHECK_CASE(a_failed_join_says_why),
