@@ -141,9 +141,12 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
     return is_apart ? EXCUSE_SECOND_CLUSTER : excuse_if(drift > LEDGER_DRIFT_PPM, EXCUSE_DRIFT);
 }
 
-/* A lease may run out in a long silence, and the last node that stops has nobody to hand over to. */
-static bool may_drop(void)
+/* The hosts that may drop mail, a bit for each. A lease may run out in a long silence, and the last server that stops
+ * has nobody to hand over to. A fault that hits only guests excuses no server. */
+static uint32_t may_drop(void)
 {
+    const uint32_t servers = (1u << plan_servers(record.plan)) - 1;
+    uint32_t hosts = record.guests_may_down != EXCUSE_NONE ? ~servers : 0;
     uint32_t stops = 0;
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
@@ -151,14 +154,14 @@ static bool may_drop(void)
             stops |= fault->from;
         } else if (trp_fault_ends_process(fault->kind) || fault->kind == TRP_FAULT_BLACKOUT ||
                    fault->kind == TRP_FAULT_LATE) {
-            return true;
+            hosts |= fault->from;
         }
     }
-    const uint32_t servers = (1u << plan_servers(record.plan)) - 1;
-    return record.may_down != EXCUSE_NONE || record.guests_may_down != EXCUSE_NONE ||
-           (stops & servers) == servers ||
-           plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, UINT32_MAX) ||
-           plan_has(TRP_FAULT_STORE_FULL, TRP_FAULT_STORE_RESTORE, UINT32_MAX);
+    const bool hits_servers = (hosts & servers) != 0 || record.may_down != EXCUSE_NONE ||
+                              (stops & servers) == servers ||
+                              plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, servers) ||
+                              plan_has(TRP_FAULT_STORE_FULL, TRP_FAULT_STORE_RESTORE, UINT32_MAX);
+    return hits_servers ? UINT32_MAX : hosts;
 }
 
 /* ---- reading the store ----------------------------------------------------------------------- */

@@ -217,7 +217,7 @@ static bool tracking_explain(const tracked_t *item, tap_t *tap)
 }
 
 /* The latest that has not arrived, and that nothing explains. NULL: there is none. */
-static const tracked_t *tracking_find_missing(bool may_drop)
+static const tracked_t *tracking_find_missing(uint32_t may_drop)
 {
     static tap_t unspent[RECORD_LIVES_MAX];
     bool has_later[TRACKING_STREAMS] = {false};
@@ -227,8 +227,9 @@ static const tracked_t *tracking_find_missing(bool may_drop)
     }
     for (uint32_t i = tracked_len; i > 0; i--) {
         const tracked_t *item = &tracked[i - 1];
+        const uint32_t hosts = 1u << item->at->host | (item->to != NULL ? 1u << item->to->host : 0);
         if (!item->has_arrived && (item->stream < TRACKING_KEYS || has_later[item->stream]) &&
-            !(may_drop && tracking_explain(item, &unspent[item->at->index]))) {
+            !((may_drop & hosts) != 0 && tracking_explain(item, &unspent[item->at->index]))) {
             return item;
         }
         has_later[item->stream] = true;
@@ -236,7 +237,7 @@ static const tracked_t *tracking_find_missing(bool may_drop)
     return NULL;
 }
 
-bool tracking_is_settled(bool may_drop)
+bool tracking_is_settled(uint32_t may_drop)
 {
     static uint64_t first_ms;
     first_ms = first_ms != 0 ? first_ms : record_now();

@@ -26,7 +26,8 @@ uint64_t tracking_begin(const life_t *life, uint32_t stream);
 /* The message has arrived, or the state is the base of its entity's next one. */
 void tracking_end(uint64_t tag);
 
-/* When all entities answer again. False: something may still be under way. Without `may_drop`, everything must arrive. */
-bool tracking_is_settled(bool may_drop);
+/* When all entities answer again. False: something may still be under way. `may_drop` has a bit for each host.
+ * Everything must arrive, unless it was last at such a host or on one of its links. */
+bool tracking_is_settled(uint32_t may_drop);
 
 #endif
