@@ -133,7 +133,9 @@ static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
 /* If this number rises, the database may have lost the entries that were fetched before. */
 static uint64_t worker_went_back(troupe_node_t *node)
 {
-    return atomic_load(&trp_entities_of(node)->store.went_back);
+    trp_entities_t *entities = trp_entities_of(node);
+    return trp_max(atomic_load(&entities->store.went_back),
+                   atomic_load(&entities->heard_went_back));
 }
 
 /* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. A slow worker

@@ -220,6 +220,7 @@ struct trp_entities {
     _Atomic bool is_store_refused;  /* An older member has another store. */
     _Atomic bool is_store_verified; /* A copy of `proof.is_admitted`. */
     _Atomic bool has_writing_peer;
+    _Atomic uint64_t heard_went_back;             /* The highest `store.went_back` of any peer. */
     _Atomic uint64_t resumed_ms;                  /* Quarantines that began before are lifted. */
     _Atomic uint32_t routes_waiting;              /* Open searches, on all dispatchers. */
     _Atomic uint32_t kinds_len;                   /* Raised under the mutex. */
@@ -245,6 +246,7 @@ struct trp_entities {
     trp_alarm_t alarm;
     uint64_t gone_len;
     uint64_t status_serial;
+    uint64_t status_went_back; /* The `store.went_back` that goes with that status. */
     uint64_t ping_at;
     uint64_t lease_base;   /* The ping from which the lease counts. */
     uint64_t vacant_until; /* Members that are down may have a lease until then. */

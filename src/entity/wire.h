@@ -114,6 +114,7 @@ typedef enum trp_control_kind {
     TRP_CONTROL_RESUME = 9,
     TRP_CONTROL_ASK_WRITE = 10,
     TRP_CONTROL_LAST_WRITE = 11,
+    TRP_CONTROL_WENT_BACK = 12,
 } trp_control_kind_t;
 
 /* The flags of a RESUME. */
@@ -150,7 +151,7 @@ typedef struct trp_control {
     /* STATUS. PROOF: 1 if the sender's database has that turn. LAST_WRITE: 1 if the sender is active. */
     uint8_t flags;
     /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. HEARD: a status's serial.
-     * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. */
+     * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. WENT_BACK: see fence/loss/losses.h. */
     uint64_t id;
     uint64_t serial;        /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. */
     uint64_t writer;        /* LAST_WRITE. */

@@ -507,6 +507,79 @@ static void a_worker_leaves_a_batch_that_may_be_lost(void)
     }
 }
 
+/* ---- a worker on a guest --------------------------------------------------------------------- */
+
+enum { SERVER, GUEST };
+
+static void configure_with_a_guest(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->guest = index == GUEST;
+    options->seeds.len = 1;
+}
+
+static void begin_with_a_server(void)
+{
+    scene_prepare(2, true);
+    scene.resumes_after_loss = true;
+    scene.policy = TROUPE_SPLIT_KEEP_ALL;
+    scene.options.configure = configure_with_a_guest;
+    scene.options.on_start = NULL;
+    REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+    REQUIRE_OK(troupe_sim_start(scene.sim, SERVER));
+    troupe_sim_sleep(scene.sim, 5000);
+    REQUIRE_OK(troupe_sim_store_backup(scene.sim));
+    publish_transfers(5);
+    deliveries = 0;
+}
+
+static troupe_err_t credit_while_cut_off(const troupe_entry_t *entry TRP_UNUSED,
+                                         void *context TRP_UNUSED)
+{
+    if (deliveries++ == 0) {
+        REQUIRE_OK(troupe_sim_partition(scene.sim, (uint32_t[]){GUEST}, 1));
+        troupe_sim_sleep(scene.sim, 12000);
+        REQUIRE_OK(troupe_sim_store_restore(scene.sim));
+        troupe_sim_sleep(scene.sim, 4000);
+        troupe_sim_heal(scene.sim);
+        troupe_sim_sleep(scene.sim, 20000);
+    }
+    return TROUPE_OK;
+}
+
+static void a_guest_leaves_a_batch_that_may_be_lost(void)
+{
+    for (uint32_t is_cut = 0; is_cut <= 1; is_cut++) {
+        begin_with_a_server();
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        CHECK_ERR(troupe_consumer_run(node_at(GUEST), &consumer, 5000,
+                                      is_cut ? credit_while_cut_off : credit_in_thread, NULL),
+                  TROUPE_ETIMEOUT);
+        CHECK_EQ_U64(deliveries, 1);
+        scene_end();
+    }
+}
+
+static troupe_err_t credit_in_order(const troupe_entry_t *entry, void *context TRP_UNUSED)
+{
+    CHECK_EQ_U64(entry->seq, ++deliveries);
+    CHECK_EQ_U64(entry->failures, 0);
+    return TROUPE_OK;
+}
+
+/* The worker fetches before its node has heard of the loss. */
+static void an_earlier_loss_costs_a_new_guest_no_entry(void)
+{
+    begin_with_a_server();
+    lose_the_batch();
+    publish_transfers(3);
+    REQUIRE_OK(troupe_sim_start(scene.sim, GUEST));
+    CHECK_ERR(troupe_consumer_run(node_at(GUEST), &consumer, 2000, credit_in_order, NULL),
+              TROUPE_ETIMEOUT);
+    CHECK_EQ_U64(deliveries, 3);
+    scene_end();
+}
+
 static void a_dead_member_delays_no_commit_for_good(void)
 {
     scene_prepare(NODES, true);
@@ -538,6 +611,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_failover_without_a_loss_repeats_no_entry),
     CHECK_CASE(a_late_acknowledgement_of_lost_work_is_void_also_after_a_restart),
     CHECK_CASE(a_worker_leaves_a_batch_that_may_be_lost),
+    CHECK_CASE(a_guest_leaves_a_batch_that_may_be_lost),
+    CHECK_CASE(an_earlier_loss_costs_a_new_guest_no_entry),
     CHECK_CASE(a_dead_member_delays_no_commit_for_good),
 };
 

@@ -292,8 +292,10 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
     trp_control_t control = {0};
     troupe_err_t err = trp_control_read(data, &control);
     /* A status may come before the event of its session. */
-    trp_entity_peer_t *peer = control.kind == TRP_CONTROL_STATUS ? trp_peers_add(entities, uid)
-                                                                 : trp_peers_find(entities, uid);
+    const bool is_status =
+        control.kind == TRP_CONTROL_STATUS || control.kind == TRP_CONTROL_WENT_BACK;
+    trp_entity_peer_t *peer =
+        is_status ? trp_peers_add(entities, uid) : trp_peers_find(entities, uid);
     if (err == TROUPE_OK && peer != NULL) {
         switch ((trp_control_kind_t)control.kind) {
         case TRP_CONTROL_STATUS:
@@ -301,6 +303,10 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
             placement_changed(entities, d);
             trp_peers_send(entities, uid,
                            &(trp_control_t){.kind = TRP_CONTROL_HEARD, .id = control.serial});
+            break;
+        case TRP_CONTROL_WENT_BACK:
+            atomic_store(&entities->heard_went_back,
+                         trp_max(atomic_load(&entities->heard_went_back), control.id));
             break;
         case TRP_CONTROL_HEARD:
             peer->needs_status = peer->needs_status && control.id != entities->status_serial;

@@ -97,10 +97,13 @@ static troupe_err_t status_update(trp_entities_t *entities)
     trp_control_t status;
     trp_buf_init(&out, TRP_LINK_SERVICE_SIZE_MAX);
     troupe_err_t err = status_write(entities, &out);
-    if (err != TROUPE_OK || trp_view_equal(trp_buf_view(&out), trp_buf_view(&entities->status))) {
+    const uint64_t went_back = atomic_load(&entities->store.went_back);
+    if (err != TROUPE_OK || (went_back == entities->status_went_back &&
+                             trp_view_equal(trp_buf_view(&out), trp_buf_view(&entities->status)))) {
         trp_buf_fini(&out);
         return err;
     }
+    entities->status_went_back = went_back;
     err = trp_control_read(trp_buf_view(&out), &status);
     status.serial = ++entities->status_serial;
     err = err == TROUPE_OK ? status_write_head(&out, &status) : err;
@@ -121,14 +124,26 @@ static troupe_err_t status_update(trp_entities_t *entities)
     return err;
 }
 
+/* A peer without a store cannot see lost commits, but its workers must leave their batches too. Older nodes refuse a
+ * longer status, so the number goes ahead of each status in a message of its own. */
+static troupe_err_t status_send(trp_entities_t *entities, uint64_t uid)
+{
+    if (entities->status_went_back != 0) {
+        trp_peers_send(
+            entities, uid,
+            &(trp_control_t){.kind = TRP_CONTROL_WENT_BACK, .id = entities->status_went_back});
+    }
+    return trp_link_control_send(entities->link, uid, TRP_SERVICE_ENTITY, entities->status.data,
+                                 entities->status.size);
+}
+
 /* A link may renew a session without an event, and lose what was in flight. So a status is sent until it is heard. */
 bool trp_status_step(trp_entities_t *entities, uint64_t now)
 {
     bool is_done = status_update(entities) == TROUPE_OK;
     TRP_PEERS_FOREACH (peer, entities) {
         if (peer->needs_status && is_done && now >= peer->status_at) {
-            troupe_err_t err = trp_link_control_send(entities->link, peer->uid, TRP_SERVICE_ENTITY,
-                                                     entities->status.data, entities->status.size);
+            troupe_err_t err = status_send(entities, peer->uid);
             /* Without a session, it gets the status when the next one begins. */
             peer->needs_status = err != TROUPE_EUNREACHABLE && err != TROUPE_ENODE;
             peer->status_at = now + STATUS_RESEND_NS;
