@@ -13,6 +13,7 @@ enum { HERE, PEER }; /* The blocked actor is HERE. */
 #define WAIT_MS 1000u
 #define STEP_MS 20u
 #define DAY_MS 86400000u
+#define BURST 20u /* More than a dispatcher sends at once. */
 #define LARGE 250000u
 #define KEPT_SIZE (20 * MIB) /* A link's window and queue. */
 
@@ -101,7 +102,7 @@ static troupe_err_t blocker_init(troupe_actor_t *self, void *state TRP_UNUSED,
 static troupe_err_t blocker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                     const troupe_message_t *message)
 {
-    if (is_command(message, "publish, and block")) {
+    for (uint32_t i = 0; i < BURST && is_command(message, "publish, and block"); i++) {
         CHECK_OK(publish(self, "orders"));
     }
     block();
@@ -339,9 +340,60 @@ static void a_drain_waits_only_for_unsent_publishes(void)
         CHECK_EQ_U64(scene.drains, !has_unsent);
         unblock();
         CHECK_EQ_U64(scene.drains, 1);
-        CHECK_EQ_U64(scene.got, has_unsent);
+        CHECK_EQ_U64(scene.got, has_unsent ? BURST : 0);
         end();
     }
+}
+
+/* Reports three times after each step of its work, and then blocks. */
+static troupe_err_t reporter_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                     const troupe_message_t *message TRP_UNUSED)
+{
+    const troupe_publish_options_t job = {sizeof(job), .to = TROUPE_TO_GROUPS};
+    for (uint32_t i = 0; i < BURST; i++) {
+        stage_sleep(STEP_MS);
+        CHECK_OK(publish(self, "orders"));
+        CHECK_OK(troupe_tell(self, scene.healthy, TROUPE_TYPE_BLOB, zeros, scene.feed.size));
+        CHECK_OK(troupe_topic_publish(self, "jobs0", &job, TROUPE_TYPE_BLOB, "", 0));
+    }
+    block();
+    return TROUPE_OK;
+}
+
+static void messages_from_before_a_block_arrive_and_delay_no_drain(void)
+{
+    static const troupe_behavior_t reporter = {sizeof(reporter), .receive = reporter_receive};
+    for (uint32_t i = 0; i < 4; i++) {
+        begin(i % 2, (feed_t){.size = i < 2 ? 8 : LARGE});
+        command(spawn(HERE, &reporter, "blocking"), "work", WAIT_MS);
+        CHECK_EQ_U64(scene.got, UINT64_C(3) * BURST);
+        command(scene.healthy, "drain", WAIT_MS);
+        CHECK_EQ_U64(scene.drains, 1);
+        end();
+    }
+}
+
+static troupe_err_t alerter_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                    const troupe_message_t *message TRP_UNUSED)
+{
+    troupe_topic_t alerts = {0};
+    CHECK_OK(troupe_topic_open(troupe_actor_node(self), "alerts", strlen("alerts"),
+                               TROUPE_WITH(topic, .priority = true), &alerts));
+    CHECK_OK(troupe_publish(self, alerts, TROUPE_TYPE_BLOB, "", 0));
+    block();
+    return TROUPE_OK;
+}
+
+static void a_priority_publish_from_before_a_block_arrives(void)
+{
+    static const troupe_behavior_t alerter = {sizeof(alerter), .receive = alerter_receive};
+    troupe_letter_t *letter = NULL;
+    begin(PEER, (feed_t){0});
+    troupe_inbox_t *inbox = stage_inbox(PEER, "alerts");
+    command(spawn(HERE, &alerter, "blocking"), "work", 0);
+    CHECK_OK(troupe_inbox_receive(inbox, WAIT_MS, &letter));
+    troupe_letter_free(&letter);
+    end();
 }
 
 static void a_node_with_a_subscriber_and_a_servant_stops(void)
@@ -714,6 +766,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_confirmed_publish_waits_only_for_its_subscribers),
     CHECK_CASE(a_new_subscriber_gets_what_the_blocked_callback_publishes_later),
     CHECK_CASE(a_drain_waits_only_for_unsent_publishes),
+    CHECK_CASE(messages_from_before_a_block_arrive_and_delay_no_drain),
+    CHECK_CASE(a_priority_publish_from_before_a_block_arrives),
     CHECK_CASE(a_node_with_a_subscriber_and_a_servant_stops),
     CHECK_CASE(unused_names_are_still_evicted),
     CHECK_CASE(histories_entities_and_durable_topics_work),

@@ -68,6 +68,17 @@ static inline bool trp_is_in_named_group(const trp_runtime_t *runtime, uint32_t 
     return index >= runtime->groups[0].len && index != trp_runtime_system_index(runtime);
 }
 
+bool trp_blocked_take_token(uint64_t *full_ns);
+
+/* Whether a message that would begin a batch must leave alone, because a callback of a named group may block after it
+ * has sent. A flood needs its batches, so each destination has a token bucket. `full_ns` is the time at which that bucket
+ * is full again, and begins as 0. On that dispatcher. */
+static inline bool trp_sends_at_once(const trp_dispatcher_t *d, uint64_t *full_ns)
+{
+    return TRP_UNLIKELY(trp_is_in_named_group(d->runtime, d->index)) &&
+           trp_blocked_take_token(full_ns);
+}
+
 /* Whether the dispatcher is blocked, and all earlier sends of its actors have left it. */
 bool trp_blocked_has_sent_all(const trp_runtime_t *runtime, uint32_t index);
 /* Whether dispatcher `to` has also taken its part of those. */

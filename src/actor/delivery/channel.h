@@ -54,8 +54,9 @@ struct trp_channel {
     bool is_stalled;       /* For this and the next four, see flow/sender/channel_stall.h. */
     uint32_t head_checked;
     uint16_t idle_checks;
-    uint16_t turn_checked; /* The low bits of the consumer's turn at that time. */
-    uint32_t stalled_size; /* Bytes of bodies put since it stalled. */
+    uint16_t turn_checked;   /* The low bits of the consumer's turn at that time. */
+    uint32_t stalled_size;   /* Bytes of bodies put since it stalled. */
+    uint64_t bucket_full_ns; /* See trp_sends_at_once. */
     /* Written by the producer, read by the consumer. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t tail_shared;
     /* The producer sleeps with parked senders or a full outbox and wants to be woken at the low mark. */

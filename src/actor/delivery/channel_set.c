@@ -109,6 +109,15 @@ bool trp_channel_set_publish(trp_channel_set_t *channel_set)
     return is_waiting;
 }
 
+void trp_channel_set_flush_last(trp_channel_set_t *channel_set)
+{
+    const uint32_t last = channel_set->dirty_len - 1;
+    channel_set_publish(channel_set, channel_set->dirty[last]);
+    trp_channel_set_settle(channel_set);
+    channel_set->out[channel_set->dirty[last]]->is_dirty = false;
+    __atomic_store_n(&channel_set->dirty_len, last, __ATOMIC_RELEASE);
+}
+
 uint32_t trp_channel_set_last(const trp_channel_set_t *channel_set, uint32_t target_index)
 {
     return trp_channel_next(channel_set->out[target_index]) - 1;

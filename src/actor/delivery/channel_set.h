@@ -35,6 +35,9 @@ troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set);
  * trp_channel_set_settle must follow before the thread blocks. Returns true if a message or sender still waits for
  * space. */
 bool trp_channel_set_publish(trp_channel_set_t *channel_set);
+/* Publishes only the channel that became dirty last, and wakes its receiver. Nothing may wait for that channel. The
+ * others stay dirty, because the running actor may be about to park on one. */
+void trp_channel_set_flush_last(trp_channel_set_t *channel_set);
 /* Issues one fence for all publishes since the last call, and wakes receivers that fell asleep meanwhile. */
 void trp_channel_set_settle(trp_channel_set_t *channel_set);
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actor/api/budget.h"
+#include "actor/api/flow.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/early_mail.h"
 #include "base/assert.h"
@@ -254,12 +255,15 @@ static TRP_NOINLINE void route_far_any(trp_dispatcher_t *d, uint32_t index, trp_
         }
         return;
     }
-    if (TRP_UNLIKELY(trp_core(d)->channel_set.out[index]->is_stalled) &&
-        route_take_stalled(d, index, message)) {
+    trp_channel_t *channel = trp_core(d)->channel_set.out[index];
+    const bool is_first = !channel->is_dirty;
+    if (TRP_UNLIKELY(channel->is_stalled) && route_take_stalled(d, index, message)) {
         return;
     }
     if (TRP_UNLIKELY(trp_channel_set_put(&trp_core(d)->channel_set, index, message))) {
         route_on_full(d, index);
+    } else if (is_first && trp_sends_at_once(d, &channel->bucket_full_ns)) {
+        trp_channel_set_flush_last(&trp_core(d)->channel_set);
     }
 }
 

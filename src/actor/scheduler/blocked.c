@@ -43,6 +43,20 @@ uint64_t trp_watchdog_held_ns(const trp_runtime_t *runtime, uint32_t index, char
     return is_held ? trp_max(trp_clock_now(), since_ns + 1) - since_ns : 0;
 }
 
+#define BLOCKED_TOKENS 16u
+#define BLOCKED_TOKEN_NS TRP_NS_PER_MS
+
+bool trp_blocked_take_token(uint64_t *full_ns)
+{
+    const uint64_t now = trp_clock_now();
+    const uint64_t next_ns = trp_max(*full_ns, now) + BLOCKED_TOKEN_NS;
+    if (next_ns > now + BLOCKED_TOKENS * BLOCKED_TOKEN_NS) {
+        return false;
+    }
+    *full_ns = next_ns;
+    return true;
+}
+
 /* Acquire: the owner clears both fields with a release, after it has passed the messages on. */
 bool trp_blocked_has_sent_all(const trp_runtime_t *runtime, uint32_t index)
 {

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/flow.h"
 #include "actor/api/send.h"
 #include "net/link/wire/ids_out.h"
 
@@ -18,9 +19,13 @@ static void priority_on_task(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-/* Makes the frame leave after the present callback. A borrower runs no tasks, but flushes when it has finished. */
+/* Makes the frame leave after the present callback. A borrower runs no tasks, but flushes when it has finished.
+ * False: the frame must leave now. */
 static bool priority_schedule(trp_outbox_t *outbox, trp_out_t *out)
 {
+    if (trp_sends_at_once(outbox->d, &out->bucket_full_ns)) {
+        return false;
+    }
     if (trp_dispatcher_is_borrowed(outbox->d)) {
         trp_outbox_mark_dirty(outbox, out);
         return true;
