@@ -69,7 +69,7 @@ def library_functions(build: pathlib.Path, without_files: tuple[str, ...] = ()) 
 
 def toolchain(program: pathlib.Path) -> str:
     compilers = {line.split("]", 1)[1].strip() for line in output_of("readelf", "-p", ".comment", program).splitlines()
-                 if "]" in line}
+                 if "]" in line and "Linker:" not in line}
     return " ".join([os.uname().machine, *sorted(compiler.split(")")[-1].strip() for compiler in compilers)])
 
 
