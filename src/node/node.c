@@ -99,7 +99,7 @@ static troupe_err_t node_make_modules(trp_node_t *node, const trp_known_peers_t 
         err = err == TROUPE_OK ? module->create(node) : err;
     }
     if (err == TROUPE_OK && node->settings.has_links) {
-        err = trp_node_cluster_create(node, inherited, &node->cluster);
+        err = trp_node_cluster_create(node, inherited, trp_node_lose_servers, &node->cluster);
     }
     if (err == TROUPE_OK) {
         err = trp_monitor_create(node, &node->monitor);

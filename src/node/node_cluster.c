@@ -19,7 +19,6 @@
 #include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
-#include "node/drain.h"
 #include "node/module.h"
 #include "node/node_private.h"
 
@@ -31,6 +30,7 @@
 struct trp_node_cluster {
     trp_node_t *node;
     trp_cluster_t *cluster;
+    void (*on_servers_lost)(trp_node_t *node);
     trp_arena_t arena; /* Seeds and their texts. */
     troupe_string_list_t seeds;
     const char *
@@ -260,7 +260,7 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
 static void cluster_on_servers_lost(void *context)
 {
     const trp_node_cluster_t *own = context;
-    trp_node_lose_servers(own->node);
+    own->on_servers_lost(own->node);
 }
 
 /* The peers carry the promise to the next incarnation, in the file or through troupe_node_recreate. */
@@ -414,6 +414,7 @@ static troupe_err_t cluster_make(trp_node_cluster_t *own)
 }
 
 troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *inherited,
+                                     void (*on_servers_lost)(trp_node_t *node),
                                      trp_node_cluster_t **ret_cluster)
 {
     TRP_ASSERT(node->link != NULL);
@@ -422,6 +423,7 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *
         return TROUPE_ENOMEM;
     }
     own->node = node;
+    own->on_servers_lost = on_servers_lost;
     own->is_rejoin = inherited != NULL;
     own->sync.fn = cluster_on_sync_alarm;
     trp_arena_init(&own->arena);

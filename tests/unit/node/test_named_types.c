@@ -9,6 +9,7 @@
 #include <troupe/troupe.h>
 
 #include "actor/api/runtime.h"
+#include "base/memory.h"
 #include "support/check.h"
 
 #define NAME "test.sample"
@@ -64,16 +65,14 @@ static void the_list_has_a_type_that_no_node_has_registered(void)
     CHECK_EQ_BYTES(names.data, names.size, NAME "\n", sizeof(NAME));
 }
 
-static troupe_err_t find_sample(void *node)
-{
-    return find(node, NAME);
-}
-
 /* A durable topic's worker acknowledges an entry of an unknown type, but not one that lacks memory. */
 static void a_lack_of_memory_is_no_unknown_type(void)
 {
     troupe_node_t *node = create_node();
-    CHECK_ALLOCATIONS(find_sample, node);
+    trp_memory_fail_once(0);
+    CHECK_ERR(find(node, NAME), TROUPE_ENOMEM);
+    (void)trp_memory_fail_off();
+    CHECK_OK(find(node, NAME));
     CHECK(TROUPE_TYPE_OF(node, sample).id != 0);
     troupe_node_destroy(&node);
 }
