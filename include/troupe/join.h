@@ -55,7 +55,7 @@ TROUPE_API troupe_err_t troupe_join(const troupe_join_options_t *options,
 
 /* Closes the port and the inbox, stops the node within `node.stop_timeout_ms`, frees all, and nulls the pointer. NULL
  * is allowed. Returns the result of troupe_node_stop; after ETHREAD, nothing has changed. The inbox's unread jobs go to
- * other members; if there is none, the result is ETIMEOUT. If other threads use the node, first call troupe_node_stop,
+ * other members; if any are lost, the result is ETIMEOUT. If other threads use the node, first call troupe_node_stop,
  * and join them. Close the program's further ports, inboxes and proxies before. */
 TROUPE_API troupe_err_t troupe_leave(troupe_joined_t **joined);
 

@@ -218,6 +218,9 @@ static void work_add_round(trp_work_t *work, troupe_actor_t *cell)
 /* A letter does not know its inbox, so each inbox that another thread reads is charged with all letters. */
 static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
 {
+    if (work->skips_inboxes) {
+        return;
+    }
     trp_runtime_core_t *core = trp_runtime_core(cell->dispatcher->runtime);
     trp_letter_queue_t *queue = cell->extra->queue;
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);

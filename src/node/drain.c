@@ -139,6 +139,7 @@ static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit,
     gather->gather.skips_named_groups = visit != drain_visit_work;
     gather->look.wants_work = progress != NULL;
     gather->look.work = (trp_work_t){.waiter = pthread_self(),
+                                     .skips_inboxes = atomic_load(&node->is_orphan),
                                      .owed_until_ns = UINT64_MAX,
                                      .offload_since_ns = UINT64_MAX,
                                      .begins_round = progress != NULL && progress->round_mail == 0};
@@ -467,11 +468,9 @@ static troupe_err_t drain_incoming(trp_node_t *node, uint64_t deadline_ns)
     return drain_bytes(node, TRP_MARK_INCOMING, deadline_ns);
 }
 
-/* As on any node that goes down, the messages for a crashed server only count as dropped. */
 static troupe_err_t drain_outgoing(trp_node_t *node, uint64_t deadline_ns)
 {
-    const troupe_err_t err = drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns);
-    return atomic_load(&node->is_orphan) && trp_clock_now() < deadline_ns ? TROUPE_OK : err;
+    return drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns);
 }
 
 static bool drain_log_lost_jobs(trp_node_t *node, const char *reason)
@@ -542,33 +541,35 @@ static troupe_err_t drain_stop_system(trp_node_t *node, uint64_t deadline_ns)
     return err;
 }
 
-/* The mail that no actor or thread has taken yet. UINT64_MAX: a dispatcher does not answer. */
-static uint64_t drain_backlog(trp_node_t *node, uint64_t deadline_ns)
+/* Counts the mail that actors have not taken yet. Waits for their callbacks, as the end of a stop would. */
+static troupe_err_t drain_count_backlog(trp_node_t *node, uint64_t *ret_backlog)
 {
     drain_look_t look;
-    if (drain_gather(node, drain_visit_work, &(drain_progress_t){0}, deadline_ns, &look) !=
-        TROUPE_OK) {
-        return UINT64_MAX;
-    }
-    const uint64_t held = look.work.owed - trp_min(look.work.owed, look.work.in_flight);
-    return look.counts[DRAIN_MAIL] + look.work.unread + held;
+    TROUPE_TRY(
+        drain_gather(node, drain_visit_work, &(drain_progress_t){0}, TRP_CLOCK_NEVER, &look));
+    *ret_backlog =
+        look.counts[DRAIN_MAIL] + look.work.owed - trp_min(look.work.owed, look.work.in_flight);
+    return TROUPE_OK;
 }
 
-/* Nobody waits for a guest that has lost its servers. So it gets the time anew as long as its backlog shrinks. */
+/* Nobody waits for a guest that has lost its servers, so its actors get the time anew as long as their backlog shrinks.
+ * Its threads need no time, because an inbox keeps its letters when the node is down. */
 static troupe_err_t drain_whole_backlog(trp_node_t *node, uint64_t time_ns)
 {
-    uint64_t before = drain_backlog(node, trp_clock_now() + time_ns);
-    for (;;) {
-        const troupe_err_t err = drain_work(node, trp_clock_now() + time_ns);
+    uint64_t left = 0;
+    TROUPE_TRY(drain_count_backlog(node, &left));
+    for (uint64_t before = UINT64_MAX; left < before;) {
+        const troupe_err_t err = drain_run(node, true, trp_clock_now() + time_ns);
         if (err != TROUPE_ETIMEOUT) {
             return err;
         }
-        const uint64_t left = drain_backlog(node, trp_clock_now() + time_ns);
-        if (left == 0 || left >= before) {
-            return left == 0 ? TROUPE_OK : TROUPE_ETIMEOUT;
-        }
         before = left;
+        TROUPE_TRY(drain_count_backlog(node, &left));
+        if (left == 0) {
+            return TROUPE_OK;
+        }
     }
+    return TROUPE_ETIMEOUT;
 }
 
 /* The conditions of a phase. */
@@ -672,7 +673,11 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
         }
         TRP_LOG(err != TROUPE_OK ? &node->log : NULL, TROUPE_LOG_NODE, TROUPE_LOG_WARN,
                 "node.stop_cut_short", "step=%s error=%s", phase->name, troupe_err_name(err));
-        first = first == TROUPE_OK ? err : first;
+        /* As on any node that goes down, the messages for a lost server only count as dropped. */
+        const bool is_own_mail = phase->run == drain_work || phase->run == drain_report_jobs;
+        if (first == TROUPE_OK && (is_own_mail || !atomic_load(&node->is_orphan))) {
+            first = err;
+        }
     }
     return first;
 }

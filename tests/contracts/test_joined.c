@@ -308,6 +308,32 @@ static void a_type_whose_name_is_taken_is_not_sent(void)
     CHECK_OK(troupe_leave(&server));
 }
 
+/* Leaves with one unread message, and returns the result. */
+static troupe_err_t leave_unread(const char *group, const troupe_confirm_options_t *options)
+{
+    troupe_topic_t topic;
+    REQUIRE_OK(join(troupe_node_address(server->node), QUIET, &guest));
+    REQUIRE_OK(
+        troupe_inbox_subscribe(guest->inbox, "other", TROUPE_WITH(subscribe, .group = "workers")));
+    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "jobs",
+                                      TROUPE_WITH(subscribe, .group = group, .cluster = true)));
+    REQUIRE_OK(troupe_topic_open(server->node, "jobs", 4, NULL, &topic));
+    REQUIRE_OK(
+        troupe_port_publish_confirmed(server->port, topic, options, TROUPE_TYPE_TEXT, "", 0, NULL));
+    return troupe_leave(&guest);
+}
+
+static void a_leave_reports_lost_jobs_but_no_unread_news(void)
+{
+    REQUIRE_OK(join(NULL, SERVER, &server));
+    CHECK_OK(leave_unread(NULL, NULL));
+    CHECK_ERR(leave_unread("workers", TROUPE_WITH(confirm, .to_groups = true)), TROUPE_ETIMEOUT);
+    CHECK_ERR(leave_unread("workers", TROUPE_WITH(confirm, .to_groups = true,
+                                                  .routing = TROUPE_ROUTING_HASH, .key = 7)),
+              TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_leave(&server));
+}
+
 static void options_in_place_have_all_their_sizes(void)
 {
     const troupe_endpoint_options_t *endpoint = TROUPE_WITH(endpoint, .listener.name = "a");
@@ -338,6 +364,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_join_without_memory_leaks_nothing),
     CHECK_CASE(typed_messages_cross_nodes_that_number_them_differently),
     CHECK_CASE(a_type_whose_name_is_taken_is_not_sent),
+    CHECK_CASE(a_leave_reports_lost_jobs_but_no_unread_news),
     CHECK_CASE(options_in_place_have_all_their_sizes),
 };
 

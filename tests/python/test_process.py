@@ -19,7 +19,8 @@ import threading
 import time
 from pathlib import Path
 
-from harness import COUNTER, PATIENCE, SEED, case, eventually, join, main, need_module, raises, script, take, troupe
+from harness import (BUILD, COUNTER, PATIENCE, SEED, case, eventually, free_port, join, main, need_module, raises,
+                     script, take, troupe)
 
 
 def interrupt(wait):
@@ -176,6 +177,60 @@ def is_gone(node, address):
     with raises(troupe.Error) as caught:
         node.actor(f"troupe://{address}/user/none").ask(timeout=0.2)
     return caught[0].code == 9  # TROUPE_ENODE
+
+
+@contextlib.contextmanager
+def only_server():
+    """Yields its address, and a function that restarts it."""
+    address = f"127.0.0.1:{free_port()}"
+    command = [BUILD / "troupe", "node", f"--node.bind={address}", "--admin.socket=none", "--log.level=error"]
+    servers = [subprocess.Popen(command)]
+
+    def restart(meanwhile):
+        servers[-1].terminate()
+        servers[-1].wait()
+        meanwhile()
+        servers.append(subprocess.Popen(command))
+
+    try:
+        yield address, restart
+    finally:
+        servers[-1].kill()
+        servers[-1].wait()
+
+
+@case
+def an_actor_that_publishes_keeps_its_backlog_when_the_only_server_restarts():
+    done, is_released = [], threading.Event()
+
+    class Worker:
+        def receive(self, message):
+            is_released.wait()
+            node.publish("results")
+            done.append(message.json())
+
+    def release_without_server():
+        eventually(lambda: node.state == "joining")
+        is_released.set()
+
+    with only_server() as (address, restart), troupe.Node(seeds=address) as node:
+        node.spawn("worker", Worker, topic="jobs")
+        for job in range(50):
+            node.publish("jobs", job)
+        restart(release_without_server)
+        eventually(lambda: 49 in done)
+        assert done[-49:] == list(range(1, 50))  # The job in hand may fail.
+
+
+@case
+def a_close_reports_the_tells_that_a_rejoin_has_lost():
+    with only_server() as (address, restart):
+        node = troupe.Node(seeds=address)
+        node.entity("unoffered", "a").tell()
+        restart(lambda: eventually(lambda: node.state == "joining"))
+        eventually(lambda: node.state == "up")
+        with raises(troupe.Timeout, "rejoin"):
+            node.close()
 
 
 @case

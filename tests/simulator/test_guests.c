@@ -572,6 +572,18 @@ static void joins_and_leaves_wait_for_no_timer(void)
     end();
 }
 
+static void a_script_that_has_only_listened_waits_for_no_paused_guest(void)
+{
+    troupe_inbox_t *inbox = NULL;
+    begin((world_t){.servers = 1, .guests = 2});
+    REQUIRE_OK(troupe_inbox_open(node_at(1), NULL, &inbox));
+    REQUIRE_OK(troupe_inbox_subscribe(inbox, "news", NULL));
+    hit(PAUSE, 1u << 2);
+    troupe_inbox_close(&inbox);
+    CHECK_LT_U64(stop(1), 1000);
+    end();
+}
+
 static void with_keep_all_a_dead_server_keeps_no_crashed_guest(void)
 {
     begin((world_t){.servers = 3, .guests = 2, .policy = TROUPE_SPLIT_KEEP_ALL});
@@ -749,6 +761,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_guest_ends_by_itself_after_a_long_pause),
     CHECK_CASE(entities_move_while_a_guest_is_silent),
     CHECK_CASE(a_server_without_a_majority_names_the_option),
+    CHECK_CASE(a_script_that_has_only_listened_waits_for_no_paused_guest),
     CHECK_CASE(joins_and_leaves_wait_for_no_timer),
     CHECK_CASE(members_that_are_known_to_be_lost_delay_no_start),
     CHECK_CASE(a_first_publish_reaches_every_guest),

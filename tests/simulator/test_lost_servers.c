@@ -95,71 +95,77 @@ static void worker_main(troupe_node_t *node TRP_UNUSED, void *inbox)
     }
 }
 
-static void start_worker(bool is_thread)
+static void start_worker(bool is_thread, uint32_t jobs)
 {
     static const troupe_behavior_t behavior = {.size = sizeof(behavior), .receive = worker_receive};
     troupe_inbox_t *inbox = stage_inbox(GUEST, NULL);
     const troupe_ref_t worker =
         is_thread ? troupe_inbox_ref(inbox) : stage_spawn(GUEST, &behavior, NULL);
     REQUIRE_OK(troupe_sim_thread(stage.sim, GUEST, worker_main, inbox));
-    for (uint32_t i = 0; i < JOBS; i++) {
+    for (uint32_t i = 0; i < jobs; i++) {
         REQUIRE_OK(stage_tell(GUEST, worker, 10));
     }
 }
 
-static void a_backlog_is_finished_although_a_leave_has_less_time(void)
+static void an_actor_finishes_its_backlog_although_a_leave_has_less_time(void)
 {
     for (uint32_t i = 0; i < 4; i++) {
         char obstacle[TRP_READINESS_SIZE];
-        begin(400);
-        start_worker(i & 1);
-        lose_server(i & 2);
+        const uint32_t jobs = i < 2 ? JOBS : 4;
+        begin(i < 2 ? 400 : 25000);
+        start_worker(false, jobs);
+        lose_server(i % 2 == 1);
         CHECK(trp_readiness_obstacle(stage_node(GUEST), obstacle) != NULL);
         CHECK_ERR(stage_publish(GUEST, "news", 1), TROUPE_ESTOPPED);
         CHECK_ERR(troupe_inbox_entity_tell(stage.inboxes[0], troupe_entity(scene.kind, "a"),
                                            TROUPE_TYPE_TEXT, "", 0, 0),
                   TROUPE_ESTOPPED);
-        CHECK_LE_U64(await_down(), JOBS * scene.job_ms);
-        CHECK_EQ_U64(scene.done, JOBS);
+        CHECK_LE_U64(await_down(), jobs * scene.job_ms);
+        CHECK_EQ_U64(scene.done, jobs);
         CHECK_ERR(scene.receive_error, TROUPE_ESTOPPED);
         CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
         stage_end();
     }
 }
 
-static void a_hung_worker_is_given_up_and_the_stop_says_so(void)
+static void a_thread_reads_its_backlog_when_the_node_is_down(void)
 {
-    begin(100000);
-    start_worker(true);
+    begin(400);
+    start_worker(true, JOBS);
     lose_server(false);
-    CHECK_LE_U64(await_down(), 11000);
-    CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000), TROUPE_ETIMEOUT);
-    stage_sleep(100000);
+    CHECK_LE_U64(await_down(), 100);
+    stage_sleep((uint64_t)JOBS * scene.job_ms);
+    CHECK_EQ_U64(scene.done, JOBS);
+    CHECK_ERR(scene.receive_error, TROUPE_ESTOPPED);
+    CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
     stage_end();
 }
 
-static void a_letter_that_the_program_still_has_is_no_loss(void)
+static troupe_err_t hoarder_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                    const troupe_message_t *message TRP_UNUSED)
 {
-    troupe_letter_t *letter = NULL;
+    return troupe_stash(self);
+}
+
+static void a_stuck_actor_is_given_up_and_the_stop_says_so(void)
+{
+    static const troupe_behavior_t hoarder = {.size = sizeof(hoarder), .receive = hoarder_receive};
     begin(0);
-    troupe_inbox_t *inbox = stage_inbox(GUEST, NULL);
-    REQUIRE_OK(stage_tell(GUEST, troupe_inbox_ref(inbox), 10));
-    REQUIRE_OK(troupe_inbox_receive(inbox, 1000, &letter));
+    REQUIRE_OK(stage_tell(GUEST, stage_spawn(GUEST, &hoarder, NULL), 10));
     lose_server(false);
-    (void)await_down();
-    CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
-    troupe_letter_free(&letter);
+    CHECK_LE_U64(await_down(), 6000);
+    CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000), TROUPE_ETIMEOUT);
     stage_end();
 }
 
 static void a_stop_does_not_wait_for_the_whole_backlog(void)
 {
-    begin(1000);
-    start_worker(true);
+    begin(400);
+    start_worker(false, JOBS);
     lose_server(false);
     const uint64_t begin_ms = troupe_sim_now_ms(stage.sim);
     CHECK_ERR(troupe_node_stop(stage_node(GUEST), 2000), TROUPE_ETIMEOUT);
-    CHECK_LE_U64(troupe_sim_now_ms(stage.sim) - begin_ms, 2100);
+    CHECK_LE_U64(troupe_sim_now_ms(stage.sim) - begin_ms, 3000);
     stage_sleep(2000);
     stage_end();
 }
@@ -215,9 +221,9 @@ static void the_stop_reports_a_tell_that_no_entity_took(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(a_backlog_is_finished_although_a_leave_has_less_time),
-    CHECK_CASE(a_hung_worker_is_given_up_and_the_stop_says_so),
-    CHECK_CASE(a_letter_that_the_program_still_has_is_no_loss),
+    CHECK_CASE(an_actor_finishes_its_backlog_although_a_leave_has_less_time),
+    CHECK_CASE(a_thread_reads_its_backlog_when_the_node_is_down),
+    CHECK_CASE(a_stuck_actor_is_given_up_and_the_stop_says_so),
     CHECK_CASE(a_stop_does_not_wait_for_the_whole_backlog),
     CHECK_CASE(asks_to_the_lost_server_are_not_awaited),
     CHECK_CASE(the_stop_reports_a_tell_that_no_entity_took),

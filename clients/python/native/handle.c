@@ -37,6 +37,13 @@ PyObject *py_handle_end(py_handle_t *handle, troupe_err_t err, const char *detai
     return &handle->base;
 }
 
+static void handle_begin_work(py_handle_t *self)
+{
+    if (self->counts_work && !self->is_working && self->link != NULL) {
+        self->is_working = troupe_node_work_begin(self->node->node) == TROUPE_OK;
+    }
+}
+
 static void handle_end_work(py_handle_t *self)
 {
     if (self->is_working && !self->node->is_inherited) {
@@ -111,6 +118,12 @@ static PyObject *inbox_count_work(PyObject *object, PyObject *counts)
     return py_none();
 }
 
+static PyObject *inbox_begin_work(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    handle_begin_work((py_handle_t *)object);
+    return py_none();
+}
+
 /* Another thread may close the inbox meanwhile, which the library allows. NULL: it has raised Stopped. */
 static troupe_inbox_t *inbox_enter(const py_handle_t *self)
 {
@@ -142,9 +155,7 @@ static PyObject *inbox_take(py_handle_t *self, PyObject *owner, uint32_t wait_ms
     if (err != TROUPE_OK) {
         return err == TROUPE_ESTOPPED ? py_node_fail(self->node) : py_fail(err, NULL);
     }
-    if (self->counts_work && !self->is_working) {
-        self->is_working = troupe_node_work_begin(self->node->node) == TROUPE_OK;
-    }
+    handle_begin_work(self);
     PyObject *message = py_message_new(self, owner, &letter);
     troupe_letter_free(&letter);
     return message;
@@ -228,6 +239,7 @@ static PyObject *inbox_dup(PyObject *object, PyObject *Py_UNUSED(args))
 
 static PyMethodDef handle_methods[] = {
     {"close", inbox_close, METH_NOARGS, NULL},
+    {"begin_work", inbox_begin_work, METH_NOARGS, NULL},
     {"count_work", inbox_count_work, METH_O, NULL},
     {"receive", (PyCFunction)(void (*)(void))inbox_receive, METH_FASTCALL, NULL},
     {"subscribe", inbox_subscribe, METH_VARARGS, NULL},

@@ -192,6 +192,18 @@ static PyObject *node_is_up(PyObject *object, PyObject *Py_UNUSED(args))
     return PyBool_FromLong(troupe_node_is_up(self->node));
 }
 
+/* A guest that has lost its servers refuses work and sends while its state is still up. */
+static PyObject *node_can_send(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    const py_node_t *self = (py_node_t *)object;
+    const bool can_send = self->is_running && troupe_node_is_up(self->node) &&
+                          troupe_node_work_begin(self->node) == TROUPE_OK;
+    if (can_send) {
+        troupe_node_work_end(self->node);
+    }
+    return PyBool_FromLong(can_send);
+}
+
 /* The stop ends every wait in the library, so the calls that have entered soon leave. */
 static PyObject *node_stop(PyObject *object, PyObject *args)
 {
@@ -297,6 +309,7 @@ static PyMethodDef node_methods[] = {
     {"register_contract", py_contract_register, METH_O, NULL},
     {"start", node_start, METH_NOARGS, NULL},
     {"is_up", node_is_up, METH_NOARGS, NULL},
+    {"can_send", node_can_send, METH_NOARGS, NULL},
     {"stop", node_stop, METH_VARARGS, NULL},
     {"destroy", node_destroy, METH_NOARGS, NULL},
     {"disown", node_disown, METH_NOARGS, NULL},

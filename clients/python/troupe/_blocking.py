@@ -49,9 +49,11 @@ class Subscription(Mailbox):
         else:
             end, wait_ms = monotonic() + check_timeout(timeout), 0
         while True:
-            session = self._session
+            session, inbox = self._session, self._inbox
+            if self._saved and (message := self._take_saved()) is not None:
+                return message
             try:
-                if (message := self._inbox.receive(self._node, wait_ms)) is not None:
+                if (message := inbox.receive(self._node, wait_ms)) is not None:
                     return message
             except Stopped:
                 if not self._reopens(session):
@@ -108,6 +110,8 @@ class Subscription(Mailbox):
                         message.reply(result)
         except BaseException as error:  # Also SystemExit, and the CancelledError of asyncio.run.
             self._report(message, error)
+            while self._node._is_rejoining():  # The rest of the mail would fail too.
+                sleep(PAUSE)
             if isinstance(handler, Supervisor):
                 with logging_failed_close():
                     handler.close()

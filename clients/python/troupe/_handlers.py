@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
+import functools
 import logging
 import time
 from collections.abc import Callable, Iterator
@@ -89,6 +91,7 @@ class Mailbox:
         self._keep = check_integer("keep", keep, 31)
         self._is_closed = False
         self._reader: object = None  # The thread or task that iterates.
+        self._saved: collections.deque[Message] = collections.deque()  # The unread mail of earlier inboxes.
         self._open()
         node._add_mailbox(self)
 
@@ -97,8 +100,24 @@ class Mailbox:
         self._inbox = self._node._native.open_inbox(self._name, None if self._name else self._topic)
         self._inbox.count_work(self._reader is not None)
         self._session, self._stopped_at = session, 0.0
+        if self._saved:
+            self._inbox.begin_work()
         if self._is_closed:
             self._inbox.close()
+
+    def _save_mail(self) -> None:
+        """Before a rejoin. A subscription that nobody reads must not grow with each one."""
+        if not self._keep and (self._reader is not None or not self._saved):
+            with contextlib.suppress(Stopped):  # This loop runs in C, so the reader cannot overtake it.
+                self._saved.extend(iter(functools.partial(self._inbox.receive, self._node, 0), None))
+
+    def _take_saved(self) -> Message | None:
+        """Skips requests, which have failed with their node."""
+        with contextlib.suppress(IndexError):
+            while not (self._is_closed or self._node._is_inherited or self._node._ended.is_set()):
+                if not (message := self._saved.popleft()).is_request:
+                    return message
+        return None
 
     def _subscribe(self) -> None:
         """Waits for all members, so the program's threads run this in the background."""

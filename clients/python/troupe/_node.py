@@ -196,7 +196,7 @@ class BaseNode:
         self._mailboxes: set[weakref.ref[Mailbox]] = set()
         self._threads: set[threading.Thread] = set()
         self._problems: collections.deque[str] = collections.deque(maxlen=3)
-        self._is_closing = self._is_inherited = self._was_cut_short = False
+        self._is_closing = self._is_inherited = self._was_cut_short = self._has_lost_mail = False
         self._stop_timeout: float = GRACE
         self._failure: Error | None = None
         self._seed_error: Error | None = None  # Set while a guest cannot start for want of a seed.
@@ -269,6 +269,9 @@ class BaseNode:
                                         f"are {self._native.option('cluster.seeds') or 'in a file or in DNS'}"))
         self._check_failure()
 
+    def _is_rejoining(self) -> bool:
+        return not (self._is_closing or self._is_inherited or self._native.can_send())
+
     def _check_failure(self) -> None:
         if self._failure is not None:
             raise self._explain(self._failure)
@@ -307,7 +310,9 @@ class BaseNode:
             while self._follow() == "down" and not self._is_closing:
                 if self._native.option("node.rejoin") == "false":
                     raise Stopped("the cluster has downed this node, and node.rejoin is false")
-                self._native.stop(GRACE * 1000)
+                for mailbox in self._open_mailboxes():
+                    mailbox._save_mail()
+                self._has_lost_mail |= not self._native.stop(GRACE * 1000)
                 self._start()
         except Error as error:
             self._failure = error
@@ -368,6 +373,7 @@ class BaseNode:
         self._is_closing = True
         if hasattr(self, "_native"):
             self._was_cut_short = not self._native.stop(int(self._stop_timeout * 1000))
+            self._has_lost_mail |= any(mailbox._saved for mailbox in self._open_mailboxes())
             self._native.destroy()
             self._forward_log()
         self._wake.close()
@@ -400,6 +406,9 @@ class BaseNode:
             raise self._explain(Timeout("the close was cut short, so messages or work may be lost"))
         for thread in self._threads.copy():
             thread.join(end - time.monotonic())
+        if self._has_lost_mail:
+            self._has_lost_mail = False
+            raise Timeout("messages were lost when the node had to rejoin its cluster")
 
 
 @atexit.register

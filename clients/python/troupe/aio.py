@@ -141,6 +141,8 @@ class Subscription(Mailbox):
             self._turn_ends = monotonic() + _TURN
         while True:
             session, inbox = self._session, self._inbox
+            if self._saved and (message := self._take_saved()) is not None:
+                return message
             try:
                 if (message := inbox.receive(self._node, 0)) is not None:
                     return message
@@ -208,6 +210,8 @@ class Subscription(Mailbox):
             if not _is_failure(error):
                 raise
             self._report(message, error)
+            while self._node._is_rejoining():  # The rest of the mail would fail too.
+                await asyncio.sleep(PAUSE)
             if isinstance(handler, Supervisor):
                 with _handlers.logging_failed_close(_is_failure):
                     await _resolve(handler.close())

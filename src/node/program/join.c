@@ -255,9 +255,9 @@ troupe_err_t troupe_leave(troupe_joined_t **joined)
     if (state->base.node != NULL && trp_node_is_dispatcher(trp_node_of(state->base.node))) {
         return TROUPE_ETHREAD;
     }
-    if (trp_node_is_usable(
-            state->base.node)) { /* The stop reports the inbox's jobs that no other member takes. */
-        trp_pubsub_expect_stop(trp_node_of(state->base.node)->pubsub);
+    if (state->base.inbox != NULL) {
+        trp_pubsub_expect_close(trp_node_of(state->base.node)->pubsub,
+                                troupe_inbox_ref(state->base.inbox));
     }
     /* The stop would wait for the unread mail of an open inbox. */
     troupe_port_close(&state->base.port);

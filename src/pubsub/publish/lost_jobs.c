@@ -16,21 +16,26 @@ void trp_lost_jobs_count(trp_pubsub_shard_t *shard, uint64_t sender)
 }
 
 /* A job with a key looks like any other message, so all mail from others to a group's member counts. That
- * begins at the withdrawal, when the sessions of clients have ended. */
+ * begins at the withdrawal, when the sessions of clients have ended. The inbox of a leave counts unless it has a plain
+ * subscription too, because programs leave such messages unread on purpose. */
 void trp_lost_jobs_count_unread(trp_pubsub_shard_t *shard, uint64_t id,
                                 const trp_message_t *message)
 {
-    if (!atomic_load(&shard->pubsub->is_withdrawn) || message->target != id ||
+    const bool is_closing = atomic_load(&shard->pubsub->closing_inbox) == id;
+    if (!(is_closing || atomic_load(&shard->pubsub->is_withdrawn)) || message->target != id ||
         message->sender == 0 ||
         (message->sender == id && (message->flags & TRP_MESSAGE_FOREIGN) == 0)) {
         return;
     }
+    bool has_group = false;
+    bool has_plain = false;
     const trp_subscription_t *at = trp_subscription_first(&shard->cache, id);
     for (uint32_t i = 0; at != NULL && i < LOST_JOBS_LOOKS_MAX; i++, at = at->actor_next) {
-        if (at->group != NULL) {
-            trp_lost_jobs_count(shard, message->sender);
-            return;
-        }
+        has_group |= at->group != NULL;
+        has_plain |= at->group == NULL;
+    }
+    if (has_group && !(is_closing && has_plain)) {
+        trp_lost_jobs_count(shard, message->sender);
     }
 }
 
@@ -48,6 +53,14 @@ void trp_pubsub_expect_stop(trp_pubsub_t *pubsub)
 {
     if (pubsub != NULL) {
         atomic_store(&pubsub->is_stopping, true);
+    }
+}
+
+void trp_pubsub_expect_close(trp_pubsub_t *pubsub, troupe_ref_t inbox)
+{
+    if (pubsub != NULL) {
+        atomic_store(&pubsub->closing_inbox, inbox.id);
+        trp_pubsub_expect_stop(pubsub);
     }
 }
 

@@ -63,7 +63,10 @@ static void *thread_main(void *argument)
 {
     cell_life_t *life = argument;
     troupe_err_t err = TROUPE_OK;
-    while (!life->threads_must_end && (err == TROUPE_OK || err == TROUPE_ETIMEOUT)) {
+    /* Any other thread reads until its inbox returns ESTOPPED. */
+    const bool ends_itself = life->process->closes_first || cell_run.cell.what == WHAT_ENTRY;
+    while (!(ends_itself && life->threads_must_end) &&
+           (err == TROUPE_OK || err == TROUPE_ETIMEOUT)) {
         err = cell_run.cell.what == WHAT_ENTRY
                   ? troupe_consumer_run(life->node, &consumer, RECEIVER_POLL_MS, thread_take_entry,
                                         life)
