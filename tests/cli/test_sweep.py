@@ -86,7 +86,8 @@ def rounds_alternate_and_the_manual_shows_their_spread():
     figure = next(figure for figure in listed if figure["select"].startswith("case=asks "))
     table = report.table([figure], {figure["command"]: rows})
     assert table.endswith("| ≥ 0.9 | 0.8, missed | 0.7 to 1.2 | 14 and 20 |"), table
-    assert "about equal" in report.fanout_headlines({figure["name"]: 1.01 for figure in listed})
+    worst = {figure["name"]: {"median": 1234, "ratio": 1.01} for figure in listed}
+    assert "| 1,200 | 1.0 | 1.0 | 1.0 |" in report.keys_headlines(worst)
 
 
 CASES = [

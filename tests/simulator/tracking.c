@@ -108,15 +108,17 @@ static bool is_reason(const char *text, troupe_drop_t reason)
     return strcmp(text, troupe_drop_text(reason)) == 0;
 }
 
-/* The cases of docs/reference/entities.md: no owner for 30 s, mail that comes back after later mail has left, a state that comes
- * too late, and an entity that has lost its lease. */
+/* The cases of docs/reference/entities.md: no owner for 30 s, a guest without servers, mail that comes back after later mail has
+ * left, a state that comes too late, and an entity that has lost its lease. */
 static bool tracking_reason_holds(const life_t *life, uint32_t stream, const char *reason)
 {
     if (life->has_ended) {
         return true;
     }
     if (is_reason(reason, TROUPE_DROP_NO_ACTOR)) {
-        return record_now() >= taps[life->index].routed_ms[stream] + TRACKING_WAIT_MS;
+        const tap_t *tap = &taps[life->index];
+        return record_now() >= tap->routed_ms[stream] + TRACKING_WAIT_MS ||
+               trp_runtime_is_closed(trp_node_runtime(tap->node), TRP_CLOSED_SERVERS);
     }
     if (is_reason(reason,
                   stream < TRACKING_KEYS ? TROUPE_DROP_NODE_UNREACHABLE : TROUPE_DROP_STALE)) {
