@@ -6,6 +6,7 @@
 #include <linux/futex.h>
 #include <pthread.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <string.h>
 #include <sys/random.h>
@@ -73,6 +74,14 @@ pid_t trp_fake_getpid(void)
     return 1;
 }
 
+/* No signal interrupts a simulated thread. */
+TRP_FAKE(pthread_sigmask);
+int trp_fake_pthread_sigmask(int how TRP_UNUSED, const sigset_t *mask TRP_UNUSED,
+                             sigset_t *ret_before)
+{
+    return ret_before != NULL ? sigfillset(ret_before) : 0;
+}
+
 TRP_FAKE(sched_yield);
 int trp_fake_sched_yield(void)
 {
@@ -85,7 +94,6 @@ TRP_FAKE_SUCCEEDS(pthread_detach);
 TRP_FAKE_SUCCEEDS(pthread_setname_np);
 TRP_FAKE_SUCCEEDS(pthread_setaffinity_np);
 TRP_FAKE_SUCCEEDS(pthread_setschedparam);
-TRP_FAKE_SUCCEEDS(pthread_sigmask);
 TRP_FAKE_SUCCEEDS(pthread_atfork); /* A simulated node has no threads, so it survives a fork. */
 
 /* ---- locks ----------------------------------------------------------------------------------- */

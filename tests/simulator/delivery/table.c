@@ -38,6 +38,8 @@ static const char *const when_names[WHEN_LEN] = {"nothing",
                                                  "database-away",
                                                  "leaves-without-database"};
 
+static char cell_name[128];
+
 /* Servants and entities are actors, and entities live on servers. */
 static bool table_has(const cell_t *cell)
 {
@@ -58,6 +60,7 @@ static void table_await(const cell_process_t *process)
     const uint64_t deadline_ms = cell_now_ms() + TABLE_PATIENCE_MS;
     while (process->is_running && (process->must_stop || !process->is_ready)) {
         if (cell_now_ms() > deadline_ms) {
+            (void)fprintf(stderr, "FAILED %s on host %u\n", cell_name, process->host);
             trp_world_abort("a process neither starts nor ends");
         }
         cell_sleep(TABLE_POLL_MS);
@@ -195,14 +198,14 @@ int main(int argc, char **argv)
     uint32_t excused = 0;
     for (uint32_t i = 0; i < 16 * WHAT_LEN * WHEN_LEN; i++) {
         const cell_t cell = {i / 16 % WHAT_LEN, i / 16 / WHAT_LEN, i & 8, i & 4, i & 2, i & 1};
-        char name[128];
         (void)snprintf(
-            name, sizeof(name), "%s-%s.%s.%s.%s.%s", cell.subject_is_guest ? "guest" : "server",
-            cell.subject_is_thread ? "thread" : "actor", cell.subject_sends ? "to" : "from",
-            cell.partner_is_guest ? "guest" : "server", what_names[cell.what],
-            when_names[cell.when]);
-        const uint64_t seed = trp_hash_stable(name, strlen(name), check_seed());
-        if (!table_has(&cell) || fnmatch(pattern, name, 0) != 0 || (seed >> 40) % one_in != 0) {
+            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s",
+            cell.subject_is_guest ? "guest" : "server", cell.subject_is_thread ? "thread" : "actor",
+            cell.subject_sends ? "to" : "from", cell.partner_is_guest ? "guest" : "server",
+            what_names[cell.what], when_names[cell.when]);
+        const uint64_t seed = trp_hash_stable(cell_name, strlen(cell_name), check_seed());
+        if (!table_has(&cell) || fnmatch(pattern, cell_name, 0) != 0 ||
+            (seed >> 40) % one_in != 0) {
             continue;
         }
         const char *excuse = NULL;
@@ -210,7 +213,7 @@ int main(int argc, char **argv)
         table_run(&cell, seed);
         const char *problem = cell_judge(&excuse);
         if (problem != NULL || excuse != NULL) {
-            printf("%s %s: %s\n", problem != NULL ? "FAILED" : "excused", name,
+            printf("%s %s: %s\n", problem != NULL ? "FAILED" : "excused", cell_name,
                    problem != NULL ? problem : excuse);
             (void)fflush(stdout);
         }
