@@ -162,7 +162,7 @@ static troupe_err_t member_receive(troupe_actor_t *self, void *state,
 {
     const member_t *member = state;
     if (troupe_consumer_receive(self, message, member_on_entry, NULL) || record.is_quiet ||
-        record.is_over || member->life->has_ended) {
+        record.is_over || !record_may_send(member->life)) {
         return TROUPE_OK;
     }
     MUST(++produced < CHANGES_MAX ? member_produce(self, member, produced - 1) : TROUPE_EFULL);

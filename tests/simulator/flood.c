@@ -64,7 +64,7 @@ static troupe_err_t flood_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     flooder_t *flooder = state;
-    if (record.is_over || flooder->life->has_ended ||
+    if (record.is_over || !record_may_send(flooder->life) ||
         message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
         return TROUPE_OK;
     }

@@ -492,7 +492,7 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state,
     client_t *client = state;
     const uint32_t index = client->life->index;
     (void)message;
-    if (record.is_over || client->life->has_ended) {
+    if (record.is_over || !record_may_send(client->life)) {
         return TROUPE_OK;
     }
     if (!record.is_quiet) {

@@ -428,6 +428,7 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
         life_t *member = record_find_life(strtoull(line->fields[2].value, NULL, 16));
         member->is_given_up |= cluster_of(member) == cluster_of(life);
     }
+    life->has_lost_servers |= strcmp(line->event, "node.servers_lost") == 0;
     life->has_joined |= strcmp(line->event, "cluster.event") == 0;
     life->doubts_store |= strcmp(line->event, "cluster.waiting") == 0 &&
                           strstr(line->fields[1].value, "store.url") != NULL;

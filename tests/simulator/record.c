@@ -103,7 +103,7 @@ void record_must(troupe_err_t err, const char *text)
 
 void record_must_start(const life_t *life, troupe_err_t err)
 {
-    if (record_check("error", err != TROUPE_OK, excuse_if(life->has_ended, EXCUSE_ENDED))) {
+    if (record_check("error", err != TROUPE_OK, excuse_if(!record_may_send(life), EXCUSE_ENDED))) {
         record_fail("error", "node %u cannot start its actors: %s", life->host,
                     troupe_err_name(err));
     }

@@ -46,8 +46,9 @@ typedef struct life {
     char address[24];
     uint64_t began_ms;
     troupe_node_state_t state;
-    bool has_ended;  /* It has crashed, or is down or stopping. */
-    bool has_failed; /* It has crashed or is down, so it has handed nothing over. */
+    bool has_lost_servers; /* It is a guest that finishes its mail, and then goes down. */
+    bool has_ended;        /* It has crashed, or is down or stopping. */
+    bool has_failed;       /* It has crashed or is down, so it has handed nothing over. */
     bool has_joined;
     bool doubts_store; /* It founds no cluster, because the last one has refused its database. */
     bool is_guest;
@@ -149,5 +150,10 @@ void record_must(troupe_err_t err, const char *text);
 void record_must_start(const life_t *life, troupe_err_t err);
 /* Prints only with --log. */
 void record_print_log(const troupe_log_record_t *line, uint32_t host);
+
+static inline bool record_may_send(const life_t *life)
+{
+    return !life->has_ended && !life->has_lost_servers;
+}
 
 #endif

@@ -116,9 +116,8 @@ static bool tracking_reason_holds(const life_t *life, uint32_t stream, const cha
         return true;
     }
     if (is_reason(reason, TROUPE_DROP_NO_ACTOR)) {
-        const tap_t *tap = &taps[life->index];
-        return record_now() >= tap->routed_ms[stream] + TRACKING_WAIT_MS ||
-               trp_runtime_is_closed(trp_node_runtime(tap->node), TRP_CLOSED_SERVERS);
+        return life->has_lost_servers ||
+               record_now() >= taps[life->index].routed_ms[stream] + TRACKING_WAIT_MS;
     }
     if (is_reason(reason,
                   stream < TRACKING_KEYS ? TROUPE_DROP_NODE_UNREACHABLE : TROUPE_DROP_STALE)) {

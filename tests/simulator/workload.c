@@ -388,7 +388,7 @@ static void worker_on_note(troupe_actor_t *self, worker_t *worker, const note_t 
         request_serve(note->number);
         const note_t reply = worker_note(worker, NOTE_REPLY, note->number);
         const troupe_err_t err = troupe_reply(self, worker->note_type, &reply, sizeof(reply));
-        MUST(err == TROUPE_ESTOPPED && worker->life->has_ended ? TROUPE_OK : err);
+        MUST(err == TROUPE_ESTOPPED && !record_may_send(worker->life) ? TROUPE_OK : err);
     }
 }
 
@@ -465,7 +465,7 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
         worker_on_published(worker, message->body);
     } else if (troupe_history_read(self, message, &event)) {
         worker_on_history(worker, &event);
-    } else if (!worker->life->has_ended) {
+    } else if (record_may_send(worker->life)) {
         worker_tick(self, worker);
     }
     return TROUPE_OK;

@@ -85,7 +85,8 @@ void trp_link_set_member(trp_link_t *link, uint64_t cluster);
 /* Ends an incarnation for good: its session is closed, it is not let in again, and what waits for it
  * is dropped as `node unreachable`. */
 void trp_link_forget(trp_link_t *link, uint64_t uid);
-/* The peer has finished its work, and leaves in order. So what it no longer takes counts as `stopped with mail`. */
+/* The peer has finished its work, and leaves in order. So what it no longer takes counts as `stopped with mail`,
+ * unless its link has timed out. */
 void trp_link_note_exit(trp_link_t *link, uint64_t uid);
 
 typedef struct trp_link_peer_info {

@@ -508,7 +508,8 @@ void trp_link_forget(trp_link_t *link, uint64_t uid)
 void trp_link_note_exit(trp_link_t *link, uint64_t uid)
 {
     trp_peer_t *peer = trp_link_peer_table_find(&link->registry, uid);
-    if (peer != NULL) {
+    if (peer != NULL &&
+        (trp_peer_state(peer) == TRP_LINK_UP || !atomic_load(&peer->has_timed_out))) {
         atomic_store(&peer->has_exited, true);
     }
     trp_peer_unref(&peer);

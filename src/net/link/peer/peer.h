@@ -206,6 +206,7 @@ struct trp_peer {
     _Atomic uint64_t capabilities; /* Read it with trp_peer_can. */
     _Atomic bool was_described;    /* It was sent a type's description. */
     _Atomic uint64_t bulk_next;    /* Id for the next bulk body. */
+    _Atomic bool has_timed_out;    /* Its last session ended in silence. */
     _Atomic bool has_exited;       /* See trp_link_note_exit. */
     _Atomic bool is_forgotten;     /* `forget` has been queued. */
     trp_work_item_t forget;        /* With a reference. */

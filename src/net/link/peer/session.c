@@ -235,6 +235,7 @@ void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, co
     bool has_said_bye = peer->session.is_closing;
     session_dismiss(link, peer, TROUPE_EUNREACHABLE);
     session_close(link, peer);
+    atomic_store(&peer->has_timed_out, reason == TROUPE_ETIMEOUT);
     trp_peer_set_state(peer, TRP_LINK_LOST);
     trp_credit_unpark(link, peer);
     trp_events_peer(link, has_said_bye ? TRP_LINK_EVENT_BYE : TRP_LINK_EVENT_LOST, peer, reason,
