@@ -84,7 +84,9 @@ troupe_err_t trp_program_config_load(const char *name, const char *path, const c
     for (size_t i = 0; i < flags_len; i++) {
         is_good = config_report(name, config, config_set_flag(config, flags, &i)) && is_good;
     }
-    troupe_err_t err = troupe_config_load_environment(config, (const char *const *)environ);
+    troupe_err_t err = environ != NULL
+                           ? troupe_config_load_environment(config, (const char *const *)environ)
+                           : TROUPE_OK;
     is_good = config_report(name, config, err) && is_good;
     const char *ignored = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
     if (path != NULL) {

@@ -10,6 +10,7 @@
 
 #include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/hash.h"
@@ -193,6 +194,8 @@ int main(int argc, char **argv)
 {
     const char *pattern = argc > 1 ? argv[argc - 1] : "*";
     const uint64_t one_in = argc > 1 ? 1 : check_count(TABLE_SAMPLE_ONE_IN, 1);
+    const uint64_t base_seed = check_seed();
+    (void)clearenv(); /* NOLINT(concurrency-mt-unsafe): troupe_main would take options from it. */
     uint32_t cells = 0;
     uint32_t failed = 0;
     uint32_t excused = 0;
@@ -203,7 +206,7 @@ int main(int argc, char **argv)
             cell.subject_is_guest ? "guest" : "server", cell.subject_is_thread ? "thread" : "actor",
             cell.subject_sends ? "to" : "from", cell.partner_is_guest ? "guest" : "server",
             what_names[cell.what], when_names[cell.when]);
-        const uint64_t seed = trp_hash_stable(cell_name, strlen(cell_name), check_seed());
+        const uint64_t seed = trp_hash_stable(cell_name, strlen(cell_name), base_seed);
         if (!table_has(&cell) || fnmatch(pattern, cell_name, 0) != 0 ||
             (seed >> 40) % one_in != 0) {
             continue;
@@ -222,6 +225,6 @@ int main(int argc, char **argv)
         excused += problem == NULL && excuse != NULL;
     }
     printf("%u cells, %u failed, %u excused, with TROUPE_TEST_SEED=%llu\n", cells, failed, excused,
-           (unsigned long long)check_seed());
+           (unsigned long long)base_seed);
     return cells == 0 || failed > 0;
 }
