@@ -522,6 +522,18 @@ void trp_node_down_task(trp_dispatcher_t *d, void *payload, size_t size)
     trp_watch_node_down(d, down.uid, down.reason);
 }
 
+static void runtime_fail_asks_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_asks_node_down(d, TRP_PAYLOAD(uint64_t, payload, size), TROUPE_EUNREACHABLE);
+}
+
+void trp_runtime_fail_asks(trp_runtime_t *runtime, uint64_t uid)
+{
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        (void)!trp_runtime_post(runtime, i, runtime_fail_asks_task, &uid, sizeof(uid));
+    }
+}
+
 void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason)
 {
     trp_node_down_t down = {uid, reason};

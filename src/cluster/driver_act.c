@@ -232,6 +232,18 @@ static void driver_log_note(trp_cluster_t *cluster, const trp_output_t *output)
 
 /* ---- outputs ---------------------------------------------------------------------------------- */
 
+/* Asks to unreachable members fail now, so that the guest does not wait for their timeouts. */
+static void act_lose_servers(trp_cluster_t *cluster)
+{
+    for (size_t i = 0; i < trp_cluster_core_len(cluster->core); i++) {
+        const trp_member_t *member = trp_cluster_core_at(cluster->core, i);
+        if (member->reach == TRP_UNREACHABLE) {
+            trp_runtime_fail_asks(cluster->runtime, member->uid);
+        }
+    }
+    cluster->options.hooks.on_servers_lost(cluster->options.hooks.context);
+}
+
 void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_output_t *output)
 {
     switch (output->kind) {
@@ -250,7 +262,7 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
         act_link(cluster, output);
         break;
     case TRP_OUTPUT_SERVERS_LOST:
-        cluster->options.hooks.on_servers_lost(cluster->options.hooks.context);
+        act_lose_servers(cluster);
         break;
     case TRP_OUTPUT_HANGUP:
         act_hangup(cluster, output->address);

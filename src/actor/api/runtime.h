@@ -198,6 +198,8 @@ void trp_runtime_when_unused(trp_runtime_t *runtime, void (*fn)(troupe_node_t *n
 
 /* ---- other nodes ----------------------------------------------------------------------------- */
 
+/* The actors' open asks to that node fail with EUNREACHABLE. Watchers hear nothing, because it may live on. Any thread. */
+void trp_runtime_fail_asks(trp_runtime_t *runtime, uint64_t uid);
 /* A node has gone for good: its actors' watchers are told, asks to it fail. Any thread. */
 void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
 /* The two parts of trp_runtime_node_down, for a thread that must order them with its own messages: a call for the
