@@ -13,6 +13,8 @@
 #include "cluster/driver_state.h"
 
 #define DRIVER_PEERS_MARGIN 16u /* Peers that may come between counting and copying. */
+/* A tick waits if the link thread is so far behind, and looks again after the same time. */
+#define DRIVER_LINK_DELAY_NS (50 * TRP_NS_PER_MS)
 
 static void driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d);
 
@@ -34,9 +36,16 @@ static void driver_leave(trp_cluster_t *cluster)
     pthread_mutex_unlock(&cluster->mutex);
 }
 
+/* Probes and their answers pass the link thread. So a tick waits for that thread, and the core takes a late tick for
+ * starvation. */
 static void driver_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_cluster_t *cluster = TRP_CONTAINER_OF(alarm, trp_cluster_t, alarm);
+    const uint64_t now = trp_clock_now();
+    if (trp_link_delay_ns(cluster->link, now) > DRIVER_LINK_DELAY_NS) {
+        trp_alarm_set(d, alarm, now + DRIVER_LINK_DELAY_NS);
+        return;
+    }
     trp_cluster_core_t *core = driver_enter(cluster);
     if (core != NULL) {
         trp_cluster_core_tick(core, trp_clock_now());

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/clock.h"
 #include "base/memory.h"
 #include "net/link/link.h"
 #include "net/link/peer/credit.h"
@@ -45,6 +46,7 @@ static troupe_err_t control_give(trp_link_t *link, trp_peer_t *peer, uint32_t se
         memcpy(out->data + TRP_WIRE_FRAME_SIZE, data.data, data.size);
     }
     atomic_fetch_add_explicit(&peer->usage.service_sent, data.size, memory_order_relaxed);
+    trp_link_note_work(link, trp_clock_now());
     trp_work_queue_push(&link->work_queue, &out->item);
     return TROUPE_OK;
 }

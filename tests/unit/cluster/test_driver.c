@@ -14,6 +14,7 @@
 #include "base/random.h"
 #include "cluster/driver_state.h"
 #include "net/link/link.h"
+#include "net/link/state.h"
 #include "support/check.h"
 
 #define FLEET_MAX 6
@@ -194,6 +195,23 @@ static void nodes_join_over_links(void)
                      10000);
     CHECK_EVENTUALLY(trp_cluster_oldest(fleet[3].cluster) == fleet[0].uid, 10000);
     fleet_sink(fleet, 4);
+}
+
+static void a_late_link_thread_counts_as_starvation(void)
+{
+    static ship_t fleet[2];
+    trp_cluster_stats_t stats;
+    fleet_launch(fleet, 2);
+    REQUIRE(CHECK_WAIT(fleet_is_up(fleet, 2), 10000));
+    trp_thread_lock_begin(&fleet[0].link->thread_lock);
+    trp_thread_lock_begin(&fleet[1].link->thread_lock);
+    check_pause(2500);
+    for (size_t i = 0; i < 2; i++) {
+        CHECK_EQ_U64(ship_count_up(&fleet[i]), 2);
+        trp_thread_lock_end(&fleet[i].link->thread_lock);
+    }
+    CHECK_EVENTUALLY((trp_cluster_stats(fleet[0].cluster, &stats), stats.starved > 0), 10000);
+    fleet_sink(fleet, 2);
 }
 
 static bool ship_is_linked(const ship_t *ship, const ship_t *other)
@@ -495,6 +513,7 @@ static void the_public_face_answers(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(nodes_join_over_links),
+    CHECK_CASE(a_late_link_thread_counts_as_starvation),
     CHECK_CASE(sessions_that_stand_before_the_cluster_starts_count),
     CHECK_CASE(a_node_that_leaves_is_removed),
     CHECK_CASE(a_node_that_is_gone_is_downed),

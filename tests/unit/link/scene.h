@@ -119,7 +119,8 @@ static inline void scene_connect(scene_t *a, scene_t *b, const char *address)
     REQUIRE_OK(trp_link_dial(a->end.link, to, scene_uid(b)));
     REQUIRE(CHECK_WAIT(pair_is_up(&a->end, scene_uid(b)), PAIR_WAIT_MS));
     REQUIRE(CHECK_WAIT(pair_is_up(&b->end, scene_uid(a)), PAIR_WAIT_MS));
-    if (a->end.options.is_direct && b->end.options.is_direct) {
+    /* With keys, a lane opens only once its stream is busy. */
+    if (a->end.options.is_direct && b->end.options.is_direct && a->end.options.secret_key == NULL) {
         REQUIRE(CHECK_WAIT(scene_is_direct(a, b) && scene_is_direct(b, a), PAIR_WAIT_MS));
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Direct lanes: opening, falling back to ZeroMQ, and strangers at their port. */
+/* Direct lanes at a port of their own: opening, falling back to ZeroMQ, and strangers at their port. */
 
 #include <errno.h>
 #include <signal.h>
@@ -78,6 +78,18 @@ static bool hurry(void)
     return CHECK_WAIT(info().is_direct, 20);
 }
 
+/* Returns a port that stays reserved, although a listener may bind it. */
+static uint16_t reserve_port(void)
+{
+    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof(at);
+    const int fd = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0);
+    REQUIRE(bind(fd, (struct sockaddr *)&at, size) == 0);
+    REQUIRE(getsockname(fd, (struct sockaddr *)&at, &size) == 0);
+    return ntohs(at.sin_port);
+}
+
 static void prepare(bool has_keys)
 {
     REQUIRE_OK(trp_link_keygen(&allowed.public_key, &secret_key));
@@ -86,6 +98,7 @@ static void prepare(bool has_keys)
     trp_link_options_t *both[] = {&a.end.options, &b.end.options};
     for (size_t i = 0; i < TRP_ARRAY_LEN(both); i++) {
         both[i]->is_direct = true;
+        both[i]->direct_port = has_keys ? reserve_port() : 0;
         both[i]->stall_ms = 60000;
         both[i]->unverified_peer_ms = 60000;
         both[i]->public_key = has_keys ? &allowed.public_key : NULL;

@@ -6,6 +6,7 @@
 
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/prctl.h>
@@ -13,6 +14,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include "net/link/socket/socket.h"
 #include "proxy.h"
 #include "puppeteer.h"
 #include "scene.h"
@@ -341,6 +343,70 @@ static void a_start_opens_no_file(void)
     check_start_without(SYS_openat, UINT32_MAX, TROUPE_OK);
 }
 
+/* ---- what a handover assumes (direct/handover.h) --------------------------------------------- */
+
+/* Returns the descriptor of the monitor's next event, which must be that one. */
+static int await_event(void *monitor, uint16_t wanted)
+{
+    trp_monitor_event_t event = {0};
+    REQUIRE(CHECK_WAIT(trp_monitor_next(monitor, &event), PAIR_WAIT_MS));
+    CHECK_EQ_U64(event.event, wanted);
+    return (int)event.value;
+}
+
+/* Sends a header above the other end's limit, and spins until ZeroMQ has closed that end's descriptor. */
+static void check_drop(int from, int zmq_fd, void *monitor)
+{
+    const uint64_t end = trp_clock_now() + trp_clock_from_ms(PAIR_WAIT_MS);
+    uint8_t header[TRP_ZMTP_HEADER_SIZE_MAX];
+    trp_monitor_event_t event = {0};
+    CHECK_EQ_I64(send(from, header, trp_zmtp_put_header(header, INT32_MAX), MSG_NOSIGNAL),
+                 sizeof(header));
+    while (fcntl(zmq_fd, F_GETFD) >= 0) {
+        REQUIRE(trp_clock_now() < end);
+    }
+    CHECK_TRUE(trp_monitor_next(monitor, &event));
+    CHECK_EQ_U64(event.event, ZMQ_EVENT_DISCONNECTED);
+    CHECK_EQ_I64(event.value, zmq_fd);
+}
+
+static void an_oversized_header_is_reported_before_a_close_without_shutdown(void)
+{
+    static const char *const names[] = {"inproc://router", "inproc://dealer"};
+    void *context = zmq_ctx_new();
+    void *sockets[] = {zmq_socket(context, ZMQ_ROUTER), zmq_socket(context, ZMQ_DEALER)};
+    void *monitors[] = {zmq_socket(context, ZMQ_PAIR), zmq_socket(context, ZMQ_PAIR)};
+    char text[64];
+    for (size_t i = 0; i < 2; i++) {
+        (void)zmq_setsockopt(sockets[i], ZMQ_MAXMSGSIZE, &(int64_t){1000}, sizeof(int64_t));
+        (void)zmq_setsockopt(sockets[i], ZMQ_RECONNECT_IVL, &(int){-1}, sizeof(int));
+        (void)zmq_socket_monitor(sockets[i], names[i],
+                                 ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_CONNECTED | ZMQ_EVENT_DISCONNECTED);
+        REQUIRE(zmq_connect(monitors[i], names[i]) == 0);
+    }
+    REQUIRE(zmq_bind(sockets[0], "tcp://127.0.0.1:*") == 0);
+    (void)zmq_getsockopt(sockets[0], ZMQ_LAST_ENDPOINT, text, &(size_t){sizeof(text)});
+    REQUIRE(zmq_connect(sockets[1], text) == 0 && zmq_send(sockets[1], "x", 1, 0) == 1);
+    const int fds[] = {await_event(monitors[0], ZMQ_EVENT_ACCEPTED),
+                       await_event(monitors[1], ZMQ_EVENT_CONNECTED)};
+    const int copies[] = {dup(fds[0]), dup(fds[1])};
+    REQUIRE(zmq_recv(sockets[0], text, sizeof(text), 0) > 0);
+    for (size_t i = 0; i < 2; i++) {
+        check_drop(copies[1 - i], fds[i], monitors[i]);
+        (void)zmq_socket_monitor(sockets[i], NULL, 0);
+        (void)zmq_close(monitors[i]);
+        (void)zmq_close(sockets[i]);
+    }
+    (void)zmq_ctx_term(context);
+    for (size_t i = 0; i < 2; i++) {
+        CHECK_EQ_I64(send(copies[i], "y", 1, MSG_NOSIGNAL), 1);
+        REQUIRE(poll(&(struct pollfd){copies[1 - i], POLLIN, 0}, 1, PAIR_WAIT_MS) == 1);
+        CHECK(recv(copies[1 - i], text, sizeof(text), 0) == 1 && text[0] == 'y');
+    }
+    (void)close(copies[0]);
+    (void)close(copies[1]);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_start_without_scheduling_calls_returns_an_error),
     CHECK_CASE(a_thread_whose_policy_is_not_inherited_can_start_a_link),
@@ -353,6 +419,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_endless_message_of_an_unverified_peer_is_cut_off),
     CHECK_CASE(an_endless_answer_of_a_dialled_address_is_cut_off),
     CHECK_CASE(a_heartbeat_behind_unread_messages_and_a_reset_is_survived),
+    CHECK_CASE(an_oversized_header_is_reported_before_a_close_without_shutdown),
 };
 
 CHECK_MAIN("link.libzmq", cases)

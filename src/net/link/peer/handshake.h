@@ -40,13 +40,6 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-/* The sender of a frame, as ZeroMQ reports it. */
-typedef struct trp_sender {
-    trp_view_t routing_id;
-    const char *user_id; /* NULL: none. */
-    int fd;              /* The connection's descriptor. */
-} trp_sender_t;
-
 void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_view_t body);
 void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
                               trp_view_t body);

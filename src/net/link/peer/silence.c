@@ -6,6 +6,7 @@
 #include "net/link/peer/silence.h"
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "net/link/limits.h"
 
 #define SILENCE_STRIKES_MAX 3u /* Each doubles the time until the session is ended. */
@@ -43,6 +44,13 @@ static uint64_t silence_elapsed(const trp_silence_t *silence, uint64_t now)
     return elapsed < max ? elapsed : max;
 }
 
+/* If pings are slow, a node is starved or the whole path is congested. New connections would only make that worse, and
+ * could take long enough to down a member. */
+static uint64_t silence_elapsed_for_data(const trp_silence_t *silence, uint64_t elapsed)
+{
+    return elapsed - trp_min(2 * silence->ping_ns, elapsed / 4 * 3);
+}
+
 trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
                                         const trp_lane_sample_t samples[TRP_LANE_LEN], uint64_t now,
                                         uint64_t limit_ns)
@@ -53,7 +61,9 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
     uint8_t worst = TRP_LANE_CONTROL;
     silence->checked_ns = now;
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
-        silence_measure(&silence->lanes[lane], lane, &samples[lane], elapsed);
+        silence_measure(&silence->lanes[lane], lane, &samples[lane],
+                        lane == TRP_LANE_CONTROL ? elapsed
+                                                 : silence_elapsed_for_data(silence, elapsed));
         worst = silence->lanes[lane].silent_ns > silence->lanes[worst].silent_ns ? lane : worst;
     }
     const uint64_t silent_ns = silence->lanes[worst].silent_ns;

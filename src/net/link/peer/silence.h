@@ -9,7 +9,8 @@
  *
  * The control lane is silent if no frame arrives on it. A data lane is silent if the peer acknowledges nothing of
  * what was sent. A peer's link thread acknowledges frames however slow its actors are. A lane on which TCP is still
- * moving a large frame or a handshake is slow, and not silent.
+ * moving a large frame or a handshake is slow, and not silent. While pings are slow too, a data lane gets up to four
+ * times as long.
  *
  * Thread rule: the link thread. */
 
@@ -41,8 +42,10 @@ typedef struct trp_silence {
     trp_lane_silence_t lanes[TRP_LANE_LEN];
     uint64_t checked_ns; /* 0: not yet in this session. */
     uint64_t calm_ns;    /* For how long no lane has been silent. */
-    uint32_t strikes;    /* Recent sessions that were ended for silence. */
-    uint8_t lane;        /* The subject of the last verdict. */
+    uint64_t
+        ping_ns; /* The caller sets it to the last ping's round trip, or to TRP_LINK_PING_MS without a pong. */
+    uint32_t strikes; /* Recent sessions that were ended for silence. */
+    uint8_t lane;     /* The subject of the last verdict. */
     bool is_blocked;
 } trp_silence_t;
 
