@@ -12,6 +12,7 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUILD_DIR"])
@@ -24,9 +25,9 @@ MESSAGES = 1000
 
 
 @contextlib.contextmanager
-def cluster(builds):
+def cluster(builds, **options):
     """A node of each build; the first founds the cluster."""
-    with Fleet(len(builds), Puppets) as fleet:
+    with Fleet(len(builds), Puppets, **options) as fleet:
         for node, build in zip(fleet.nodes, builds):
             node.program = build / "tests" / "troupe-puppet"
             node.seeds = [fleet[0].address] if node.index else []
@@ -178,6 +179,18 @@ def a_plain_node_prefers_the_version_that_the_release_takes():
             assert done.stderr.count("before 0.6") == 1, (words, done.stderr)
 
 
+def encrypted_direct_lanes_open_in_both_directions():
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run([NEW / "troupe", "keygen", "--out", f"{folder}/key"], check=True, capture_output=True)
+        with cluster((OLD, NEW), **{"link.direct": "true", "security.secret_key_file": f"{folder}/key",
+                                    "security.allowed_keys_file": f"{folder}/key.pub"}) as nodes:
+            for sender, receiver in (nodes, nodes[::-1]):
+                wait(20, "a direct lane", lambda: sender.links()[receiver.address]["lane"] == "direct")
+                sender.ask("spawn sender")
+                sender.ask(f"tell sender {receiver.ask('spawn receiver')['ref']} {MESSAGES} 100000")
+                wait(20, "all messages", lambda: receiver.counts("receiver")["received"] == MESSAGES)
+
+
 CASES = [
     publishes_arrive_in_both_directions,
     asks_and_watches_work_in_both_directions,
@@ -188,6 +201,7 @@ if OLD.parent.name != "0.1.0":
     CASES.append(a_receiver_that_holds_loses_nothing_in_both_directions)
 if OLD.parent.name not in ("0.1.0", "0.2.0", "0.3.0"):
     CASES.append(a_server_of_the_release_outlives_its_guests)
+    CASES.append(encrypted_direct_lanes_open_in_both_directions)
 if OLD.parent.name == "0.5.0":
     CASES.append(a_plain_node_prefers_the_version_that_the_release_takes)
 

@@ -223,6 +223,24 @@ static void only_senders_to_a_near_peer_are_parked_at_half_its_window(void)
     scene_close(&node);
 }
 
+static void a_slow_ping_is_repeated_only_in_a_new_session(void)
+{
+    scene_open(&node, NODE);
+    trp_link_t *link = node.end.link;
+    trp_peer_t *peer = trp_peer_new(link, PEER, 1);
+    REQUIRE(peer != NULL);
+    trp_thread_lock_begin(&link->thread_lock);
+    for (uint64_t is_new = 0; is_new < 2; is_new++) {
+        peer->session.sampling_end_ns = is_new ? TRP_CLOCK_NEVER : link->now;
+        peer->credit.ping_ns = 1;
+        trp_credit_on_pong(link, peer, 1);
+        CHECK_EQ_U64(peer->credit.ping_ns, is_new ? link->now : 1);
+    }
+    trp_thread_lock_end(&link->thread_lock);
+    trp_peer_unref(&peer);
+    scene_close(&node);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_fast_peer_gets_large_chunks),
     CHECK_CASE(an_older_peer_gets_only_small_chunks),
@@ -232,6 +250,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(only_small_frames_of_a_new_peer_get_rare_acks),
     CHECK_CASE(control_frames_get_an_ack_at_a_quarter_of_the_window),
     CHECK_CASE(only_senders_to_a_near_peer_are_parked_at_half_its_window),
+    CHECK_CASE(a_slow_ping_is_repeated_only_in_a_new_session),
 };
 
 CHECK_MAIN("link.pace", cases)
