@@ -158,6 +158,7 @@ typedef struct trp_entity_peer {
 typedef struct trp_routes_change {
     uint32_t kind;
     uint64_t gone; /* A node that returns no mail any more; 0: none. */
+    uint64_t lost; /* A node whose session has just ended; 0: none. */
 } trp_routes_change_t;
 
 typedef enum trp_entities_phase {

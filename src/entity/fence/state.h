@@ -151,7 +151,7 @@ struct trp_writer {
     uint64_t appended[TRP_DISPATCHERS_MAX]; /* The same for each dispatcher, until it is told. */
     trp_list_t reads;
     trp_buf_t spared; /* The uids of nodes whose writers must not be ended. */
-    bool is_spared_new;
+    bool must_look;
     bool is_stopping;
     bool must_resume;
     uint64_t stop_by_ns;

@@ -147,8 +147,8 @@ static bool writer_goes_on(trp_writer_t *writer)
 {
     trp_latch_shut(&writer->wake);
     pthread_mutex_lock(&writer->mutex);
-    writer->look_at = writer->is_spared_new ? 0 : writer->look_at;
-    writer->is_spared_new = false;
+    writer->look_at = writer->must_look ? 0 : writer->look_at;
+    writer->must_look = false;
     bool is_stopping = writer->is_stopping;
     bool must_resume = writer->must_resume;
     writer->must_resume = false;
@@ -451,6 +451,14 @@ void trp_writer_resume(trp_writer_t *writer)
     writer_wake(writer);
 }
 
+void trp_writer_look_now(trp_writer_t *writer)
+{
+    pthread_mutex_lock(&writer->mutex);
+    writer->must_look = true;
+    pthread_mutex_unlock(&writer->mutex);
+    writer_wake(writer);
+}
+
 troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_t len)
 {
     const trp_view_t spared = trp_view_make(nodes, len * sizeof(*nodes));
@@ -461,7 +469,7 @@ troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_
     if (is_new && err == TROUPE_OK) {
         trp_buf_clear(&writer->spared);
         err = trp_buf_append(&writer->spared, spared.data, spared.size);
-        writer->is_spared_new = true;
+        writer->must_look = true;
     }
     pthread_mutex_unlock(&writer->mutex);
     if (is_new) {

@@ -66,4 +66,7 @@ void trp_writer_lead(const trp_writer_t *writer, troupe_store_t *follower);
 
 void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info);
 
+/* Looks at the other writers at once. The wait for a takeover counts from the first look that shows a writer's last turn. */
+void trp_writer_look_now(trp_writer_t *writer);
+
 #endif

@@ -46,6 +46,8 @@ struct trp_routes {
     router_search_t *searches[TROUPE_KIND_SHARDS];
     uint32_t tenures[TROUPE_KIND_SHARDS]; /* From the last ticket, even if it has ended. */
     trp_shard_set_t reopened;             /* The shards whose last ticket came from a probe. */
+    /* A ticket moves here when the session with its node ends. It needs a marker before its next use. */
+    troupe_ref_t doubted[TROUPE_KIND_SHARDS];
 };
 
 /* NULL: no such kind, or no memory. */
@@ -309,6 +311,14 @@ static void router_ask_at(trp_local_t *local, router_search_t *search, uint64_t 
     trp_alarm_set(local->d, &search->alarm, at);
 }
 
+static troupe_ref_t router_take_ticket(trp_routes_t *routes, uint32_t shard)
+{
+    const troupe_ref_t ticket =
+        routes->tickets[shard].node != 0 ? routes->tickets[shard] : routes->doubted[shard];
+    routes->tickets[shard] = routes->doubted[shard] = troupe_ref_none();
+    return ticket;
+}
+
 /* The shard's search, which begins now if there is none. NULL: no memory. */
 static router_search_t *router_search(trp_local_t *local, trp_routes_t *routes, uint32_t shard)
 {
@@ -320,11 +330,10 @@ static router_search_t *router_search(trp_local_t *local, trp_routes_t *routes, 
     search->routes = routes;
     search->shard = shard;
     search->probe_serial = ++local->serial;
-    search->asked = routes->tickets[shard];
+    search->asked = router_take_ticket(routes, shard);
     search->is_flushing = !troupe_ref_is_none(search->asked);
     search->delay_ns = ROUTER_RETRY_MIN_NS;
     search->until_ns = trp_dispatcher_now(local->d) + ROUTER_WAIT_NS;
-    routes->tickets[shard] = troupe_ref_none();
     routes->searches[shard] = search;
     atomic_fetch_add(&local->entities->routes_waiting, 1);
     router_ask_at(local, search, 0);
@@ -515,10 +524,12 @@ void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,
 
 /* ---- changes --------------------------------------------------------------------------------- */
 
-static void router_review(trp_local_t *local, trp_routes_t *routes, uint32_t shard, uint64_t gone)
+static void router_review(trp_local_t *local, trp_routes_t *routes, uint32_t shard,
+                          const trp_routes_change_t *change)
 {
+    const uint64_t gone = change->gone;
     router_search_t *search = routes->searches[shard];
-    uint64_t node = routes->tickets[shard].node;
+    uint64_t node = routes->tickets[shard].node | routes->doubted[shard].node; /* One is 0. */
     if (search != NULL) {
         search->probe_serial = ++local->serial;
         search->is_flushing = search->is_flushing && search->asked.node != gone;
@@ -527,7 +538,10 @@ static void router_review(trp_local_t *local, trp_routes_t *routes, uint32_t sha
             router_ask_at(local, search, 0);
         }
     } else if (node == gone) {
-        routes->tickets[shard] = troupe_ref_none();
+        (void)router_take_ticket(routes, shard);
+    } else if (node == change->lost) {
+        const troupe_ref_t ticket = router_take_ticket(routes, shard);
+        routes->doubted[shard] = ticket;
     } else if (node != 0 && node != local->d->uid &&
                trp_kind_locate(routes->kind, shard).node != node) {
         /* That node may stop before this one has more mail for it. */
@@ -541,7 +555,7 @@ void trp_router_on_offers(trp_dispatcher_t *d, void *payload, size_t size)
     trp_local_t *local = trp_local_of(d);
     trp_routes_t *routes = local->kinds[change.kind].routes;
     for (uint32_t shard = 0; routes != NULL && shard < TROUPE_KIND_SHARDS; shard++) {
-        router_review(local, routes, shard, change.gone);
+        router_review(local, routes, shard, &change);
     }
 }
 

@@ -12,6 +12,8 @@
  * is back, all undelivered mail is back too. The router sends that mail first, and then the mail that has waited
  * meanwhile.
  *
+ * If the session with the owner ends, the next mail begins the same way. So it waits here for the owner or its successor.
+ *
  * While that node gives no ticket, *probes* ask whether the previous owner has reopened the shard (lane/move.h).
  *
  * Thread rule: owner dispatcher. */

@@ -150,11 +150,26 @@ uint64_t trp_peers_check_links(trp_entities_t *entities, uint64_t now)
 }
 
 /* Without memory for the task, a router finds out at its next marker, or at its deadline. */
-void trp_peers_tell_routers(trp_entities_t *entities, const troupe_kind_t *kind, uint64_t gone)
+static void peers_post(trp_entities_t *entities, trp_routes_change_t change)
 {
-    const trp_routes_change_t change = {kind->index, gone};
     for (uint32_t i = 0; i < entities->runtime->len; i++) {
         (void)!trp_runtime_post(entities->runtime, i, entities->routes_fn, &change, sizeof(change));
+    }
+}
+
+void trp_peers_tell_routers(trp_entities_t *entities, const troupe_kind_t *kind, uint64_t gone)
+{
+    peers_post(entities, (trp_routes_change_t){.kind = kind->index, .gone = gone});
+}
+
+void trp_peers_on_lost(trp_entities_t *entities, const trp_entity_peer_t *peer)
+{
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    if (writer != NULL) {
+        trp_writer_look_now(writer);
+    }
+    TRP_KINDS_FOREACH (kind, entities) {
+        peers_post(entities, (trp_routes_change_t){.kind = kind->index, .lost = peer->uid});
     }
 }
 

@@ -52,6 +52,9 @@ uint64_t trp_peers_check_links(trp_entities_t *entities, uint64_t now);
 /* Tells all routers that a kind's offers have changed. */
 void trp_peers_tell_routers(trp_entities_t *entities, const troupe_kind_t *kind, uint64_t gone);
 
+/* The server may have crashed. So new mail waits here until that server answers again, or has a successor. */
+void trp_peers_on_lost(trp_entities_t *entities, const trp_entity_peer_t *peer);
+
 /* A lost message is sent again by the next step, or when the next session begins. */
 void trp_peers_send(trp_entities_t *entities, uint64_t uid, const trp_control_t *control);
 

@@ -256,6 +256,9 @@ void trp_placement_on_link(void *context, trp_dispatcher_t *d, const trp_link_ev
         placement_changed(entities, d);
     } else if (event->kind == TRP_LINK_EVENT_LOST) {
         peer->has_session = false;
+        if (trp_peer_is_server(peer)) {
+            trp_peers_on_lost(entities, peer);
+        }
         trp_entities_poke(entities);
     } else if (is_gone && peer->state == 0) {
         trp_peers_remove(entities, peer);
