@@ -138,6 +138,7 @@ typedef struct trp_entity_peer {
     bool has_entities;   /* It has greeted with the capability, */
     bool is_old;         /* or without it. */
     bool is_heard;       /* It has sent its status. */
+    bool was_admitted;   /* It has offered a durable kind. */
     bool needs_status;   /* It lacks this node's status. */
     bool is_challenging; /* The store is being asked for its writer. */
     uint8_t flags;       /* This and the next field come from its status. */
@@ -171,6 +172,7 @@ typedef enum trp_entities_phase {
 /* Whether this node writes to the same database as the older members (placement/proof.h). */
 typedef struct trp_proof {
     bool is_admitted; /* It may offer durable kinds. */
+    bool has_logged_stop;
     uint32_t denials; /* Consecutive denials. */
     uint32_t proofs;  /* Consecutive proofs while this node is refused. */
     uint64_t witness; /* The member that was asked last. */
@@ -178,8 +180,6 @@ typedef struct trp_proof {
     uint64_t denied_by; /* The older member that misses this node's writer; 0: none. */
     /* This node's store, as of the last step. Members hear of it only after that check. */
     uint64_t store_id;
-    /* The store of the older members, which may all have left; 0: unknown. */
-    uint64_t older_store_id;
 } trp_proof_t;
 
 /* See placement/notice.h. */

@@ -83,6 +83,23 @@ troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_
     return TROUPE_OK;
 }
 
+static void records_on_mark(void *context, size_t index, const troupe_store_row_t *row)
+{
+    (void)index;
+    *(uint64_t *)context = row->version;
+}
+
+troupe_err_t trp_records_find_mark(trp_writer_t *writer, uint64_t id, bool *ret_is_found)
+{
+    uint8_t bytes[sizeof(writer->records.mark_bytes)];
+    const troupe_store_query_t query = {
+        TROUPE_STORE_CELLS, records_mark_row(&(trp_writer_mark_t){.writer = id}, bytes), 1, 1};
+    uint64_t found = 0;
+    TROUPE_TRY(writer->store->read(writer->store, &query, 1, records_on_mark, &found));
+    *ret_is_found = found == id;
+    return TROUPE_OK;
+}
+
 /* A mark in each batch would slow single writes down, so there is one each second while something is written. */
 troupe_err_t trp_records_add(trp_writer_t *writer)
 {

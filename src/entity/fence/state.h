@@ -128,6 +128,9 @@ typedef enum trp_recheck_state {
     TRP_RECHECK_ASKING,
 } trp_recheck_state_t;
 
+/* The stages of a new node's check for the members' last writes, in their order. */
+enum { TRP_FIRST_CHECK_NONE, TRP_FIRST_CHECK_WANTED, TRP_FIRST_CHECK_RUNS, TRP_FIRST_CHECK_DONE };
+
 /* See loss/recheck.h. */
 typedef struct trp_writer_recheck {
     trp_recheck_state_t state;
@@ -188,6 +191,7 @@ struct trp_writer {
     trp_writer_outbox_t outbox;
     trp_writer_losses_t losses;
     trp_writer_recheck_t recheck;
+    _Atomic uint32_t first_check; /* The system dispatcher asks for it, and reads it. */
 
     trp_buf_t others; /* The other writers, as takeover.c has last seen them. */
     uint64_t look_at;
@@ -231,6 +235,12 @@ static inline void trp_writer_doubt(trp_writer_t *writer)
     }
     recheck->state = TRP_RECHECK_DUE;
     recheck->until = 0;
+}
+
+/* If the first check is at that stage, moves it to the next one and returns true. */
+static inline bool trp_writer_advance_check(trp_writer_t *writer, uint32_t stage)
+{
+    return atomic_compare_exchange_strong(&writer->first_check, &stage, stage + 1);
 }
 
 /* For a look at the writers alone. */

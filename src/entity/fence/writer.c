@@ -172,7 +172,8 @@ static uint64_t writer_work_at(trp_writer_t *writer)
             writer->losses.unstored == TRP_LOSS_NONE && !trp_reads_are_ready(writer);
         return is_idle ? trp_clock_now() + TRP_LEASE_RENEW_NS : 0;
     }
-    if (writer->id == 0 || trp_commit_has_work(writer) || trp_reads_are_ready(writer)) {
+    if (writer->id == 0 || trp_commit_has_work(writer) || trp_reads_are_ready(writer) ||
+        atomic_load(&writer->first_check) == TRP_FIRST_CHECK_WANTED) {
         return 0;
     }
     return trp_min(writer->commit_at, writer->look_at);
@@ -441,6 +442,15 @@ void trp_writer_abandon(trp_writer_t *writer, trp_read_t *read)
     if (!is_in_use) {
         trp_read_destroy(read);
     }
+}
+
+bool trp_writer_has_members_writes(trp_writer_t *writer)
+{
+    if (trp_writer_advance_check(writer, TRP_FIRST_CHECK_NONE)) {
+        writer_wake(writer);
+    }
+    return atomic_load(&writer->first_check) == TRP_FIRST_CHECK_DONE &&
+           !atomic_load(&writer->options.status->is_stop_stored);
 }
 
 void trp_writer_resume(trp_writer_t *writer)

@@ -69,4 +69,7 @@ void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info);
 /* Looks at the other writers at once. The wait for a takeover counts from the first look that shows a writer's last turn. */
 void trp_writer_look_now(trp_writer_t *writer);
 
+/* The first call begins the check of loss/recheck.h. False until it has ended, and while a stop stands. */
+bool trp_writer_has_members_writes(trp_writer_t *writer);
+
 #endif

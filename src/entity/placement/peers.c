@@ -100,6 +100,7 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
         troupe_err_t err =
             kind != NULL ? trp_buf_append(&kind->offers, &offer, sizeof(offer)) : first;
         first = first == TROUPE_OK ? err : first;
+        peer->was_admitted |= (wire.flags & TRP_OFFER_DURABLE) != 0;
         if (kind != NULL && trp_kind_has_topics(kind)) {
             atomic_store(&entities->were_topics_offered, true);
         }

@@ -23,29 +23,38 @@ static void proof_refuse(trp_entities_t *entities, const trp_entity_peer_t *peer
     }
 }
 
-static void proof_note_older_store(trp_entities_t *entities)
-{
-    const trp_entity_peer_t *oldest = &entities->self;
-    TRP_PEERS_FOREACH (peer, entities) {
-        if (peer->up_number != 0 && peer->store_id != 0 && trp_peer_is_older(peer, oldest)) {
-            oldest = peer;
-            entities->proof.older_store_id = peer->store_id;
-        }
-    }
-}
-
-/* If this node reaches its database late, a younger member stands in for the older ones whose store it has. */
+/* A node that has confirmed nothing yields to each member that may have, whatever their ages. */
 static bool proof_yields_to(const trp_entities_t *entities, const trp_entity_peer_t *peer)
 {
     return trp_peer_is_older(peer, &entities->self) ||
-           (!entities->proof.is_admitted && peer->store_id == entities->proof.older_store_id);
+           (!entities->proof.is_admitted && peer->was_admitted);
 }
 
-/* The oldest member that is older than this node and can answer, or may turn out to. NULL: there is none. */
+/* If no member reaches its database, this node's must have their last writes. A promoted standby does. */
+static bool proof_has_members_writes(trp_entities_t *entities, trp_writer_t *writer)
+{
+    bool may_lack = false;
+    TRP_PEERS_FOREACH (peer, entities) {
+        may_lack |= peer->store_id != 0 && peer->up_number != 0 && proof_yields_to(entities, peer);
+    }
+    if (!may_lack || atomic_load(&entities->is_store_refused) ||
+        trp_writer_has_members_writes(writer)) {
+        return true;
+    }
+    if (atomic_load(&entities->store.is_stop_stored) && !entities->proof.has_logged_stop) {
+        entities->proof.has_logged_stop = true;
+        TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.lacks_writes", "text=%s",
+                "the database lacks writes that a member has confirmed, so this node is not ready; "
+                "correct store.url, or run `troupe resume store` to go on without those writes");
+    }
+    return false;
+}
+
+/* The oldest member that this node yields to and that can answer, or may turn out to. NULL: there is none. */
 static const trp_entity_peer_t *proof_find_witness(trp_entities_t *entities, uint64_t store_id)
 {
     const uint8_t needed = TRP_STATUS_WRITES | TRP_STATUS_PROVES;
-    const trp_entity_peer_t *witness = &entities->self;
+    const trp_entity_peer_t *witness = NULL;
     TRP_PEERS_FOREACH (peer, entities) {
         if (peer->up_number == 0 || !proof_yields_to(entities, peer)) {
             continue;
@@ -54,12 +63,13 @@ static const trp_entity_peer_t *proof_find_witness(trp_entities_t *entities, uin
             proof_refuse(entities, peer, "that member has another store");
             return NULL;
         }
-        if (!peer->is_unreachable && !peer->is_old && trp_peer_is_older(peer, witness) &&
+        if (!peer->is_unreachable && !peer->is_old &&
+            (witness == NULL || trp_peer_is_older(peer, witness)) &&
             (!peer->is_heard || (peer->flags & needed) == needed)) {
             witness = peer;
         }
     }
-    return witness != &entities->self ? witness : NULL;
+    return witness;
 }
 
 /* While the oldest member has no lease, a younger one may end its writer, and a restore may bring that writer back. */
@@ -83,9 +93,6 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     trp_writer_t *writer = atomic_load(&entities->writer);
     const uint64_t store_id = atomic_load(&entities->store.store_id);
     proof->store_id = store_id;
-    if (writer != NULL && store_id == 0) {
-        proof_note_older_store(entities);
-    }
     if (writer == NULL || store_id == 0 ||
         (entities->link != NULL && entities->self.up_number == 0)) {
         return TRP_CLOCK_NEVER;
@@ -102,7 +109,8 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     if (challenge.id != 0 && challenge.id == atomic_load(&entities->store.denied_id)) {
         return now + PROOF_FIRST_NS;
     }
-    proof->is_admitted |= witness == NULL;
+    proof->is_admitted =
+        proof->is_admitted || (witness == NULL && proof_has_members_writes(entities, writer));
     atomic_store(&entities->is_store_verified, proof->is_admitted);
     witness = witness != NULL ? witness : proof_find_successor(entities);
     if (witness == NULL || !witness->is_heard || challenge.id == 0) {
@@ -142,7 +150,8 @@ void trp_proof_on_challenge(trp_entities_t *entities, trp_entity_peer_t *peer,
     trp_writer_t *writer = atomic_load(&entities->writer);
     const troupe_store_query_t query = {
         .from = {.seq = challenge->serial, .version = challenge->id}};
-    trp_read_t *read = writer != NULL && !peer->is_challenging && challenge->id != 0
+    /* Until this node is admitted, its own database may be the copy. */
+    trp_read_t *read = entities->proof.is_admitted && !peer->is_challenging && challenge->id != 0
                            ? trp_read_create(&query)
                            : NULL;
     if (read != NULL) {
@@ -172,7 +181,7 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
     }
     if (atomic_load(&entities->is_store_refused)) {
         /* The first proof may come from a member that has not yet noticed a restore, and is about to stop. */
-        const bool is_proof = answer->flags != 0 && trp_peer_is_older(peer, &entities->self);
+        const bool is_proof = answer->flags != 0 && proof_yields_to(entities, peer);
         proof->proofs = is_proof ? proof->proofs + 1 : 0;
         if (proof->proofs < 2) {
             proof->ask_at = trp_clock_now() + PROOF_AGAIN_NS;
@@ -190,7 +199,7 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
     }
     if (proof->denials > proof->is_admitted) {
         proof->denials = 0;
-        proof->denied_by = trp_peer_is_older(peer, &entities->self) ? peer->uid : 0;
+        proof->denied_by = proof_yields_to(entities, peer) ? peer->uid : 0;
         atomic_store(&entities->store.denied_id, id);
     }
     trp_entities_poke(entities);

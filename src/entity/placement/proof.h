@@ -9,6 +9,9 @@
  * looks for the turn in its own database. A node offers no durable kind before the first proof, and asks again every
  * few seconds, because a failover can leave two primaries.
  *
+ * Until a node is admitted, every member that has offered a durable kind counts as older. If none of these members reaches
+ * its database, the node looks for their last writes in its own (fence/loss/recheck.h).
+ *
  * Thread rule: the system dispatcher. */
 
 #ifndef TROUPE_ENTITY_PLACEMENT_PROOF_H

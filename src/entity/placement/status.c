@@ -155,11 +155,12 @@ bool trp_status_step(trp_entities_t *entities, uint64_t now)
     return is_done;
 }
 
-/* Ending a writer is always safe. Members' writers are spared only so that an outage of the database moves no shard. */
+/* Ending a writer is always safe. Members' writers are spared only so that an outage of the database moves no shard.
+ * A node that is not admitted ends none, because their rows show whether its database is a stale copy. */
 void trp_status_spare_writers(trp_entities_t *entities)
 {
     trp_writer_t *writer = atomic_load(&entities->writer);
-    uint64_t *nodes = writer != NULL && entities->self.state == TROUPE_MEMBER_UP
+    uint64_t *nodes = entities->proof.is_admitted && entities->self.state == TROUPE_MEMBER_UP
                           ? trp_calloc(trp_table_len(&entities->peers) + 1, sizeof(*nodes))
                           : NULL;
     if (nodes == NULL) {

@@ -49,6 +49,8 @@ troupe_err_t trp_losses_read(trp_writer_t *writer)
     losses->resumed = trp_max(losses->resumed, numbers[LOSSES_RESUMED]);
     if (stands) {
         losses->stopped = numbers[LOSSES_STOPPED];
+        /* An operator will decide on this database. A check after the resume would stop it again. */
+        atomic_store(&writer->first_check, TRP_FIRST_CHECK_DONE);
     }
     return TROUPE_OK;
 }

@@ -6,6 +6,7 @@
 #include "base/number.h"
 #include "entity/fence/commit.h"
 #include "entity/fence/loss/losses.h"
+#include "entity/fence/records.h"
 
 /* Between two rounds, while a member has not noticed its loss. */
 #define RECHECK_AGAIN_NS (100 * TRP_NS_PER_MS)
@@ -23,7 +24,7 @@ typedef struct recheck_look {
 static void recheck_on_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
 {
     recheck_look_t *look = context;
-    const trp_last_write_t *writes = (void *)look->writes.data;
+    trp_last_write_t *writes = (void *)look->writes.data;
     (void)node;
     if (id == look->own_id) {
         look->own_turn = turn;
@@ -32,6 +33,9 @@ static void recheck_on_writer(void *context, uint64_t id, uint64_t node, uint64_
         if (writes[i].writer == id && writes[i].turn > turn) {
             look->missed = writes[i];
             look->is_unnoticed |= writes[i].is_active;
+        }
+        if (writes[i].writer == id) {
+            writes[i].writer = 0; /* Only the writers without a row are left. */
         }
     }
 }
@@ -64,11 +68,30 @@ static bool recheck_take_answers(trp_writer_t *writer, trp_buf_t *ret_writes)
     return is_answered;
 }
 
+/* A writer that was ended has left its mark. A copy from before that writer's start has none. */
+static troupe_err_t recheck_find_marks(trp_writer_t *writer, recheck_look_t *look)
+{
+    const trp_last_write_t *writes = (void *)look->writes.data;
+    for (size_t i = 0; i < look->writes.size / sizeof(*writes); i++) {
+        bool is_found = true;
+        if (writes[i].writer != 0) {
+            TROUPE_TRY(trp_records_find_mark(writer, writes[i].writer, &is_found));
+        }
+        if (!is_found) {
+            look->missed = writes[i];
+        }
+    }
+    return TROUPE_OK;
+}
+
 /* The record is read last, because a member forgets its lost write once it has stored the loss. */
 static troupe_err_t recheck_look(trp_writer_t *writer, recheck_look_t *look)
 {
     const troupe_store_visitor_t visitor = {recheck_on_writer, trp_writer_skip_shard, look};
-    const troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
+    troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
+    if (err == TROUPE_OK && atomic_load(&writer->first_check) == TRP_FIRST_CHECK_RUNS) {
+        err = recheck_find_marks(writer, look);
+    }
     trp_buf_fini(&look->writes);
     return err == TROUPE_OK ? trp_losses_read(writer) : err;
 }
@@ -77,6 +100,9 @@ troupe_err_t trp_recheck_step(trp_writer_t *writer)
 {
     trp_writer_recheck_t *recheck = &writer->recheck;
     recheck_look_t look = {.own_id = writer->id};
+    if (trp_writer_advance_check(writer, TRP_FIRST_CHECK_WANTED)) {
+        trp_writer_doubt(writer);
+    }
     if (recheck->state == TRP_RECHECK_DONE) {
         return TROUPE_OK;
     }
@@ -119,5 +145,8 @@ troupe_err_t trp_recheck_step(trp_writer_t *writer)
         return TROUPE_EAGAIN;
     }
     *recheck = (trp_writer_recheck_t){0};
+    if (trp_writer_advance_check(writer, TRP_FIRST_CHECK_RUNS)) {
+        trp_writer_tell_change(writer);
+    }
     return TROUPE_OK;
 }

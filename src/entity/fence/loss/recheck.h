@@ -9,6 +9,8 @@
  *
  *     failed call --> DUE --the database answers--> ASKING --the members answer--> DONE
  *
+ * A new node for which no member can vouch makes the same check once (placement/proof.h).
+ *
  * Thread rule: the writer's thread. */
 
 #ifndef TROUPE_ENTITY_FENCE_LOSS_RECHECK_H

@@ -203,6 +203,9 @@ static const char *entity_obstacle(trp_node_t *node)
     if (troupe_store_info(&node->base, &store) == TROUPE_OK && store.has_failed) {
         return "store: the database has lost commits, is corrupt, or is not this cluster's";
     }
+    if (store.is_unverified && atomic_load(&node->modules.entities->store.is_stop_stored)) {
+        return "store: the database lacks confirmed writes; `troupe resume store` accepts that";
+    }
     if (store.is_unverified && store.problem[0] != '\0') {
         return "store: the node cannot use its database yet; the log says why";
     }
