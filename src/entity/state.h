@@ -182,6 +182,17 @@ typedef struct trp_proof {
     uint64_t store_id;
 } trp_proof_t;
 
+#define TRP_VACANCY_NODES_MAX 8u
+
+/* The servers that have gone down, each within a lease of the one before (placement/peer_lease.h). */
+typedef struct trp_vacancy {
+    uint64_t until;                        /* They may have a lease until then. */
+    uint64_t last_down;                    /* By trp_clock_boot. */
+    uint64_t nodes[TRP_VACANCY_NODES_MAX]; /* Those that may still run. */
+    uint32_t len;
+    bool has_more; /* Further nodes may run. */
+} trp_vacancy_t;
+
 /* See placement/notice.h. */
 typedef struct trp_down_notice {
     _Atomic bool is_found; /* This node is down. Any thread may read this. */
@@ -249,9 +260,9 @@ struct trp_entities {
     uint64_t status_serial;
     uint64_t status_went_back; /* The `store.went_back` that goes with that status. */
     uint64_t ping_at;
-    uint64_t lease_base;   /* The ping from which the lease counts. */
-    uint64_t vacant_until; /* Members that are down may have a lease until then. */
-    uint64_t downed_len;   /* Voters that went down shortly after one another. */
+    uint64_t lease_base; /* The ping from which the lease counts. */
+    trp_vacancy_t vacancy;
+    uint64_t downed_len; /* Voters that went down shortly after one another. */
     uint64_t downed_at;
     uint64_t doubted_at; /* When a voter went down while this node had no lease; the boot clock. */
 };

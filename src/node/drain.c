@@ -534,9 +534,12 @@ static troupe_err_t drain_stop_system(trp_node_t *node, uint64_t deadline_ns)
     trp_node_cluster_stop(node->cluster);
     troupe_err_t err = trp_runtime_stop_system(node->base.runtime, deadline_ns);
     if (node->has_link_started) {
-        trp_link_stop(node->link);
+        trp_link_stop_traffic(node->link);
     }
     trp_runtime_stop(node->base.runtime);
+    if (node->has_link_started) { /* A free port says that no entity runs any more (base/place.h). */
+        trp_link_stop(node->link);
+    }
     trp_node_cluster_save(node->cluster);
     return err;
 }

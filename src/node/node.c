@@ -10,12 +10,14 @@
 
 #include <troupe/node.h>
 
+#include "base/address.h"
 #include "base/assert.h"
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/cond.h"
 #include "base/memory.h"
 #include "base/number.h"
+#include "base/place.h"
 #include "base/random.h"
 #include "base/text.h"
 #include "base/thread.h"
@@ -75,11 +77,18 @@ static void node_init_state(trp_node_t *node)
 
 static troupe_err_t node_draw_uid(trp_node_t *node)
 {
-    troupe_err_t err = TROUPE_OK;
-    while (node->uid == 0 && err == TROUPE_OK) {
-        err = trp_random_system(&node->uid, sizeof(node->uid));
+    const trp_settings_t *settings = &node->settings;
+    char advertised[TROUPE_NODE_ADDRESS_SIZE];
+    trp_address_format(advertised, sizeof(advertised), settings->advertise.host,
+                       settings->advertise.port);
+    while (node->uid == 0) {
+        TROUPE_TRY(trp_random_system(&node->uid, sizeof(node->uid)));
+        if (settings->has_links) {
+            node->uid =
+                trp_place_make_uid(node->uid, settings->bind.host, settings->bind.port, advertised);
+        }
     }
-    return err;
+    return TROUPE_OK;
 }
 
 /* Creates the modules from the lowest layer up. After an error, troupe_node_destroy frees those that exist. */

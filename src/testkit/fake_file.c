@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/memory.h"
+#include "base/place.h"
 #include "testkit/connection.h"
 #include "testkit/fake.h"
 #include "testkit/fiber.h"
@@ -160,6 +161,10 @@ TRP_FAKE(stat);
 int trp_fake_stat(const char *path, struct stat *ret_about)
 {
     trp_world_host_t *host = trp_fiber_host();
+    if (host != NULL && strcmp(path, TRP_PLACE_NAMESPACE_PATH) == 0) {
+        *ret_about = (struct stat){.st_ino = 1 + host->machine % 2};
+        return 0;
+    }
     return host == NULL ? stat(path, ret_about) : file_describe(file_find(host, path), ret_about);
 }
 

@@ -22,7 +22,7 @@ static const char *const plan_names[TRP_FAULT_KINDS] = {
     "pause",       "crash",         "stop",        "loss",         "late",       "drift",
     "dns-slow",    "dns-fail",      "store-delay", "store-outage", "store-loss", "store-full",
     "store-copy",  "store-restore", "replace",     "scale",        "swap",       "dns-stale",
-    "dns-missing", "blackout",      "slow-cpu"};
+    "dns-missing", "blackout",      "slow-cpu",    "readdress"};
 
 /* ---- drawing --------------------------------------------------------------------------------- */
 
@@ -278,7 +278,7 @@ static void plan_swap(uint32_t nodes, uint32_t index)
 static void plan_begin(trp_plan_player_t *player, const trp_fault_t *fault, uint32_t from)
 {
     troupe_sim_t *sim = player->sim;
-    if (fault->kind == TRP_FAULT_SWAP) {
+    if (fault->kind == TRP_FAULT_SWAP || fault->kind == TRP_FAULT_READDRESS) {
         plan_swap(fault->from, from);
     }
     if (trp_fault_ends_process(fault->kind)) {

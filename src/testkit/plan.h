@@ -48,6 +48,7 @@ typedef enum trp_fault_kind {
     TRP_FAULT_DNS_MISSING, /* For FROM, the names of TO do not exist. */
     TRP_FAULT_BLACKOUT,    /* FROM reaches no node. */
     TRP_FAULT_SLOW_CPU,    /* VALUE: milliseconds that a thread may wait for a processor. */
+    TRP_FAULT_READDRESS,   /* As a swap, but the processes go on. */
     TRP_FAULT_KINDS,
 } trp_fault_kind_t;
 

@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/place.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "testkit/alarm.h"
@@ -257,8 +258,12 @@ troupe_err_t troupe_sim_start(troupe_sim_t *sim, uint32_t index)
     if (host->is_replaced || host->ip == 0) {
         host->is_replaced = false;
         host->ip = trp_world_free_ip();
+        host->machine += trp_world.hosts_len;
         trp_files_close(host);
     }
+    char boot_id[40];
+    (void)trp_text_format(boot_id, sizeof(boot_id), "%036u\n", host->machine / 2);
+    trp_files_put(host, TRP_PLACE_BOOT_PATH, boot_id);
     simulation_write_addresses(sim, index);
     trp_program_t *program = trp_world_alloc(sizeof(*program));
     program->sim = sim;

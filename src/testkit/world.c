@@ -28,6 +28,7 @@ void trp_world_open(uint64_t seed, uint32_t hosts_len)
     for (uint32_t i = 0; i < hosts_len; i++) {
         trp_world_host_t *host = &trp_world.hosts[i];
         host->index = i;
+        host->machine = i;
         host->ip = TRP_WORLD_FIRST_IP + i;
         host->routes = trp_world_alloc(hosts_len * sizeof(trp_world_route_t));
         trp_list_init(&host->files);

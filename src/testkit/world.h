@@ -39,6 +39,9 @@ typedef struct trp_world_route {
 
 typedef struct trp_world_host {
     uint32_t index;
+    /* Each two machines are network namespaces of one kernel. So only the boot id and the namespace together tell them
+     * apart. */
+    uint32_t machine;
     uint32_t ip;               /* 0: the machine is gone. */
     bool is_unlisted;          /* Neither the name service nor the balancer knows it. */
     bool is_replaced;          /* Its next process runs on a new machine. */

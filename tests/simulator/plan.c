@@ -91,6 +91,34 @@ static void draw_isolation(trp_random_t *random, plan_t *plan)
     plan->faults.items[plan->faults.len++] = fault;
 }
 
+/* A seed is cut off from everything and runs on, while a node starts at its address on another machine. To the members,
+ * that looks like a restart. */
+static void draw_moved_address(trp_random_t *random, plan_t *plan)
+{
+    const uint32_t index = trp_plan_between(random, 0, 2);
+    const uint32_t old = 1u << index;
+    const uint32_t next = 1u << (index + trp_plan_between(random, 1, 2)) % 3;
+    const uint32_t at_ms = trp_plan_between(random, 10000, 14000);
+    const uint32_t cut_ms = trp_plan_between(random, 2000, 8000);
+    plan->seeds = 3;
+    plan->form_quorum = 1;
+    plan->names = 0;
+    plan->faults = (trp_plan_t){
+        5,
+        {{TRP_FAULT_STOP, at_ms - 4000, 4000, .from = next},
+         {TRP_FAULT_PARTITION, at_ms, cut_ms, .from = old, .to = ((1u << plan->nodes) - 1) & ~old},
+         {TRP_FAULT_STORE_OUTAGE, at_ms, cut_ms, .from = old},
+         {TRP_FAULT_READDRESS, at_ms, .from = old | next},
+         {TRP_FAULT_CRASH, at_ms + cut_ms - 1, 100, .from = old}}};
+}
+
+/* A supervisor restarts a node at once, during another fault. */
+static void draw_quick_restart(trp_random_t *random, plan_t *plan)
+{
+    trp_plan_draw_fault(random, &plan->faults, plan->nodes, TRP_FAULT_CRASH);
+    plan->faults.items[plan->faults.len - 1].duration_ms = trp_plan_between(random, 1, 300);
+}
+
 static void draw_store_faults(trp_random_t *random, plan_t *plan)
 {
     plan->store = 1;
@@ -158,6 +186,11 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
     if (lease == PLAN_LEASE_ALWAYS ||
         (lease == PLAN_LEASE_SOMETIMES && trp_plan_one_in(&random, 4))) {
         plan.strategy = TROUPE_SPLIT_LEASE;
+    }
+    if (trp_plan_one_in(&random, 24)) {
+        draw_moved_address(&random, &plan);
+    } else if (trp_plan_one_in(&random, 6)) {
+        draw_quick_restart(&random, &plan);
     }
     return plan;
 }

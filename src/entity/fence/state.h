@@ -194,6 +194,7 @@ struct trp_writer {
     _Atomic uint32_t first_check; /* The system dispatcher asks for it, and reads it. */
 
     trp_buf_t others; /* The other writers, as takeover.c has last seen them. */
+    uint64_t first_look_ns;
     uint64_t look_at;
 };
 

@@ -3,6 +3,7 @@
 
 #include "entity/fence/takeover.h"
 #include "base/number.h"
+#include "base/place.h"
 
 #define TAKEOVER_OWN_NS (100 * TRP_NS_PER_MS) /* Between looks at an earlier writer of this node. */
 
@@ -64,6 +65,14 @@ static troupe_err_t takeover_end(trp_writer_t *writer, const takeover_other_t *o
     return err == TROUPE_EREFUSED ? TROUPE_OK : err;
 }
 
+/* This node ends writers only once it is up, and so has its port. A writer that has appeared or committed since the first
+ * look is no predecessor, whatever its uid says. */
+static bool takeover_is_predecessor(const trp_writer_t *writer, const takeover_other_t *other)
+{
+    return other->since_ns == writer->first_look_ns &&
+           trp_place_is_shared(other->node, writer->options.runtime->uid);
+}
+
 /* This node need not wait out its own earlier lease, once the entities that ran on it have stopped. */
 static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other_t *other,
                                 uint64_t now)
@@ -71,7 +80,7 @@ static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other
     const trp_writer_status_t *status = writer->options.status;
     const uint64_t end_at = other->since_ns + TRP_LEASE_WAIT_NS;
     if (other->node != writer->options.runtime->uid) {
-        return end_at;
+        return takeover_is_predecessor(writer, other) ? now : end_at;
     }
     return atomic_load(&status->released) == trp_writer_generation(status)
                ? now
@@ -88,6 +97,9 @@ troupe_err_t trp_takeover_look(trp_writer_t *writer)
     uint64_t now = trp_clock_now();
     takeover_other_t *others = (void *)look.others.data;
     writer->look_at = now + TRP_LEASE_RENEW_NS;
+    if (writer->first_look_ns == 0 && err == TROUPE_OK) {
+        writer->first_look_ns = now;
+    }
     for (size_t i = 0; i < look.others.size / sizeof(*others) && err == TROUPE_OK; i++) {
         others[i].since_ns = takeover_since(writer, &others[i], now);
         uint64_t end_at = takeover_end_at(writer, &others[i], now);

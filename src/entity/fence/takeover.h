@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Watches the other writers, and ends those whose lease has certainly run out.
+/* Watches the other writers, and ends those whose lease has certainly run out, or whose node this one has replaced.
  *
  * Thread rule: the writer's thread. */
 

@@ -7,6 +7,7 @@
 #include "entity/fence/rows.h"
 #include "entity/kind.h"
 #include "entity/placement/notice.h"
+#include "entity/placement/peer_lease.h"
 #include "entity/placement/peers.h"
 
 #define CLAIM_DELAY_MIN_NS (5 * TRP_NS_PER_MS)
@@ -267,7 +268,8 @@ void trp_claim_on_claim(trp_entities_t *entities, const trp_entity_peer_t *peer,
 {
     troupe_kind_t *kind = trp_kind_find(entities, claim->id);
     if (kind == NULL || !claim_may_grant(kind, claim->digest) || peer->state == 0 ||
-        trp_clock_now() < entities->vacant_until || entities->self.state >= TROUPE_MEMBER_DOWN) {
+        trp_clock_now() < trp_peer_lease_vacant_until(entities) ||
+        entities->self.state >= TROUPE_MEMBER_DOWN) {
         return;
     }
     trp_control_t grant = {.kind = TRP_CONTROL_GRANT,
@@ -304,7 +306,7 @@ void trp_claim_on_grant(trp_entities_t *entities, const trp_entity_peer_t *peer,
     } else if (trp_buf_append(&claim->grants, &own, sizeof(own)) != TROUPE_OK) {
         return;
     }
-    if (trp_clock_now() >= entities->vacant_until) {
+    if (trp_clock_now() >= trp_peer_lease_vacant_until(entities)) {
         claim_take_grants(kind);
     }
 }
@@ -348,8 +350,8 @@ uint64_t trp_claim_step(troupe_kind_t *kind, uint64_t now)
     if ((trp_shard_set_len(&missing) == 0 && !has_asked) || claim->is_looking) {
         return TRP_CLOCK_NEVER;
     }
-    if (!is_durable && now < kind->entities->vacant_until) {
-        return kind->entities->vacant_until;
+    if (!is_durable && now < trp_peer_lease_vacant_until(kind->entities)) {
+        return trp_peer_lease_vacant_until(kind->entities);
     }
     if (now < claim->at) {
         return claim->at;

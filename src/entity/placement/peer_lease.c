@@ -5,6 +5,8 @@
 
 #include "base/memory.h"
 #include "base/number.h"
+#include "base/place.h"
+#include "entity/kind.h"
 #include "entity/placement/peers.h"
 
 static bool peer_lease_is_voter(const trp_entity_peer_t *peer)
@@ -78,9 +80,42 @@ static void peer_lease_renew(trp_entities_t *entities, uint64_t stamp)
     trp_free(voters);
 }
 
+/* `node` is 0 if it is not known which nodes may have a lease. */
+static void peer_lease_await(trp_entities_t *entities, uint64_t node, uint64_t until)
+{
+    trp_vacancy_t *vacancy = &entities->vacancy;
+    if (trp_clock_now() >= vacancy->until &&
+        trp_clock_boot() >= vacancy->last_down + TRP_LEASE_WAIT_NS) {
+        *vacancy = (trp_vacancy_t){0};
+    }
+    vacancy->until = trp_max(vacancy->until, until);
+    vacancy->last_down = trp_clock_boot();
+    if (node == 0 || vacancy->len == TRP_VACANCY_NODES_MAX) {
+        vacancy->has_more = true;
+    } else if (!trp_place_is_shared(node, entities->self.uid)) {
+        vacancy->nodes[vacancy->len++] = node;
+    }
+}
+
+/* Members without entities promise nothing, so the peer may have renewed its lease with their votes until now. */
+static uint64_t peer_lease_end(trp_entities_t *entities, const trp_entity_peer_t *downed,
+                               uint64_t now)
+{
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->is_old && trp_peer_is_server(peer)) {
+            return now + TRP_LEASE_WAIT_NS;
+        }
+    }
+    return downed->promised_until;
+}
+
 void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *downed, uint64_t now)
 {
-    if (entities->strategy != TRP_QUORUM_LEASE || downed->is_guest) {
+    if (trp_peer_is_server(downed) && !downed->is_old && downed->promised_until != 0) {
+        peer_lease_await(entities, downed->uid, peer_lease_end(entities, downed, now));
+    }
+    if (entities->strategy != TRP_QUORUM_LEASE || downed->is_guest ||
+        downed->state == TROUPE_MEMBER_EXITING) {
         return;
     }
     if ((entities->self.flags & TRP_STATUS_LEASED) != 0 && peer_lease_is_voter(downed) &&
@@ -95,12 +130,46 @@ void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *d
         now < entities->downed_at + TRP_LEASE_WAIT_NS ? entities->downed_len + 1 : 1;
     entities->downed_at = now;
     if (entities->downed_len > left_len) {
-        entities->vacant_until = now + TRP_LEASE_WAIT_NS;
+        peer_lease_await(entities, 0, now + TRP_LEASE_WAIT_NS);
+    }
+}
+
+/* A node that has restarted has forgotten its promises to the others that are down. So all of them must have ended. */
+uint64_t trp_peer_lease_vacant_until(const trp_entities_t *entities)
+{
+    const trp_vacancy_t *vacancy = &entities->vacancy;
+    return vacancy->len > 0 || vacancy->has_more ? vacancy->until : 0;
+}
+
+/* Uids do not tell which of two nodes of one place is the later one. An answer to a new ping does. */
+static void peer_lease_ping_successors(trp_entities_t *entities)
+{
+    const trp_control_t ping = {.kind = TRP_CONTROL_PING, .id = trp_clock_boot()};
+    for (uint32_t i = 0; i < entities->vacancy.len; i++) {
+        TRP_PEERS_FOREACH (peer, entities) {
+            if (peer->is_heard && trp_place_is_shared(peer->uid, entities->vacancy.nodes[i])) {
+                trp_peers_send(entities, peer->uid, &ping);
+            }
+        }
+    }
+}
+
+static void peer_lease_note_successor(trp_entities_t *entities, uint64_t uid, uint64_t stamp)
+{
+    trp_vacancy_t *vacancy = &entities->vacancy;
+    for (uint32_t i = vacancy->len; i > 0 && stamp >= vacancy->last_down; i--) {
+        if (uid != vacancy->nodes[i - 1] && trp_place_is_shared(uid, vacancy->nodes[i - 1])) {
+            vacancy->nodes[i - 1] = vacancy->nodes[--vacancy->len];
+            trp_entities_poke(entities);
+        }
     }
 }
 
 uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now)
 {
+    if (now < entities->vacancy.until) {
+        peer_lease_ping_successors(entities);
+    }
     if (entities->link == NULL || (entities->self.flags & TRP_STATUS_LEASED) == 0 ||
         entities->self.state >= TROUPE_MEMBER_DOWN) {
         return TRP_CLOCK_NEVER;
@@ -137,6 +206,7 @@ void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, u
 
 void trp_peer_lease_on_pong(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp)
 {
+    peer_lease_note_successor(entities, peer->uid, stamp);
     if (stamp > peer->acked && stamp <= entities->self.acked &&
         entities->self.state < TROUPE_MEMBER_DOWN) {
         peer->acked = stamp;

@@ -5,6 +5,8 @@
  * that node's shards for the time of a lease, even if the node goes down. The node may run entities while the members
  * that have promised could win a split, because every side that survives has one of them.
  *
+ * A promise ends early if a later node of the same place answers (base/place.h).
+ *
  * Thread rule: the system dispatcher. */
 
 #ifndef TROUPE_ENTITY_PLACEMENT_PEER_LEASE_H
@@ -18,7 +20,10 @@ uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now);
 void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
 void trp_peer_lease_on_pong(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
 
-/* With the strategy `lease`, a minority can down members that have renewed each other's leases until now. */
+/* Until then, a member that is down may still run entities. */
+uint64_t trp_peer_lease_vacant_until(const trp_entities_t *entities);
+
+/* Begins that wait. With the strategy `lease`, a minority can down members that have renewed each other's leases until now. */
 void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *downed,
                             uint64_t now);
 /* Whether only the database can tell if this node has lost a split. It then gives no pong and no shard, or else newcomers

@@ -61,16 +61,6 @@ void trp_peers_remove(trp_entities_t *entities, trp_entity_peer_t *peer)
     TRP_KINDS_FOREACH (kind, entities) {
         trp_peers_tell_routers(entities, kind, peer->uid);
     }
-    /* Members without entities promise nothing, so the peer may have renewed its lease with their votes until now. */
-    TRP_PEERS_FOREACH (other, entities) {
-        if (other->is_old && trp_peer_is_server(other) && peer->promised_until != 0) {
-            peer->promised_until = trp_clock_now() + TRP_LEASE_WAIT_NS;
-        }
-    }
-    if (trp_peer_is_server(peer) && !peer->is_old &&
-        peer->promised_until > entities->vacant_until) {
-        entities->vacant_until = peer->promised_until;
-    }
     trp_table_remove(&entities->peers, &peer->entry);
     trp_free(peer);
 }
