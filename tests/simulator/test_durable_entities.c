@@ -167,6 +167,8 @@ static void every_restore_stops_the_running_node(void)
         if (variant >= 2) {
             REQUIRE_OK(troupe_sim_start_all(scene.sim));
             troupe_sim_sleep(scene.sim, 25000);
+            CHECK(store_info(1).is_unverified);
+            REQUIRE_OK(troupe_store_resume(troupe_sim_node(scene.sim, 1)));
             CHECK_GT_U64(scene_do(1, "ann", "get?").epoch, lost.epoch);
             REQUIRE_OK(troupe_sim_store_outage(scene.sim, 0, false));
         } else {
