@@ -9,6 +9,7 @@
 #include <troupe/cluster.h>
 #include <troupe/durable.h>
 
+#include "base/hash.h"
 #include "clock.h"
 #include "entity_load.h"
 #include "entity_workers.h"
@@ -517,6 +518,8 @@ static bool kill_run(const bench_context_t *context, bench_engine_t engine, benc
          bench_entity_node_ask(&workers[1], BENCH_ENTITY_SETTLE, 2, &unused) &&
          troupe_kind_open(node.node, BENCH_ENTITY_KIND_NAME, &load.kind) == TROUPE_OK &&
          bench_entity_load_start(&load) && kill_await_answers(&load);
+    /* Leases and heartbeats have a period of a second, and the result depends on the moment within it. */
+    bench_clock_sleep_until(bench_clock_now() + trp_hash_u64(uid) % BENCH_NS_PER_S);
     const uint64_t killed = bench_clock_now();
     bench_worker_kill(&workers[1]);
     ok = ok && kill_await_down(node.node, uid);
