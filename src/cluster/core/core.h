@@ -66,7 +66,7 @@ typedef struct trp_cluster_timings {
 } trp_cluster_timings_t;
 
 typedef struct trp_cluster_options {
-    uint64_t uid; /* Random, not 0. */
+    uint64_t uid; /* Not 0. Its top and bottom 16 bits are random. */
     uint64_t random_seed;
     const char *address; /* The advertised address. */
     const char *name;    /* May be NULL. */
