@@ -92,7 +92,8 @@ static void draw_isolation(trp_random_t *random, plan_t *plan)
 }
 
 /* A seed is cut off from everything and runs on, while a node starts at its address on another machine. To the members,
- * that looks like a restart. */
+ * that looks like a restart. Four seeds leave three servers, because one of two can win a split alone: see the
+ * manual's known faults of the cluster. */
 static void draw_moved_address(trp_random_t *random, plan_t *plan)
 {
     const uint32_t index = trp_plan_between(random, 0, 2);
@@ -100,7 +101,8 @@ static void draw_moved_address(trp_random_t *random, plan_t *plan)
     const uint32_t next = 1u << (index + trp_plan_between(random, 1, 2)) % 3;
     const uint32_t at_ms = trp_plan_between(random, 10000, 14000);
     const uint32_t cut_ms = trp_plan_between(random, 2000, 8000);
-    plan->seeds = 3;
+    plan->nodes = plan->nodes > 4 ? plan->nodes : 4;
+    plan->seeds = 4;
     plan->form_quorum = 1;
     plan->names = 0;
     plan->faults = (trp_plan_t){

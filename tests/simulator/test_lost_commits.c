@@ -41,6 +41,7 @@ static void set_outage(uint32_t nodes, bool is_out)
 /* The key has two additions, and loses the second. No other node loses a commit. */
 static void lose_an_addition(const char *key)
 {
+    troupe_sim_sleep(scene.sim, 400); /* The last change must not be another node's heartbeat. */
     (void)scene_do(0, key, "add?");
     (void)scene_do(0, key, "add?");
     REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
