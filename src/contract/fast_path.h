@@ -14,6 +14,9 @@
 
 #include <troupe/layout.h>
 
+/* Whether all fields are common and always present, and the message's head is one byte. */
+bool trp_fast_path_is_common(const troupe_layout_t *layout, bool *ret_has_text);
+
 /* Writes the fields in [`field`, `last`) and advances `*at`. Returns the first field not written. Bytes between
  * `*at` and `end` may have been overwritten. */
 const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout_field_t *field,

@@ -173,8 +173,8 @@ static troupe_err_t send_three(troupe_actor_t *self, void *state TRP_UNUSED,
     return TROUPE_OK;
 }
 
-/* Each node has a subscriber on both dispatchers, which then share the frames. */
-static void begin(void)
+/* Each node has `len` subscribers, spread over `dispatchers`. */
+static void begin_with(uint32_t len, uint32_t dispatchers)
 {
     static const troupe_behavior_t receiver = {sizeof(receiver), .init = receiver_init,
                                                .receive = receiver_receive};
@@ -185,9 +185,9 @@ static void begin(void)
     stage_begin(2, 64 * MIB);
     for (uint32_t node = 0; node < 2; node++) {
         const char *name = node == 0 ? "a" : "b";
-        for (uint32_t i = 0; i < 2; i++) {
+        for (uint32_t i = 0; i < len; i++) {
             const troupe_spawn_options_t spawn = {sizeof(spawn), .args = name, .args_size = 2,
-                                                  .place = TROUPE_PLACE(i)};
+                                                  .place = TROUPE_PLACE(i % dispatchers)};
             REQUIRE_OK(
                 troupe_node_spawn(stage_node(node), &receiver, &spawn, &run.receivers[node]));
         }
@@ -196,6 +196,12 @@ static void begin(void)
     REQUIRE_OK(troupe_kind_offer(stage_node(0), &kind, &run.kind));
     run.sender = stage_spawn(0, &sender, NULL);
     stage_sleep(5000);
+}
+
+/* Each node has a subscriber on both dispatchers, which then share the frames. */
+static void begin(void)
+{
+    begin_with(2, 2);
 }
 
 static outcome_t outcome_of(troupe_type_t type)
@@ -256,6 +262,25 @@ static void every_kind_of_field_arrives_without_the_codec(void)
     CHECK_EQ_U64(compare(&kinds_optionals_layout, &some, TROUPE_OK), 0);
     CHECK_EQ_U64(compare(&kinds_nothing_layout, &nothing, TROUPE_OK), 0);
     stage_end();
+}
+
+/* The link puts a publish for one dispatcher straight into a mailbox, or passes it on unpacked. */
+static void subscribers_of_one_dispatcher_get_the_same(void)
+{
+    static const kinds_tree_t children[1000];
+    const kinds_tree_t wide = {.children = children, .children_len = TRP_ARRAY_LEN(children)};
+    troupe_layout_t named = kinds_tree_layout;
+    named.name = "kinds.named";
+    named.field_len = 1;
+    for (uint32_t len = 1; len <= 2; len++) {
+        begin_with(len, 1);
+        CHECK_EQ_U64(compare(&kinds_point_layout, &scalars.point, TROUPE_OK), 0);
+        CHECK_EQ_U64(compare(&kinds_scalars_layout, &scalars, TROUPE_OK), 0);
+        CHECK_EQ_U64(compare(&named, &(kinds_tree_t){.name = TROUPE_TEXT("a")}, TROUPE_OK), 0);
+        CHECK_EQ_U64(compare(&named, &(kinds_tree_t){.name = TROUPE_TEXT("ä")}, TROUPE_OK), 0);
+        CHECK_GT_U64(compare(&kinds_tree_layout, &wide, TROUPE_OK), 0);
+        stage_end();
+    }
 }
 
 static void padding_and_absent_fields_arrive_as_before(void)
@@ -341,6 +366,7 @@ static void a_codec_of_the_program_is_never_skipped(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(every_kind_of_field_arrives_without_the_codec),
+    CHECK_CASE(subscribers_of_one_dispatcher_get_the_same),
     CHECK_CASE(padding_and_absent_fields_arrive_as_before),
     CHECK_CASE(only_a_large_message_needs_the_codec),
     CHECK_CASE(an_invalid_message_gets_the_error_of_the_codec),
