@@ -78,9 +78,11 @@ def command_words(program: str, command: str) -> list[str]:
     return [sys.executable, script, "--programs", os.path.dirname(program) or ".", *rest]
 
 
-def run_command(program, command):
-    """The rows of one run of the benchmark, or an error text."""
+def run_command(program, command, own):
+    """The rows of one run of the benchmark for the figures `own`, or an error text."""
     words = [*command_words(program, command), "--json"]
+    if command.startswith("peers ") and any(figure["is_judged"] and figure["field"] == "ratio" for figure in own):
+        words.append("--noise")
     try:
         done = subprocess.run(
             words, stdout=subprocess.PIPE, timeout=COMMAND_SECONDS_MAX, check=False
@@ -128,6 +130,16 @@ def number(value):
     return f"{value:.4g}"
 
 
+def is_within_noise(figure, row):
+    """Whether a ratio falls short, but by no more than one program differs from itself. A bound over the last
+    release has a margin already, so that ratio is compared with 1."""
+    if figure["field"] != "ratio" or not row.get("noise"):
+        return False
+    aim = 1 if row["params"]["peer"] == LAST_RELEASE else figure["bound"]
+    is_short = not COMPARISONS[figure["comparison"]](row["ratio"], figure["bound"])
+    return is_short and aim / row["noise"] <= row["ratio"] <= aim * row["noise"]
+
+
 def judge(figure, rows):
     """(holds, bound, worst row) of a figure; the worst row is None when a row is missing."""
     bound = figure["bound"] + (ALLOCS_TOLERANCE if figure["field"] == "allocs_per_msg" else 0)
@@ -139,8 +151,8 @@ def judge(figure, rows):
             return False, bound, None
         found += own
     sign = 1 if figure["comparison"].startswith(">") else -1
-    worst = min(found, key=lambda row: sign * row[figure["field"]])
-    return compare(worst[figure["field"]], bound), bound, worst
+    missed = [row for row in found if not compare(row[figure["field"]], bound) and not is_within_noise(figure, row)]
+    return not missed, bound, min(missed or found, key=lambda row: sign * row[figure["field"]])
 
 
 def limit_text(figure: dict, bound: float) -> str:
@@ -164,6 +176,8 @@ def show(figure, holds, bound, worst):
     verdict = "holds" if holds else "FALLS SHORT"
     if not figure["is_judged"]:
         verdict = "reported"
+    elif holds and is_within_noise(figure, worst):
+        verdict = f"short, within the noise of {worst['noise']:.2f}"
     if figure["field"] == "ratio" and worst is not None and worst.get("spread"):
         verdict += " (rounds: {:.2f} to {:.2f})".format(*worst["spread"])
     print(f"{figure['name']:<64} {limit:>12}  {measured:<38} {ratio:>7}  {verdict}", flush=True)
@@ -202,15 +216,14 @@ def run_figures(program, figures):
     """Runs each command once and judges its figures. None holds of a command that failed: what it lost, or
     could not measure, may be missing in the very rows that a figure is read from."""
     start = time.monotonic()
-    short = judged = 0
+    short = unclear = judged = 0
     print(f"{'name':<64} {'bound':>12}  {'measured (median, min, max)':<38} {'ratio':>7}")
     for command in dict.fromkeys(figure["command"] for figure in figures):
-        rows, error = run_command(program, command)
+        own = [figure for figure in figures if figure["command"] == command]
+        rows, error = run_command(program, command, own)
         if error:
             print(f"troupe-bench {command}: {error}", file=sys.stderr)
-        for figure in figures:
-            if figure["command"] != command:
-                continue
+        for figure in own:
             if reason := skip_reason(figure, rows or []):
                 print(f"{figure['name']:<64} skipped: {reason}", flush=True)
                 continue
@@ -219,7 +232,8 @@ def run_figures(program, figures):
             show(figure, holds, bound, worst)
             judged += figure["is_judged"]
             short += figure["is_judged"] and not holds
-    print(f"{judged - short} of {judged} figures hold; "
+            unclear += holds and is_within_noise(figure, worst)
+    print(f"{judged - short - unclear} of {judged} figures hold, and {unclear} more are within the noise; "
           f"{time.monotonic() - start:.0f} s")
     return 1 if short else 0
 

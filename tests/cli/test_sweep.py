@@ -85,12 +85,31 @@ def rounds_alternate_and_the_manual_shows_their_spread():
     listed = report.figures.read_figures(os.path.join(SOURCE, "bench", "figures.tsv"))
     figure = next(figure for figure in listed if figure["select"].startswith("case=asks "))
     table = report.table([figure], {figure["command"]: rows})
-    assert table.endswith("| ≥ 0.9 | 0.8, missed | 0.7 to 1.2 | 14 and 20 |"), table
+    assert table.endswith("| ≥ 0.95 | 0.8, missed | 0.7 to 1.2 | 14 and 20 |"), table
     worst = {figure["name"]: {"median": 1234, "ratio": 1.01} for figure in listed}
     assert "| 1,200 | 1.0 | 1.0 | 1.0 |" in report.keys_headlines(worst)
 
 
+def a_shortfall_within_the_noise_is_no_miss():
+    last = compare.LAST_RELEASE
+    listed = report.figures.read_figures(os.path.join(SOURCE, "bench", "figures.tsv"))
+
+    def result(case, rates):
+        figure = next(figure for figure in listed if figure["select"].startswith(f"case={case} "))
+        with mock.patch.multiple(compare, run_program=lambda _, system, *__: {"msg/s": rates[system]},
+                                 is_installed=lambda _, system, __: system in rates):
+            rows = list(compare.json_rows(case, compare.measure("", compare.CASES[case], 1, with_noise=True)))
+        return report.result(figure, {figure["command"]: rows})
+
+    for again in 80, 125:
+        for own, text in (96, "0.96"), (81, "0.81, within noise of 1.25"), (79, "0.79, missed"):
+            assert result("asks", {"troupe": own, last: 100, f"{last}:again": again}) == text
+    for again, text in (100, "1.3, within noise of 1.30"), (129, "1.3, missed"):
+        assert result("tls-mix-actors", {"troupe": 130, "zenoh": 100, "troupe:again": again}) == text
+
+
 CASES = [
+    a_shortfall_within_the_noise_is_no_miss,
     paced_frames_are_read_whole_and_timed,
     independent_publishers_deliver_every_message,
     rounds_alternate_and_the_manual_shows_their_spread,

@@ -9,34 +9,11 @@
 #include <zmq.h>
 
 #include "mix.h"
+#include "peers/zeromq_socket.h"
 
 static void *transport_sockets[MIX_CLIENTS_MAX];
 static char transport_names[MIX_TOPICS_MAX][MIX_NAME_SIZE];
 static size_t transport_prefix_size;
-
-static void transport_check(int result)
-{
-    if (result < 0) {
-        peer_require(false, zmq_strerror(zmq_errno()));
-    }
-}
-
-static void transport_set(void *socket, int option, int value)
-{
-    transport_check(zmq_setsockopt(socket, option, &value, sizeof(value)));
-}
-
-static void transport_set_keys(void *socket, bool is_server)
-{
-    const size_t size = sizeof(PEER_SECRET_KEY);
-    transport_check(zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, PEER_SECRET_KEY, size));
-    if (is_server) {
-        transport_set(socket, ZMQ_CURVE_SERVER, 1);
-    } else {
-        transport_check(zmq_setsockopt(socket, ZMQ_CURVE_PUBLICKEY, PEER_PUBLIC_KEY, size));
-        transport_check(zmq_setsockopt(socket, ZMQ_CURVE_SERVERKEY, PEER_PUBLIC_KEY, size));
-    }
-}
 
 static void transport_attach(int (*attach)(void *, const char *), void *socket, uint32_t process)
 {

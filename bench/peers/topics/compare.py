@@ -43,6 +43,7 @@ MIX_PROCESSES_MAX = 8  # As in ../mix/mix.h.
 SOURCE = pathlib.Path(__file__).resolve().parents[3]
 LAST_RELEASE = max((path.parent.name for path in SOURCE.glob("tests/compat/*/commit")),
                    key=lambda version: [int(number) for number in version.split(".")])
+AGAIN = ":again"  # Ends the name of a system that runs a second time in each round.
 MISSING = {
     "troupe": "its program is not built",
     LAST_RELEASE: f"release {LAST_RELEASE} is not built; that needs the git history",
@@ -305,15 +306,20 @@ def load_round_trip(streams: Streams) -> Results:
     return {"p50-us": stream.subscriber.command("latency", 0)["p50_ns"] / 1e3, "lost": lost}
 
 
-def load_neighbour(streams: Streams, size: int, rate: int, work_ns: int) -> Results:
+def load_neighbour(streams: Streams, size: int, rate: int, work_ns: int, quiet_rate: int = 1000) -> Results:
     quiet, busy = streams
     quiet.connect()
     busy.connect()
     busy.send(size, rate, work_ns=work_ns)
     time.sleep(0.5)
     before = busy.sink()
-    results = paced(quiet, 1000, 2)
+    results = paced(quiet, quiet_rate, 2)
     return {**results, "other-msg/s": rate_between(before, busy.sink())}
+
+
+def load_requests_beside_flood(streams: Streams) -> Results:
+    requests = Stream(streams[0].publisher, streams[0].publisher, 0)
+    return load_neighbour((requests, streams[1]), size=1 << 20, rate=0, work_ns=0, quiet_rate=100)
 
 
 def load_names_once(streams: Streams) -> Results:
@@ -342,12 +348,16 @@ MIX_PEERS = {"zenoh": MIX, "zeromq": MIX, "nats": [*MIX, "backlog=20000"]}
 KEYS_LOADS = {
     "mix": ("the mix", MIX, {"nats": 20000}),
     "1k": ("a flood of 1 KiB", ["size=1024"], {"nats": 20000}),
+    "16k": ("a flood of 16 KB", ["size=16000"], {"nats": 2000}),
+    "100k": ("a flood of 100 KB", ["size=100000"], {"nats": 320}),
     "1m": ("a flood of 1 MiB", [f"size={1 << 20}"], {"nats": 32, "zeromq": 32}),
 }
 REQUESTS = ["requests=64", "size=0"]
 BURSTS = ["actors=1", "processes=0", "dispatchers=1", "time_ms=400"]
 BUSY = ["actors=1", "size=600", "work_ns=5000"]
 ENTITY_TELLS = ["entities", "--case", "tells", "--seconds", "0.25", "--runs", "1", "--json"]
+CONTRACT_STRESS = ("pubsub --case clients --contract --shape cluster --load oneway --by handle --placement default "
+                   "--clients 5,30 --seconds 0.5 --runs 1 --json").split()
 FANOUT = ["processes=8", "topics=100", "size=100"]
 PACED_FANOUT = [*FANOUT, "rate=2000"]
 FRAMES = ["processes=3", "rate=30"]
@@ -386,8 +396,11 @@ def keys_cases() -> Iterator[tuple[str, Case]]:
                 own = [*flags, f"actors={actors}", f"direct={direct}"]
                 yield f"{name}-{load}-{ends}", Case(f"{text}: {summary} between {ends}", "mix", own, peers)
         flags = ["encrypted", "direct"] if direct else ["encrypted"]
-        yield f"{name}-round-trip", release_case(f"{text}: request and reply between threads", load_round_trip,
-                                                 [*flags, "from-call", "round-trip"])
+        own = [*flags, "from-call", "round-trip"]
+        peers = {"zenoh": own, "zeromq": [*own, "short-queue"]}
+        yield f"{name}-round-trip", Case(f"{text}: request and reply between threads", load_round_trip, own, peers)
+        yield f"{name}-requests-flood", Case(f"{text}: the same beside a flood of 1 MiB", load_requests_beside_flood,
+                                             own, peers)
         yield f"{name}-beside-flood", release_case(f"{text}: a quiet topic beside a flood", BESIDE_FLOOD, flags)
         yield f"{name}-beside-large", release_case(f"{text}: a quiet topic beside a flood of 1 MiB",
                                                    functools.partial(BESIDE_FLOOD, size=1 << 20), flags)
@@ -414,6 +427,7 @@ CASES = {
     "quiet-actor": release_case("the wait of a quiet actor beside a busy one", "quiet", []),
     "savina": Case("eight actor loads within one process", "actors", [], {"caf": [], "erlang": []}),
     "entity-tells": release_case("tells to 10,000 entities", "bench", ENTITY_TELLS),
+    "contract-stress": release_case("the stress across a cluster, with a contract's message", "bench", CONTRACT_STRESS),
     "thread-flood": release_case("as threads, with a short warm-up", functools.partial(load_flood, size=32),
                                  ["threads"]),
     "threads": Case("a flood of 32 B from a plain thread to a plain thread",
@@ -479,19 +493,23 @@ def run_program(folder: str, system: str, harness: str, flags: list[str]) -> Res
     except (OSError, ValueError, subprocess.SubprocessError) as error:
         raise RunError(str(error)) from None
     if harness == "bench":
-        return {f"msg/s-{row['params']['route']}": row["median"] for row in output if "route" in row["params"]}
+        return {f"msg/s-{row['params'][key]}": row["median"] for row in output
+                for key in ["clients" if row["case"] == "oneway" else "route"] if key in row["params"]}
     if output.get("lost"):
         raise RunError(f"{' '.join(words)} lost {output['lost']} messages")
     return dict(output)
 
 
-def measure(folder: str, case: Case, rounds: int) -> dict[str, list[Results]]:
+def measure(folder: str, case: Case, rounds: int, with_noise: bool = False) -> dict[str, list[Results]]:
     """The results of each round, for Troupe and every peer that is installed."""
     harness = case.load if isinstance(case.load, str) else "peer"
     if not is_installed(folder, "troupe", harness):
         raise RunError(f"{program_path(folder, 'troupe', harness)} is not built")
     systems = {name: flags for name, flags in {"troupe": case.troupe, **case.peers}.items()
                if is_installed(folder, name, harness)}
+    if with_noise:
+        twice = LAST_RELEASE if LAST_RELEASE in systems else "troupe"
+        systems[twice + AGAIN] = systems[twice]
     runs: dict[str, list[Results]] = {system: [] for system in systems}
     for number in range(rounds):
         for system, flags in reversed(systems.items()) if number % 2 else systems.items():
@@ -527,6 +545,13 @@ def spread(own: list[Results], other: list[Results], metric: str) -> tuple[float
     return (min(each), max(each)) if each else None
 
 
+def noise(runs: dict[str, list[Results]], metric: str) -> float | None:
+    """The largest factor between two runs of the same program in one round."""
+    each = [factor for system in runs if system + AGAIN in runs
+            for factor in ratios(runs[system], runs[system + AGAIN], metric)]
+    return max(max(each), 1 / min(each)) if each and all(each) else None
+
+
 def json_rows(name: str, runs: dict[str, list[Results]]) -> Iterator[dict[str, object]]:
     """Rows like those of troupe-bench: one for each metric alone, and one for each metric and peer."""
     own = runs["troupe"]
@@ -539,6 +564,7 @@ def json_rows(name: str, runs: dict[str, list[Results]]) -> Iterator[dict[str, o
                 "baseline": median(runs[peer], metric) if peer in runs else None,
                 "ratio": ratio(own, runs[peer], metric) if peer in runs else None,
                 "spread": spread(own, runs[peer], metric) if peer in runs else None,
+                "noise": noise(runs, metric),
                 "excess": statistics.median(values) - median(runs[peer], metric) if peer in runs else None,
                 "lost": sum(results.get("lost", 0) for results in own),
                 "allocs_per_msg": median(own, "mallocs/msg") if "mallocs/msg" in own[0] else None,
@@ -571,6 +597,8 @@ def print_table(name: str, runs: dict[str, list[Results]]) -> None:
                 each = ratios(own, results, metric)
                 cell += f" ({factor:.2f}, {min(each):.2f} to {max(each):.2f})"
             cells.append(f"{cell:>34}")
+        if factor := noise(runs, metric):
+            cells.append(f"  noise {factor:.2f}")
         print(f"{metric:<14}" + "".join(cells), flush=True)
     for peer in CASES[name].peers:
         if peer not in runs:
@@ -582,12 +610,14 @@ def parse_arguments() -> argparse.Namespace:
         prog="scripts/bench peers", formatter_class=argparse.RawDescriptionHelpFormatter,
         description="Compares topics with other systems. Prints medians. In brackets is Troupe's result over the "
                     "peer's:\nthe median of the rounds, and their range.",
-        epilog="Cases:\n" + "\n".join(f"  {name:<18} {case.summary}" for name, case in CASES.items()))
+        epilog="Cases:\n" + "\n".join(f"  {name:<19} {case.summary}" for name, case in CASES.items()))
     parser.add_argument("--programs", required=True, metavar="FOLDER", help="where the troupe-peer-* programs are")
     parser.add_argument("--case", default=",".join(CASES), metavar="NAME,...", help="the cases to run (all)")
     parser.add_argument("--peer", choices=[name for name in MISSING if name != "troupe"],
                         help=f"compare with this peer alone; {LAST_RELEASE} runs with Troupe's flags")
     parser.add_argument("--runs", type=int, default=3, help="the number of rounds (3)")
+    parser.add_argument("--noise", action="store_true",
+                        help=f"also run {LAST_RELEASE} against itself, or else this build")
     parser.add_argument("--json", action="store_true", help="print an array of objects")
     arguments = parser.parse_args()
     for name in arguments.case.split(","):
@@ -611,12 +641,12 @@ def main() -> int:
     has_failed = False
     for name in arguments.case.split(","):
         try:
-            runs = measure(arguments.programs, CASES[name], arguments.runs)
+            runs = measure(arguments.programs, CASES[name], arguments.runs, arguments.noise)
         except RunError as error:
             print(f"peers {name}: {error}", file=sys.stderr)
             has_failed = True
             continue
-        has_failed |= any(results.get("lost") for results in runs["troupe"])
+        has_failed |= any(results.get("lost") for results in runs["troupe"] + runs.get("troupe" + AGAIN, []))
         rows += json_rows(name, runs)
         if name == "savina":
             rows.append(lead_row(name, runs))

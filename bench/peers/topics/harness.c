@@ -42,6 +42,7 @@ typedef struct harness_sink {
 static peer_source_t harness_sources[PEER_STREAMS];
 static harness_sink_t harness_sinks[PEER_STREAMS];
 static char **harness_flags;
+static bool harness_is_round_trip;
 
 bool peer_has_flag(const char *flag)
 {
@@ -51,6 +52,11 @@ bool peer_has_flag(const char *flag)
         }
     }
     return false;
+}
+
+bool peer_stream_has_requests(uint32_t stream)
+{
+    return harness_is_round_trip && stream == 0;
 }
 
 /* Counters have one writer, so they need no locked instruction. The release pairs with harness_read. */
@@ -256,6 +262,7 @@ int main(int argc, char **argv)
     peer_require(argc >= 4, "usage: publisher|subscriber PORT PORT [FLAG...]");
     (void)signal(SIGPIPE, SIG_IGN);
     harness_flags = argv + 4;
+    harness_is_round_trip = peer_has_flag("round-trip");
     setup.is_publisher = strcmp(argv[1], "publisher") == 0;
     for (size_t i = 0; i < PEER_STREAMS; i++) {
         setup.ports[i] = (uint16_t)strtoul(argv[2 + i], NULL, 10);

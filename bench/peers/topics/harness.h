@@ -56,6 +56,9 @@ typedef struct peer_setup {
  * `echo`: a run with a rate goes to peer_transport_flood too. */
 bool peer_has_flag(const char *flag);
 
+/* With the flag `round-trip`, stream 0 carries requests, and the publisher's own sink takes the replies. */
+bool peer_stream_has_requests(uint32_t stream);
+
 const char *peer_stream_topic(uint32_t stream);
 /* The pattern of that index, or a name that was never used and matches one pattern. Both return the size. */
 size_t peer_pattern(uint32_t index, char ret_name[PEER_NAME_SIZE]);

@@ -8,7 +8,7 @@
  *     relay-out    floods also come from a plain thread, through the publishing actor
  *     relay-in     the subscriber forwards to an actor on the other dispatcher
  *     priority     stream 0 is a priority topic
- *     round-trip   a thread asks an inbox, and the publisher's own sink takes the replies
+ *     round-trip   as `threads`, but on stream 0 a thread asks an inbox
  *     echo         the same between actors: the subscriber tells each message back
  *     direct       the nodes set link.direct
  *     many-topics  a flood goes to 16 topics in turn
@@ -42,7 +42,7 @@ static troupe_node_t *transport_node;
 static troupe_type_t transport_small, transport_large;
 static transport_stream_t transport_streams[PEER_STREAMS];
 static troupe_topic_t transport_many[TRANSPORT_TOPICS];
-static bool transport_has_many, transport_is_round_trip;
+static bool transport_has_many;
 static bool transport_has_patterns, transport_has_threads, transport_is_from_call;
 
 static void transport_check(troupe_err_t err, const char *what)
@@ -160,7 +160,7 @@ bool peer_transport_publish(peer_source_t *source)
 {
     const transport_stream_t *stream = &transport_streams[source->head.stream];
     const size_t size = source->head.size;
-    if (transport_is_round_trip) {
+    if (peer_stream_has_requests(source->head.stream)) {
         troupe_letter_t *reply = NULL;
         size_t len = 1;
         if (troupe_inbox_request(stream->inbox, peer_stream_topic(source->head.stream), NULL,
@@ -258,18 +258,21 @@ static const troupe_behavior_t sink_behavior = {
 
 static bool inbox_take(const troupe_letter_t *letter, void *context)
 {
+    const transport_stream_t *stream = context;
     const troupe_message_t *message = troupe_letter_message(letter);
-    if (transport_is_round_trip) {
-        return troupe_inbox_reply(context, message->sender, message->type, message->body,
+    if (peer_stream_has_requests((uint32_t)(stream - transport_streams))) {
+        return troupe_inbox_reply(stream->inbox, message->sender, message->type, message->body,
                                   message->size, TRANSPORT_WAIT_MS) == TROUPE_OK;
     }
     peer_sink_take(message->body, message->size);
     return true;
 }
 
-static void *inbox_run(void *inbox)
+static void *inbox_run(void *context)
 {
-    while (troupe_inbox_run(inbox, TRANSPORT_WAIT_MS, inbox_take, inbox) == TROUPE_ETIMEOUT) {
+    transport_stream_t *stream = context;
+    while (troupe_inbox_run(stream->inbox, TRANSPORT_WAIT_MS, inbox_take, stream) ==
+           TROUPE_ETIMEOUT) {
     }
     return NULL;
 }
@@ -278,11 +281,11 @@ static void transport_subscribe(uint32_t index)
 {
     transport_stream_t *stream = &transport_streams[index];
     if (transport_has_threads) {
-        troupe_inbox_t *inbox;
-        transport_check(troupe_inbox_open(transport_node, NULL, &inbox), "opening an inbox");
-        transport_check(troupe_inbox_subscribe(inbox, peer_stream_topic(index), NULL),
+        transport_check(troupe_inbox_open(transport_node, NULL, &stream->inbox),
+                        "opening an inbox");
+        transport_check(troupe_inbox_subscribe(stream->inbox, peer_stream_topic(index), NULL),
                         "subscribing");
-        peer_thread_start(inbox_run, inbox);
+        peer_thread_start(inbox_run, stream);
         return;
     }
     if (peer_has_flag("relay-in")) {
@@ -331,9 +334,8 @@ static void transport_start_node(const peer_setup_t *setup)
 void peer_transport_open(const peer_setup_t *setup)
 {
     transport_has_patterns = peer_has_flag("patterns");
-    transport_is_round_trip = peer_has_flag("round-trip");
     transport_has_many = peer_has_flag("many-topics");
-    transport_has_threads = peer_has_flag("threads") || transport_is_round_trip;
+    transport_has_threads = peer_has_flag("threads") || peer_has_flag("round-trip");
     transport_is_from_call = peer_has_flag("from-call");
     transport_start_node(setup);
     for (uint32_t i = 0; transport_has_many && i < TRANSPORT_TOPICS; i++) {
