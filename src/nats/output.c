@@ -5,6 +5,7 @@
 
 #include <troupe/send.h>
 
+#include "actor/api/flow.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "nats/state.h"
@@ -34,6 +35,16 @@ void trp_nats_resume(trp_nats_client_t *client)
         client->is_resuming = true;
         trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
                       TRP_NATS_NOTE_RESUME);
+    }
+}
+
+void trp_nats_pass_named(trp_nats_client_t *client, uint32_t index)
+{
+    const uint64_t bit = UINT64_C(1) << index % 64;
+    if ((client->named_due[index / 64] & bit) != 0) {
+        client->named_due[index / 64] &= ~bit;
+        trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
+                      TRP_NATS_NOTE_FLUSHED);
     }
 }
 
@@ -106,6 +117,11 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_nats_client_t *client = TRP_CONTAINER_OF(alarm, trp_nats_client_t, alarm);
     trp_gateway_session_t *session = client->session;
+    for (uint32_t i = 0; client->markers_due > 0 && i < d->runtime->len; i++) {
+        if (trp_is_blocked(d->runtime, i)) {
+            trp_nats_pass_named(client, i);
+        }
+    }
     /* The note that resumes the input may wait behind mail, or may have been dropped. */
     if (client->is_waiting && session->is_duplex) {
         trp_reader_overtake(session, TRP_NATS_TEXT(""));

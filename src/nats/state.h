@@ -153,6 +153,9 @@ typedef struct trp_nats_client {
     uint32_t frames_taken;
     uint32_t acks_due;
     uint32_t markers_due;
+    uint32_t pings; /* A marker of an earlier PING no longer counts. */
+    uint64_t named_due[TRP_DISPATCHERS_MAX /
+                       64]; /* The dispatchers of named groups that owe a marker. */
     bool is_admitted;
     bool is_waiting;  /* The input has more than an incomplete operation. */
     bool is_resuming; /* TRP_NATS_NOTE_RESUME is in the mailbox. */
@@ -236,6 +239,8 @@ void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
                    trp_nats_note_t note);
 /* Parses the waiting input again, after the mail that is queued now. */
 void trp_nats_resume(trp_nats_client_t *client);
+/* If the PONG still waits for that dispatcher of a named group, it no longer does. */
+void trp_nats_pass_named(trp_nats_client_t *client, uint32_t index);
 void trp_nats_send(trp_nats_client_t *client, trp_view_t text);
 /* Sends -ERR if the error has a text, and counts and logs it. `subject` may be empty. */
 void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject);

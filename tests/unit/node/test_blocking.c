@@ -13,6 +13,7 @@
 
 #include <troupe/troupe.h>
 
+#include "actor/api/flow.h"
 #include "base/attr.h"
 #include "support/check.h"
 
@@ -218,6 +219,40 @@ static void probes_and_a_nats_flush_are_answered(void)
     end();
 }
 
+static troupe_err_t sleeper_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                 const void *args TRP_UNUSED)
+{
+    return troupe_subscribe_pattern(self, "rows.*", strlen("rows.*"), &everywhere);
+}
+
+/* It blocks in the first row, which comes too late for the watchdog to know of it at the PING. */
+static troupe_err_t sleeper_receive(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                    const troupe_message_t *message)
+{
+    scene.archived++;
+    CHECK_EVENTUALLY(message->size != 1 || !scene.is_blocked, 4 * WAIT_MS);
+    return TROUPE_OK;
+}
+
+static void a_nats_flush_does_not_wait_for_a_block_that_has_just_begun(void)
+{
+    static const troupe_behavior_t sleeper = {sizeof(sleeper), .init = sleeper_init,
+                                              .receive = sleeper_receive};
+    const troupe_spawn_options_t place = {.size = sizeof(place), .group = "blocking"};
+    char nats[32];
+    (void)snprintf(nats, sizeof(nats), "127.0.0.1:%u", free_port());
+    begin((troupe_node_options_t){.nats_address = nats});
+    scene.may_return = true;
+    REQUIRE_OK(troupe_node_spawn(scene.here, &sleeper, &place, NULL));
+    CHECK_EVENTUALLY(scene.archived == 1 && !trp_is_any_blocked(trp_node_runtime(scene.here)),
+                     WAIT_MS);
+    CHECK_OK(troupe_port_publish(scene.port, "rows.a", TROUPE_TYPE_BLOB, "x", 1, WAIT_MS));
+    CHECK_EVENTUALLY(scene.archived == 2, WAIT_MS);
+    talk(nats, "CONNECT {}\r\nPUB rows.a 0\r\n\r\nPING\r\n", "PONG");
+    scene.is_blocked = false;
+    end();
+}
+
 static bool count_session(troupe_ref_t session TRP_UNUSED,
                           const troupe_session_info_t *info TRP_UNUSED, void *len)
 {
@@ -275,6 +310,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_link_with_shared_memory_stays_open),
     CHECK_CASE(after_the_stall_the_link_stays_open_and_its_peer_can_stop),
     CHECK_CASE(probes_and_a_nats_flush_are_answered),
+    CHECK_CASE(a_nats_flush_does_not_wait_for_a_block_that_has_just_begun),
     CHECK_CASE(a_hub_opens_serves_counts_and_drains),
 };
 
