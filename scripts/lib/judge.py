@@ -16,10 +16,13 @@ from pathlib import Path
 from typing import Iterator, NamedTuple
 
 SOURCES = Path(__file__).resolve().parents[2] / "tests/simulator/judge"
+LAST_RELEASE = max((path.parent.name for path in SOURCES.parents[1].glob("compat/*/commit")),
+                   key=lambda version: [int(part) for part in version.split(".")])
 RUN_MS_MAX = 150000  # The duration of a program that did not finish.
 
 # A figure is clearly worse if it exceeds the release's figure times the factor, plus the margin.
-TOLERANCES = {"lost": (1.25, 0), "refused": (1.25, 0), "duration": (1.5, 1000), "wait": (2, 500), "gap": (2, 1500)}
+TOLERANCES = {"lost": (1.25, 0), "stall_lost": (1.25, 0), "refused": (1.25, 0), "duration": (1.5, 1000),
+              "wait": (2, 500), "gap": (2, 1500)}
 # One seed gives two libraries different timings, and many cells have a lucky and an unlucky outcome in each.
 SEEDS_TO_CONFIRM = 5
 
@@ -32,14 +35,15 @@ EXCEPTIONS = [
     ("^((asked|checked)-publisher/|rate-limiter/.*/none)", {"backlog": 30000}),
     ("^blocked-.*/(none|slow-stage)", {"gap": 1000}),
     ("^oversized-burst/.*/64M/", {"refused": ANY}),
-    ("^hung-subscriber/actors/1/large/64M/", {"refused": ANY}),  # Mail for the hung dispatcher fills the memory.
     ("/slow-link", {"gap": ANY}),
     ("(fetch|fill-then-read).*/slow-link", {"refused": 1}),  # Their timeouts are shorter than the trouble.
     ("-pool/threads/3/large/64M/stop", {"lost": 10}),  # Another node's port has two buffers of five such bodies.
     ("^stash-until-ready/.*/stop", {"cut_short": 1}),  # The source ends before it has said "ready".
-    ("^(kept-letters|keep-fill|(hung-subscriber|wait-or-fail)/actors/3|blocked-[sr].*/3).*/stop", {"cut_short": 1}),
+    ("^(kept-letters|keep-fill|hung-pool|(hung-subscriber|wait-or-fail)/actors/3|blocked-[sr].*/3).*/stop",
+     {"cut_short": 1}),
     ("^worker-pool/actors/3/small/64M/", {"wait": 13000}),
-    ("^absent-pool/.*/64M/", {"refused": ANY, "wait": 13000, "gap": 25000}),
+    ("^absent-pool/.*/64M/", {"wait": 13000, "gap": 25000}),
+    ("^hung-pool/.*/3/.*/64M/", {"wait": 13000}),
     ("^wait-or-fail/threads/", {"refused": ANY, "gap": ANY}),
     ("^wait-or-fail/actors/", {"gap": ANY}),
 ]
@@ -140,8 +144,9 @@ def regressions(cell: str, new: Figures, old: Figures, version: str, trades: lis
     if not new or not old:
         return [f"no result to compare with {version}"]
     return [f"{figure} worse than {version}" for figure in worse_figures(new, old)
-            if not any(trade.figure == figure and new[figure] <= trade.bound and re.search(trade.cells, cell)
-                       and re.fullmatch(trade.releases, version) for trade in trades)]
+            if (figure != "stall_lost" or version == LAST_RELEASE)
+            and not any(trade.figure == figure and new[figure] <= trade.bound and re.search(trade.cells, cell)
+                        and re.fullmatch(trade.releases, version) for trade in trades)]
 
 
 def judge(cell: str, options: argparse.Namespace, releases: list[Release], trades: list[Trade]) -> tuple[bool, str]:

@@ -98,6 +98,9 @@ typedef struct drain_progress {
 static void drain_visit_work(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 {
     drain_look_t *look = &((drain_gather_t *)gather)->look;
+    if (!look->wants_work) {
+        trp_pubsub_flush_newest(d);
+    }
     look->counts[DRAIN_UNDELIVERED] += trp_link_undelivered(d);
     if (d->index == trp_runtime_system_index(d->runtime)) {
         return;

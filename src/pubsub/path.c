@@ -10,6 +10,7 @@
 #include "pubsub/publish/fanout.h"
 #include "pubsub/publish/group.h"
 #include "pubsub/publish/publish.h"
+#include "pubsub/remote.h"
 
 /* The arguments of troupe_send or troupe_send_all. */
 typedef struct path_send {

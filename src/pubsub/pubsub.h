@@ -17,6 +17,7 @@
 
 #include <troupe/error.h>
 #include <troupe/pubsub.h>
+#include <troupe/topics.h>
 
 #include "base/log.h"
 
@@ -62,6 +63,13 @@ bool trp_pubsub_withdraw(trp_dispatcher_t *d);
 /* Follows the withdrawal, whose acknowledgements overtake publishes. Returns whether all that reachable members have
  * published to this node has arrived, and may be called until it has. On the system's dispatcher. */
 bool trp_pubsub_flush_members(trp_dispatcher_t *d);
+/* Queues the values that `d` keeps for full links (remote.h), so that a stop waits for them. On d's thread. */
+void trp_pubsub_flush_newest(trp_dispatcher_t *d);
+
+/* Subscribes as a viewer, whatever the policy is. If `pattern` is NULL, to `topic`. A plain thread. */
+troupe_err_t trp_inbox_subscribe_viewer(troupe_inbox_t *inbox, troupe_topic_t topic,
+                                        const char *pattern,
+                                        const troupe_subscribe_options_t *options);
 
 /* Begins to count the jobs that are dropped because their group has no member left. Any thread; NULL is allowed. */
 void trp_pubsub_expect_stop(trp_pubsub_t *pubsub);

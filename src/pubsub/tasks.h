@@ -26,6 +26,7 @@ typedef struct trp_place_message {
     uint32_t cache;
     bool is_cluster;
     bool is_busy;
+    bool are_viewers;
 } trp_place_message_t;
 
 /* A topic that the shard uses has changed; it looks the change up in the directory. */

@@ -54,16 +54,22 @@ static inline void stage_sleep(uint64_t ms)
     troupe_sim_sleep(stage.sim, ms);
 }
 
-static inline void stage_begin(uint32_t nodes, size_t memory)
+static inline void stage_begin_with(uint32_t nodes, size_t memory,
+                                    void (*configure)(uint32_t, troupe_node_options_t *, void *))
 {
     const troupe_sim_options_t options = {
-        .size = sizeof(options), .nodes = nodes, .configure = stage_configure};
+        .size = sizeof(options), .nodes = nodes, .configure = configure};
     stage = (struct stage){.memory = memory};
     REQUIRE_OK(troupe_sim_create(&options, &stage.sim));
     REQUIRE_OK(troupe_sim_start_all(stage.sim));
     for (uint32_t i = 0; i < nodes; i++) {
         REQUIRE_OK(troupe_port_open(stage_node(i), &stage.ports[i]));
     }
+}
+
+static inline void stage_begin(uint32_t nodes, size_t memory)
+{
+    stage_begin_with(nodes, memory, stage_configure);
 }
 
 static inline void stage_end(void)

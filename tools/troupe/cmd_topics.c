@@ -159,6 +159,7 @@ static bool sub_print(const tool_args_t *args, cJSON *reply)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "more");
+    cJSON_DeleteItemFromObjectCaseSensitive(reply, "notice");
     const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
     bool is_complete = !sub_is_continued(reply);
     const cJSON *missed = cJSON_GetObjectItemCaseSensitive(reply, "missed");
@@ -621,13 +622,13 @@ static bool sub_add_answer(cJSON *request, const tool_args_t *args)
 }
 
 static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, bool with_parts,
-                             cJSON **ret_answer)
+                             bool is_watched, cJSON **ret_answer)
 {
     cJSON *request = tool_request(args->command->name);
     const char *group = tool_flag(args, "group");
     topics_add_topic(request, args);
     cJSON_AddBoolToObject(request, "pattern", tool_flag(args, "pattern") != NULL);
-    if (tool_flag(args, "drop") != NULL) {
+    if (is_watched || tool_flag(args, "drop") != NULL) {
         cJSON_AddBoolToObject(request, "drop", true);
     }
     if (tool_flag(args, "rate") != NULL) {
@@ -684,13 +685,18 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
         tool_complain("sub: --rate would discard the jobs of --group or --consumer");
         return TOOL_USAGE;
     }
-    const bool with_parts = sub_is_raw(args) || args->is_json;
-    tool_exit_t code = sub_begin(&client, args, with_parts, &answer);
-    if (topics_is(args, "sub") && with_parts && topics_is_unknown(answer)) {
-        cJSON_Delete(answer); /* A node of release 0.1 knows no parts. */
+    bool with_parts = sub_is_raw(args) || args->is_json;
+    bool is_watched = topics_is(args, "sub") && isatty(STDOUT_FILENO) &&
+                      tool_flag(args, "group") == NULL && tool_flag(args, "consumer") == NULL;
+    tool_exit_t code = sub_begin(&client, args, with_parts, is_watched, &answer);
+    /* An older node may not know "drop". A node of release 0.1 knows no parts either. */
+    while (topics_is(args, "sub") && (with_parts || is_watched) && topics_is_unknown(answer)) {
+        with_parts = with_parts && is_watched;
+        is_watched = false;
+        cJSON_Delete(answer);
         answer = NULL;
         tool_client_close(&client);
-        code = sub_begin(&client, args, false, &answer);
+        code = sub_begin(&client, args, with_parts, is_watched, &answer);
     }
     code = code == TOOL_OK ? tool_client_judge(answer) : code;
     const bool is_acked = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "confirm"));

@@ -114,7 +114,7 @@ static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_TEXT, "consumer", "NAME", "read the durable topic as a worker of this consumer"},
     {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
-    {TOOL_FLAG_BOOL, "drop", "", "lose messages rather than slow the publishers"},
+    {TOOL_FLAG_BOOL, "drop", "", "lose messages rather than slow the publishers, as on a terminal"},
     {TOOL_FLAG_NUMBER, "count", "N", "end after N messages"},
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
     {TOOL_FLAG_BOOL, "no-newline", "",

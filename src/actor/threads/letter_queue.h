@@ -40,9 +40,10 @@ typedef struct trp_letter_queue {
     uint64_t skew; /* A message's position minus this stays the same, until the holes are closed. */
     uint64_t holes_from; /* The holes from this position on are not in `removed` yet. */
     uint64_t holes_len, holes_size;
-    uint64_t counted; /* Taken messages that the balance knows of. */
-    pthread_t reader; /* The thread that has taken a message last. */
-    uint32_t batches; /* Batches that troupe_inbox_run is handling. */
+    uint64_t counted;         /* Taken messages that the balance knows of. */
+    pthread_t reader;         /* The thread that has taken a message last. */
+    uint32_t batches;         /* Batches that troupe_inbox_run is handling. */
+    _Atomic bool has_limited; /* Senders have had to wait for it. Relaxed: only for a hint. */
     _Atomic uint64_t dropped;
     /* The mutex passes the messages, and this decides who owns one. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;

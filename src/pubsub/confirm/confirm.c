@@ -25,6 +25,7 @@
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/confirm/confirm_state.h"
 #include "pubsub/publish/incoming.h"
+#include "pubsub/remote.h"
 #include "pubsub/tasks.h"
 
 #define CONFIRM_TIMEOUT_MS 5000u

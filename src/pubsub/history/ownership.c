@@ -10,6 +10,7 @@
 #include "pubsub/history/history.h"
 #include "pubsub/publish/group.h"
 #include "pubsub/publish/outgoing.h"
+#include "pubsub/remote.h"
 #include "pubsub/tasks.h"
 
 #define OWNERSHIP_OWNERS "/system/" TRP_HISTORY_OWNER_NAME

@@ -94,4 +94,8 @@ trp_publish_reach_t trp_fanout_job(trp_pubsub_shard_t *shard, const trp_route_ca
 /* Whether a subscription of the list is pending. */
 bool trp_fanout_is_pending(trp_subscribers_t *list);
 
+/* Adds the publishes that another node has dropped at its link to the drops that the inboxes of viewers report. */
+void trp_fanout_note_skipped(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                             uint64_t len) TRP_COLD;
+
 #endif

@@ -10,6 +10,7 @@
 #include "pubsub/publish/incoming.h"
 #include "pubsub/publish/lost_jobs.h"
 #include "pubsub/publish/publish.h"
+#include "pubsub/remote.h"
 
 static void request_never_wait(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                const trp_publication_t *what)

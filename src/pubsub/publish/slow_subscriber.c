@@ -37,7 +37,7 @@ static void slow_subscriber_dropped(trp_dispatcher_t *d, trp_subscription_t *sub
                                     const slow_subscriber_loss_t *loss)
 {
     trp_balance_drop(d, TRP_USER, TROUPE_DROP_SLOW_SUBSCRIBER);
-    trp_mailbox_note_drop(trp_cell_find(d, subscription->actor));
+    trp_mailbox_note_drops(trp_cell_find(d, subscription->actor), 1);
     if (loss->type == TROUPE_TYPE_EVENT.id) {
         return; /* A dropped notice causes no further notice. */
     }

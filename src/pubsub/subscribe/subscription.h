@@ -56,6 +56,7 @@ struct trp_subscription {
     uint8_t avoid;                 /* TRP_AVOID_* */
     bool with_topic;
     bool no_echo;
+    bool is_viewer;    /* See remote.h. */
     bool is_slow_told; /* The first drop of this episode was reported. */
 };
 
@@ -73,6 +74,7 @@ typedef struct trp_subscribing {
     uint8_t slow;
     bool with_topic;
     bool no_echo;
+    bool is_viewer;
     uint32_t queue_len_max;
     uint32_t id;
 } trp_subscribing_t;
@@ -95,6 +97,8 @@ void trp_subscription_activate(trp_route_cache_t *cache, trp_subscription_t *sub
 /* Sets or clears a reason to avoid it. Returns whether that changes trp_subscription_is_busy. */
 bool trp_subscription_avoid(trp_route_cache_t *cache, trp_subscription_t *subscription,
                             uint8_t reason, bool is_on);
+/* Whether the name has plain subscribers on this dispatcher, and all are viewers. */
+bool trp_subscription_are_viewers(const trp_route_cache_t *cache, const trp_atom_t *name);
 /* Whether the group has members on this dispatcher, and avoids them all. */
 bool trp_subscription_is_busy(const trp_route_cache_t *cache, const trp_atom_t *name,
                               const trp_atom_t *group);

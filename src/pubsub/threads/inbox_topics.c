@@ -32,6 +32,7 @@ typedef struct topics_call {
     const char *pattern;
     troupe_topic_t topic; /* Used if the call has no name and no pattern. */
     bool is_leaving;
+    bool is_viewer;
     troupe_subscribe_options_t options;
 } topics_call_t;
 
@@ -55,6 +56,7 @@ static troupe_err_t topics_call_start(troupe_actor_t *self, uint64_t ask_id, voi
         return err;
     }
     shard->reply_to = topics_is_drain(call) ? 0 : ask_id;
+    shard->is_for_viewer = call->is_viewer;
     if (call->pattern != NULL) {
         err = (call->is_leaving ? troupe_unsubscribe_pattern : troupe_subscribe_pattern)(
             self, call->pattern, strlen(call->pattern), &call->options);
@@ -64,6 +66,7 @@ static troupe_err_t topics_call_start(troupe_actor_t *self, uint64_t ask_id, voi
             &call->options);
     }
     shard->reply_to = 0;
+    shard->is_for_viewer = false;
     return err;
 }
 
@@ -111,6 +114,14 @@ troupe_err_t troupe_inbox_subscribe_pattern(troupe_inbox_t *inbox, const char *p
 {
     return pattern != NULL ? topics_call(inbox, (topics_call_t){.pattern = pattern}, options)
                            : TROUPE_EINVAL;
+}
+
+troupe_err_t trp_inbox_subscribe_viewer(troupe_inbox_t *inbox, troupe_topic_t topic,
+                                        const char *pattern,
+                                        const troupe_subscribe_options_t *options)
+{
+    const topics_call_t call = {.topic = topic, .pattern = pattern, .is_viewer = true};
+    return topics_call(inbox, call, options);
 }
 
 troupe_err_t troupe_inbox_unsubscribe(troupe_inbox_t *inbox, const char *topic,

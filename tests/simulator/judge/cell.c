@@ -294,8 +294,9 @@ void cell_run(const cell_t *cell)
         bystander_note_wait(&bystanders[node]);
     }
     (void)printf("accepted=%" PRIu64 " lost=%" PRIu64 " refused=%" PRIu64 " duration=%" PRIu64
-                 " wait=%" PRIu64 " gap=%" PRIu64 " backlog=%" PRIu64 " cut_short=%d\n",
+                 " wait=%" PRIu64 " gap=%" PRIu64 " backlog=%" PRIu64 " cut_short=%d",
                  trial.accepted, stages_missing(), trial.refused,
                  stages_are_idle() ? trial.progress_ms : RUN_MS_MAX, longest_wait_ms, trial.gap_ms,
                  trial.backlog_max, is_stop_cut_short);
+    (void)printf(" stall_lost=%" PRIu64 "\n", stages_await_stalled());
 }

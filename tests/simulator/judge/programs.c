@@ -145,6 +145,14 @@ const program_t programs[] = {
     {"absent-pool", {0, 400}, .stages = {
         {THREAD, .to = "jobs", .work_ms = 6000},
         {.from = "jobs", .node = 1, THREAD, POOL(16), AWAY(40000), .may_lose = true}}},
+    {"hung-pool", {0, 800}, .stages = {
+        {THREAD, .to = "jobs", .work_ms = 20000},
+        {.from = "jobs", .node = 1, THREAD, POOL(8), AWAY(70000), .may_lose = true},
+        {THREAD, .to = "orders", .len = 650, .size = 100, .work_ms = 65000},
+        {.from = "orders", .node = 1, THREAD, .is_watched = true}}},
+    {"hung-readers", {1400, 0}, .stages = {
+        {THREAD, .to = "rows", .size = 30000, .work_ms = 12000},
+        {.from = "rows", .node = 1, THREAD, TOPICS(3), AWAY(30000), .may_lose = true}}},
     {"wait-or-fail", {40000, 320}, .never_drops = true, .timeout_ms = 8000, .stages = {
         {.to = "rows"},
         {.from = "rows", .node = 1, AWAY(25000)}}},

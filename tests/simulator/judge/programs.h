@@ -68,7 +68,7 @@ typedef struct stage {
     bool is_checked;    /* A health check asks it ten times a second. */
     bool has_own_group; /* An actor runs in a dispatcher group of its own. */
     bool is_watched;    /* The longest gap is measured here, and not in the whole program. */
-    bool may_lose;      /* It stalls, or overruns its policy. Its losses do not count. */
+    bool may_lose;      /* It stalls, or overruns its policy. Its losses break no promise. */
 } stage_t;
 
 typedef struct program {

@@ -18,6 +18,7 @@ enum {
     SEND_TIMEOUT_MS = 30000,
     FETCH_TIMEOUT_MS = 8000,
     SLEEP_MIN_US = 4000, /* Shorter work is added up, because each sleep costs real time. */
+    SETTLE_MS = 3000,
     TOPIC_SIZE = 32,
     TICK_LEN = 4000,
     POLL_MS = 20,
@@ -55,6 +56,7 @@ typedef struct crew {
     const stage_t *next; /* The last of those stages. */
     uint64_t owed;
     uint64_t handled;
+    uint64_t back_ms; /* When the last of its workers ends its work. */
 } crew_t;
 
 static crew_t crews[STAGES_MAX];
@@ -132,7 +134,7 @@ static bool count_is_owed(const stage_t *sender, const stage_t *receiver)
 {
     const uint32_t from = stage_node(sender);
     const uint32_t to = stage_node(receiver);
-    return !receiver->may_lose && !cell_kills(from) && !cell_kills(to) &&
+    return !cell_kills(from) && !cell_kills(to) &&
            !(trial.is_stopping && cell_troubles(to) && from != to);
 }
 
@@ -169,7 +171,7 @@ static void count_accepted(const stage_t *stage)
     STAGES_FOREACH (receiver) {
         crew_t *crew = crew_of(receiver);
         crew->owed += stage_feeds(stage, receiver) && count_is_owed(stage, receiver);
-        if (count_backlog(crew) > trial.backlog_max) {
+        if (!receiver->may_lose && count_backlog(crew) > trial.backlog_max) {
             trial.backlog_max = count_backlog(crew);
         }
     }
@@ -179,7 +181,26 @@ uint64_t stages_missing(void)
 {
     uint64_t missing = 0;
     STAGES_FOREACH (stage) {
-        missing += count_backlog(crew_of(stage));
+        missing += stage->may_lose ? 0 : count_backlog(crew_of(stage));
+    }
+    return missing;
+}
+
+uint64_t stages_await_stalled(void)
+{
+    uint64_t missing = 0;
+    STAGES_FOREACH (stage) {
+        const crew_t *crew = crew_of(stage);
+        if (!stage->may_lose || stage->slow_ms == 0) {
+            continue;
+        }
+        uint64_t handled = UINT64_MAX;
+        while (count_backlog(crew) > 0 &&
+               (handled != crew->handled || cell_now_ms() < crew->back_ms + SETTLE_MS)) {
+            handled = crew->handled;
+            troupe_sim_sleep(trial.sim, SETTLE_MS);
+        }
+        missing += count_backlog(crew);
     }
     return missing;
 }
@@ -285,6 +306,9 @@ static void worker_work(worker_t *worker)
         sleep_ms += 20;
     }
     sleep_ms += worker_add_work(worker, stage->work_ms);
+    if (now_ms + sleep_ms > crew_of(stage)->back_ms) {
+        crew_of(stage)->back_ms = now_ms + sleep_ms;
+    }
     if (sleep_ms > 0) {
         troupe_sim_sleep(trial.sim, sleep_ms);
     }

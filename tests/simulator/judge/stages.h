@@ -16,5 +16,7 @@ void stages_start_sources(void);
 bool stages_are_idle(void);
 /* Counts the deliveries that are owed and have not happened. */
 uint64_t stages_missing(void);
+/* Waits until the stages that stall for a while have worked off their mail, and returns their losses. */
+uint64_t stages_await_stalled(void);
 
 #endif

@@ -20,6 +20,7 @@
 #include "node/admin/admin_json.h"
 #include "node/admin/ops/admin_ops.h"
 #include "pubsub/publish/headers.h"
+#include "pubsub/pubsub.h"
 
 #define TOPICS_LOOK_MS 100u /* How often a waiting session checks that its client is still there. */
 #define TOPICS_DROP_LEN 4096u /* The backlog of a client that must not slow its publishers. */
@@ -484,6 +485,7 @@ static troupe_err_t topics_await_ack(trp_admin_session_t *session, uint16_t type
 static troupe_err_t topics_send_rate(trp_admin_session_t *session, troupe_inbox_t *inbox)
 {
     const uint64_t start_ns = trp_clock_now();
+    const uint64_t dropped = troupe_inbox_dropped(inbox);
     uint64_t len = 0;
     uint64_t size = 0;
     troupe_err_t err = TROUPE_OK;
@@ -504,6 +506,9 @@ static troupe_err_t topics_send_rate(trp_admin_session_t *session, troupe_inbox_
     trp_json_u64(&session->json, "time_ms", trp_clock_wall_ms());
     trp_json_u64(&session->json, "messages_per_s", len);
     trp_json_u64(&session->json, "bytes_per_s", size);
+    if (troupe_inbox_dropped(inbox) > dropped) {
+        trp_json_u64(&session->json, "lost_before", troupe_inbox_dropped(inbox) - dropped);
+    }
     return trp_admin_reply_send(session, true);
 }
 
@@ -524,6 +529,9 @@ static troupe_err_t topics_stream(trp_admin_session_t *session, const trp_admin_
     troupe_err_t err = trp_admin_reply_send(session, true);
     session->is_patient = true;
     for (uint64_t len = 0; err == TROUPE_OK && len < len_max; len++) {
+        if (answer == NULL && request->group.size == 0 && trp_inbox_has_limited(inbox)) {
+            session->notice = "this reader slows the publishers; --drop loses messages instead";
+        }
         if (request->is_rate) {
             err = topics_send_rate(session, inbox);
             continue;
@@ -556,21 +564,22 @@ static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_reques
     options.timeout_ms = request->timeout_ms;
     options.group = request->group.size > 0 ? request->group.data : NULL;
     options.group_size = request->group.size;
-    if (request->may_drop) { /* Among many topics, the search for the oldest would be slow. */
-        options.slow = request->is_pattern ? TROUPE_SLOW_DROP_NEWEST : TROUPE_SLOW_DROP_OLDEST;
-        options.queue_len_max = TOPICS_DROP_LEN;
-    }
-    if (request->is_pattern) {
-        char pattern[TROUPE_TOPIC_SIZE_MAX + 1];
-        return topics_name(request, pattern)
-                   ? troupe_inbox_subscribe_pattern(inbox, pattern, &options)
-                   : TROUPE_EINVAL;
-    }
+    char pattern[TROUPE_TOPIC_SIZE_MAX + 1];
     troupe_topic_t topic = {0, 0, 0};
-    troupe_err_t err =
-        troupe_topic_open(node, request->topic.data, request->topic.size, NULL, &topic);
-    if (err == TROUPE_OK) {
-        err = troupe_inbox_subscribe_topic(inbox, topic, &options);
+    if (!request->is_pattern) {
+        TROUPE_TRY(troupe_topic_open(node, request->topic.data, request->topic.size, NULL, &topic));
+    } else if (!topics_name(request, pattern)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = TROUPE_OK;
+    if (request->may_drop) {
+        options.slow = TROUPE_SLOW_DROP_OLDEST;
+        options.queue_len_max = TOPICS_DROP_LEN;
+        err = trp_inbox_subscribe_viewer(inbox, topic, request->is_pattern ? pattern : NULL,
+                                         &options);
+    } else {
+        err = request->is_pattern ? troupe_inbox_subscribe_pattern(inbox, pattern, &options)
+                                  : troupe_inbox_subscribe_topic(inbox, topic, &options);
     }
     troupe_topic_close(node, &topic);
     return err;

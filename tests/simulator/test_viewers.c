@@ -1,0 +1,315 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A subscriber that needs only the last value slows nobody from behind a slow link, and gets that value. */
+
+#include "net/link/link.h"
+#include "node/node_private.h"
+#include "simulator/stage.h"
+
+enum { SOURCE, NEAR, FAR };
+
+#define LINE_BYTES_PER_S 100000u
+#define SIZE 10000u
+#define STEP_MS 10u
+#define FEED_LEN 150u
+#define SETTLE_MS 12000u
+
+static const troupe_subscribe_options_t latest = {sizeof(latest), .cluster = true,
+                                                  .slow = TROUPE_SLOW_KEEP_LATEST};
+
+static struct viewers_scene {
+    uint64_t sent; /* Also the last value. */
+    size_t size;
+    bool never_wait;
+} scene;
+
+static void configure(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    stage_configure(index, options, user);
+    options->link_window = 3 * MIB / 16;
+    options->link_queue_size_max = 3 * MIB / 4;
+}
+
+static void begin(void)
+{
+    scene = (struct viewers_scene){.size = SIZE};
+    stage_begin_with(3, 32 * MIB, configure);
+    REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, LINE_BYTES_PER_S));
+}
+
+static troupe_inbox_t *view(const char *name, const troupe_subscribe_options_t *options)
+{
+    troupe_inbox_t *inbox = stage_inbox(FAR, NULL);
+    REQUIRE_OK((strchr(name, '*') != NULL ? troupe_inbox_subscribe_pattern
+                                          : troupe_inbox_subscribe)(inbox, name, options));
+    return inbox;
+}
+
+static void publish(const char *name)
+{
+    const troupe_publish_options_t options = {sizeof(options), .never_wait = scene.never_wait};
+    troupe_topic_t topic;
+    scene.sent++;
+    memcpy(zeros, &scene.sent, sizeof(scene.sent));
+    REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), name, strlen(name), NULL, &topic));
+    CHECK_OK(troupe_port_publish_with(stage.ports[SOURCE], topic, &options, TROUPE_TYPE_BLOB, zeros,
+                                      scene.size, 60000));
+    CHECK_OK(troupe_port_flush(stage.ports[SOURCE], 60000));
+    troupe_topic_close(stage_node(SOURCE), &topic);
+}
+
+/* Returns whether the feed has kept its pace. */
+static bool feed(uint64_t len)
+{
+    const uint64_t begin_ms = troupe_sim_now_ms(stage.sim);
+    for (uint64_t i = 0; i < len; i++) {
+        stage_sleep(STEP_MS);
+        publish("prices.tea");
+    }
+    return troupe_sim_now_ms(stage.sim) - begin_ms < len * STEP_MS * 21 / 20;
+}
+
+/* Fills the retries' reserve too, so that the last value stays with its publisher for a while. */
+static void fill(void)
+{
+    CHECK(feed(2 * (uint64_t)FEED_LEN));
+}
+
+typedef struct values {
+    uint64_t len;
+    uint64_t last;
+} values_t;
+
+static values_t take(troupe_inbox_t *inbox)
+{
+    values_t values = {0};
+    for (troupe_letter_t *letter = NULL; troupe_inbox_receive(inbox, 0, &letter) == TROUPE_OK;
+         troupe_letter_free(&letter)) {
+        const troupe_message_t *message = troupe_letter_message(letter);
+        if (message->type.id == TROUPE_TYPE_BLOB.id) {
+            values.len++;
+            memcpy(&values.last, message->body, sizeof(values.last));
+        }
+    }
+    return values;
+}
+
+static uint64_t refusals(void)
+{
+    trp_link_peer_info_t info = {0};
+    CHECK_OK(trp_link_peer(trp_node_of(stage_node(SOURCE))->link, troupe_node_uid(stage_node(FAR)),
+                           &info));
+    return info.queue_full;
+}
+
+static void settle(void)
+{
+    REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 0));
+    stage_sleep(SETTLE_MS);
+}
+
+static void check_viewer(const char *name, const troupe_subscribe_options_t *options, size_t size)
+{
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    begin();
+    scene.size = size;
+    troupe_inbox_t *viewer = view(name, options);
+    CHECK(feed(FEED_LEN));
+    settle();
+    const values_t values = take(viewer);
+    CHECK_EQ_U64(values.last, scene.sent);
+    CHECK_EQ_U64(values.len + troupe_inbox_dropped(viewer), scene.sent);
+    CHECK_OK(troupe_node_stats(stage_node(SOURCE), 1000, &stats));
+    CHECK_GT_U64(stats.user.dropped[TROUPE_DROP_LINK_QUEUE_FULL], 0);
+    stage_end();
+}
+
+static void a_viewer_slows_nobody_gets_the_last_value_and_counts_the_rest(void)
+{
+    const troupe_subscribe_options_t one = {sizeof(one), .cluster = true,
+                                            .slow = TROUPE_SLOW_DROP_OLDEST, .queue_len_max = 1};
+    check_viewer("prices.tea", &latest, SIZE);
+    check_viewer("prices.*", &latest, 200000);
+    check_viewer("prices.tea", &one, SIZE);
+}
+
+static void any_other_subscriber_of_its_node_keeps_the_link_lossless(void)
+{
+    for (troupe_slow_t slow = TROUPE_SLOW_MAILBOX; slow < TROUPE_SLOW_KEEP_LATEST; slow++) {
+        const troupe_subscribe_options_t options = {sizeof(options), .cluster = true, .slow = slow};
+        begin();
+        (void)view("prices.tea", &latest);
+        troupe_inbox_t *other =
+            view(slow == TROUPE_SLOW_DROP_NEWEST ? "prices.*" : "prices.tea", &options);
+        CHECK(!feed(FEED_LEN));
+        stage_sleep(SETTLE_MS);
+        CHECK_EQ_U64(take(other).len, FEED_LEN);
+        troupe_inbox_close(&stage.inboxes[1]);
+        stage_sleep(1000);
+        CHECK(feed(FEED_LEN));
+        stage_end();
+    }
+}
+
+static void the_last_publish_that_never_waits_arrives(void)
+{
+    begin();
+    troupe_inbox_t *inbox = stage_inbox(FAR, "prices.tea");
+    scene.never_wait = true;
+    fill();
+    settle();
+    CHECK_EQ_U64(take(inbox).last, scene.sent);
+    stage_end();
+}
+
+static void a_quiet_topic_gets_its_turn_beside_a_flood(void)
+{
+    begin();
+    (void)view("prices.tea", &latest);
+    troupe_inbox_t *quiet = view("status", &latest);
+    fill();
+    publish("status");
+    for (uint32_t i = 0; i < SETTLE_MS / 2; i++, stage_sleep(2)) {
+        for (uint32_t j = 0; j < 4; j++) {
+            publish("prices.tea");
+        }
+    }
+    CHECK_EQ_U64(take(quiet).len, 1);
+    stage_end();
+}
+
+static void a_priority_topic_passes_the_full_queue(void)
+{
+    const troupe_topic_options_t options = {sizeof(options), .priority = true};
+    begin();
+    REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), "alarm", strlen("alarm"), &options,
+                                 &(troupe_topic_t){0}));
+    (void)view("prices.tea", &latest);
+    troupe_inbox_t *alarms = view("alarm", &latest);
+    fill();
+    const uint64_t refused = refusals();
+    publish("alarm");
+    stage_sleep(SETTLE_MS);
+    CHECK_EQ_U64(refusals(), refused); /* The retries of the last price do not count either. */
+    CHECK_EQ_U64(take(alarms).len, 1);
+    stage_end();
+}
+
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                  const troupe_message_t *message TRP_UNUSED)
+{
+    scene.sent++;
+    return troupe_publish_name(self, "prices.tea", strlen("prices.tea"), TROUPE_TYPE_BLOB,
+                               &scene.sent, sizeof(scene.sent));
+}
+
+static void a_later_value_replaces_that_of_another_dispatcher(void)
+{
+    static const troupe_behavior_t relay = {sizeof(relay), .receive = relay_receive};
+    for (uint32_t round = 0; round < 4; round++) {
+        const troupe_spawn_options_t options = {sizeof(options), .place = TROUPE_PLACE(round % 2)};
+        troupe_ref_t actor;
+        begin();
+        REQUIRE_OK(troupe_node_spawn(stage_node(SOURCE), &relay, &options, &actor));
+        troupe_inbox_t *viewer = view("prices.tea", &latest);
+        REQUIRE_OK(troupe_sim_pause(stage.sim, FAR, true));
+        CHECK(feed(2 * (uint64_t)FEED_LEN + round));
+        CHECK_OK(stage_tell(SOURCE, actor, 0));
+        stage_sleep(100);
+        REQUIRE_OK(troupe_sim_pause(stage.sim, FAR, false));
+        settle();
+        CHECK_EQ_U64(take(viewer).last, scene.sent);
+        CHECK_EQ_U64(troupe_inbox_dropped(viewer), scene.sent - 1);
+        stage_end();
+    }
+}
+
+/* Returns whether the publisher went on. */
+static bool publish_topics(uint32_t len)
+{
+    const uint64_t begin_ms = troupe_sim_now_ms(stage.sim);
+    for (uint32_t i = 0; i < len; i++) {
+        char name[32];
+        (void)snprintf(name, sizeof(name), "prices.%u", (unsigned)scene.sent);
+        publish(name);
+    }
+    return troupe_sim_now_ms(stage.sim) - begin_ms < 1000;
+}
+
+static void a_stop_and_a_drain_wait_for_the_kept_values(void)
+{
+    const troupe_subscribe_options_t drain = {sizeof(drain), .drain = true, .timeout_ms = 60000};
+    for (int is_stop = 0; is_stop < 2; is_stop++) {
+        begin();
+        troupe_inbox_t *viewer = view("prices.*", &latest);
+        CHECK(publish_topics(250));
+        CHECK_OK(is_stop ? troupe_node_stop(stage_node(SOURCE), 120000)
+                         : troupe_inbox_unsubscribe_pattern(viewer, "prices.*", &drain));
+        stage_sleep(40000);
+        CHECK_EQ_U64(take(viewer).len, scene.sent);
+        stage_end();
+    }
+}
+
+/* A new subscriber renews the topic's entry in the route cache. Once the link is free, publishes take shortcuts. */
+static void no_later_publish_overtakes_a_kept_value(void)
+{
+    for (uint32_t delay_ms = 5; delay_ms < 100; delay_ms += 10) {
+        begin();
+        REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 0));
+        (void)view("prices.milk", &latest);
+        troupe_inbox_t *viewer = view("prices.tea", &latest);
+        REQUIRE_OK(troupe_sim_pause(stage.sim, FAR, true));
+        CHECK(feed(FEED_LEN));
+        REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(SOURCE, NULL), "prices.tea", NULL));
+        stage_sleep(delay_ms);
+        REQUIRE_OK(troupe_sim_pause(stage.sim, FAR, false));
+        stage_sleep(30);
+        scene.sent++;
+        CHECK_OK(stage_publish(SOURCE, "prices.milk", 0)); /* It opens a frame. */
+        CHECK_OK(troupe_port_publish(stage.ports[SOURCE], "prices.tea", TROUPE_TYPE_BLOB,
+                                     &scene.sent, sizeof(scene.sent), 0));
+        stage_sleep(1000);
+        CHECK_EQ_U64(take(viewer).last, scene.sent);
+        stage_end();
+    }
+}
+
+static void publishers_wait_rather_than_keep_too_many_values(void)
+{
+    begin();
+    troupe_inbox_t *viewer = view("prices.*", &latest);
+    CHECK(!publish_topics(400));
+    settle();
+    CHECK_EQ_U64(take(viewer).len, scene.sent);
+    stage_end();
+}
+
+static void the_values_for_a_lost_node_are_dropped(void)
+{
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    begin();
+    (void)view("prices.*", &latest);
+    CHECK(publish_topics(250));
+    REQUIRE_OK(troupe_sim_partition(stage.sim, &(uint32_t){FAR}, 1));
+    stage_sleep(30000);
+    CHECK_OK(troupe_node_stats(stage_node(SOURCE), 1000, &stats));
+    CHECK_GE_U64(stats.user.made, scene.sent);
+    stage_end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_viewer_slows_nobody_gets_the_last_value_and_counts_the_rest),
+    CHECK_CASE(any_other_subscriber_of_its_node_keeps_the_link_lossless),
+    CHECK_CASE(the_last_publish_that_never_waits_arrives),
+    CHECK_CASE(a_quiet_topic_gets_its_turn_beside_a_flood),
+    CHECK_CASE(a_later_value_replaces_that_of_another_dispatcher),
+    CHECK_CASE(a_stop_and_a_drain_wait_for_the_kept_values),
+    CHECK_CASE(publishers_wait_rather_than_keep_too_many_values),
+    CHECK_CASE(the_values_for_a_lost_node_are_dropped),
+    CHECK_CASE(a_priority_topic_passes_the_full_queue),
+    CHECK_CASE(no_later_publish_overtakes_a_kept_value),
+};
+
+CHECK_MAIN("simulator.viewers", cases)
