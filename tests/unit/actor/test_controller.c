@@ -5,6 +5,7 @@
 
 #include "actor/api/budget.h"
 #include "actor/flow/receiver/controller.h"
+#include "actor/flow/sender/credits.h"
 #include "base/number.h"
 #include "support/check.h"
 
@@ -195,6 +196,124 @@ static void a_wait_for_memory_stalls_only_without_a_new_low(void)
     CHECK(!trp_budget_clock_step(&clock, 98, 1171, 160).is_stalled);
 }
 
+/* ---- single rules ---------------------------------------------------------------------------- */
+
+static const trp_controller_params_t plain = {
+    .len = 2000, .size = MIB, .fresh_len = 4000, .size_cap = 64 * MIB, .stall_ns = STALL_NS};
+
+static trp_controller_t begin(uint32_t len)
+{
+    trp_controller_t controller = {0};
+    trp_controller_start(&controller, &plain,
+                         (trp_backlog_t){.len = len, .size = (size_t)len * 100}, 0);
+    return controller;
+}
+
+/* In one tick, the receiver takes that many messages, and as many arrive. */
+static trp_controller_decision_t work(trp_controller_t *controller, uint32_t taken,
+                                      trp_controller_sample_t sample)
+{
+    sample.backlog = controller->sample;
+    sample.backlog.taken += taken;
+    sample.tick_ns = TRP_CONTROLLER_TICK_NS;
+    sample.now = controller->sampled_at + sample.tick_ns;
+    sample.is_limiting = true;
+    controller->arrived = taken;
+    return trp_controller_step(controller, &plain, &sample);
+}
+
+static void the_pace_follows_a_receiver_that_slows_down(void)
+{
+    trp_controller_t controller = begin(1000);
+    for (uint32_t i = 0; i < 1200; i++) {
+        (void)work(&controller, i < 1000 ? 100 : 1, (trp_controller_sample_t){0});
+    }
+    CHECK_GE_U64(trp_controller_delay_ns(&controller, 1), TRP_CONTROLLER_TICK_NS / 2);
+}
+
+static void a_burst_is_not_limited_until_its_mail_has_had_to_wait(void)
+{
+    trp_controller_t controller = begin(3000);
+    CHECK(!trp_controller_has_reached(&controller, controller.sample, 1));
+    (void)work(&controller, 1, (trp_controller_sample_t){0});
+    CHECK(trp_controller_has_reached(&controller, controller.sample, 1));
+}
+
+static void a_backlog_that_takes_two_ticks_is_below_the_limit_in_length_and_size(void)
+{
+    trp_controller_t controller = begin(20000);
+    (void)work(&controller, 10000, (trp_controller_sample_t){0});
+    CHECK(!trp_controller_has_reached(&controller, controller.sample, 1));
+}
+
+static void a_half_full_mailbox_grants_nothing_unless_it_shrinks(void)
+{
+    trp_controller_t controller = begin(20000);
+    CHECK_GT_U64(work(&controller, 100, (trp_controller_sample_t){0}).credits, 0);
+    CHECK_EQ_U64(work(&controller, 100, (trp_controller_sample_t){.is_half_full = true}).credits,
+                 0);
+}
+
+static void a_member_just_below_the_busy_mark_keeps_its_state(void)
+{
+    trp_controller_t controller = begin(4);
+    CHECK(!work(&controller, 1, (trp_controller_sample_t){0}).is_busy);
+    CHECK(work(&controller, 1, (trp_controller_sample_t){.was_busy = true}).is_busy);
+}
+
+static void a_receiver_sends_at_most_20000_notices_a_second(void)
+{
+    for (uint32_t notices = 1; notices <= 10000; notices *= 10) {
+        CHECK_LE_U64(notices * TRP_NS_PER_S / trp_controller_bound_tick(0, true, notices, STALL_NS),
+                     20000);
+    }
+}
+
+/* ---- the sender's credit --------------------------------------------------------------------- */
+
+static int64_t credit_after(trp_notice_t notice, uint32_t times)
+{
+    trp_credits_t credits;
+    notice.kind = TRP_NOTICE_CREDIT;
+    trp_credits_init(&credits, 1, 0);
+    for (uint32_t i = 0; i < times; i++) {
+        trp_credits_update(&credits, 1, &notice, 0);
+        trp_credits_settle(&credits, 0);
+    }
+    const int64_t left = trp_credits_left(&credits);
+    trp_credits_fini(&credits);
+    return left;
+}
+
+static void unused_credit_does_not_add_up_to_a_burst(void)
+{
+    CHECK(credit_after((trp_notice_t){.credits = 10}, 100) == 20);
+}
+
+static void a_half_full_member_limits_its_group_alone(void)
+{
+    CHECK(credit_after((trp_notice_t){.members = 2}, 1) > 0);
+    CHECK(credit_after((trp_notice_t){.members = 2, .flags = TRP_NOTICE_HARD}, 1) == 0);
+}
+
+static void a_chain_of_waits_gets_new_roots_and_counts_as_a_cycle_at_255(void)
+{
+    const trp_payer_t payer = {.ref = {2, 2}, .is_congested = true};
+    trp_credits_t credits;
+    trp_credits_init(&credits, 1, 0);
+    for (uint16_t depth = 3; depth <= 255; depth++) {
+        trp_wait_root_t root = {0};
+        trp_credits_update(&credits, 1, &(trp_notice_t){.kind = TRP_NOTICE_CREDIT, .depth = depth},
+                           0);
+        trp_credits_settle(&credits, 0);
+        CHECK_EQ_U64(trp_credits_judge(&credits, &payer, &root),
+                     depth < 255 ? TRP_CREDIT_WAIT : TRP_CREDIT_CYCLE);
+        CHECK(depth == 255 ||
+              troupe_ref_equal(root.actor, payer.ref) == ((depth & (depth + 1)) == 0));
+    }
+    trp_credits_fini(&credits);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_receiver_that_progresses_grants_credit),
     CHECK_CASE(a_backlog_above_its_limit_shrinks),
@@ -203,6 +322,15 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_backlog_that_drains_lets_its_senders_go),
     CHECK_CASE(a_half_full_inbox_grants_most_credit_while_its_batch_is_handled),
     CHECK_CASE(a_wait_for_memory_stalls_only_without_a_new_low),
+    CHECK_CASE(the_pace_follows_a_receiver_that_slows_down),
+    CHECK_CASE(a_burst_is_not_limited_until_its_mail_has_had_to_wait),
+    CHECK_CASE(a_backlog_that_takes_two_ticks_is_below_the_limit_in_length_and_size),
+    CHECK_CASE(a_half_full_mailbox_grants_nothing_unless_it_shrinks),
+    CHECK_CASE(a_member_just_below_the_busy_mark_keeps_its_state),
+    CHECK_CASE(a_receiver_sends_at_most_20000_notices_a_second),
+    CHECK_CASE(unused_credit_does_not_add_up_to_a_burst),
+    CHECK_CASE(a_half_full_member_limits_its_group_alone),
+    CHECK_CASE(a_chain_of_waits_gets_new_roots_and_counts_as_a_cycle_at_255),
 };
 
 CHECK_MAIN("actor.controller", cases)
