@@ -200,13 +200,17 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                   const troupe_message_t *message TRP_UNUSED)
 {
     scene.sent++;
+    /* It opens a frame, so that the price can take the shortcut. */
+    CHECK_OK(
+        troupe_publish_name(self, "prices.milk", strlen("prices.milk"), TROUPE_TYPE_BLOB, "", 0));
     return troupe_publish_name(self, "prices.tea", strlen("prices.tea"), TROUPE_TYPE_BLOB,
                                &scene.sent, sizeof(scene.sent));
 }
 
+static const troupe_behavior_t relay = {sizeof(relay), .receive = relay_receive};
+
 static void a_later_value_replaces_that_of_another_dispatcher(void)
 {
-    static const troupe_behavior_t relay = {sizeof(relay), .receive = relay_receive};
     for (uint32_t round = 0; round < 4; round++) {
         const troupe_spawn_options_t options = {sizeof(options), .place = TROUPE_PLACE(round % 2)};
         troupe_ref_t actor;
@@ -255,25 +259,22 @@ static void a_stop_and_a_drain_wait_for_the_kept_values(void)
 /* A new subscriber renews the topic's entry in the route cache. Once the link is free, publishes take shortcuts. */
 static void no_later_publish_overtakes_a_kept_value(void)
 {
-    for (uint32_t delay_ms = 5; delay_ms < 100; delay_ms += 10) {
-        begin();
-        REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 0));
-        (void)view("prices.milk", &latest);
-        troupe_inbox_t *viewer = view("prices.tea", &latest);
-        REQUIRE_OK(troupe_sim_pause(stage.sim, FAR, true));
-        CHECK(feed(FEED_LEN));
-        REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(SOURCE, NULL), "prices.tea", NULL));
-        stage_sleep(delay_ms);
-        REQUIRE_OK(troupe_sim_pause(stage.sim, FAR, false));
-        stage_sleep(30);
-        scene.sent++;
-        CHECK_OK(stage_publish(SOURCE, "prices.milk", 0)); /* It opens a frame. */
-        CHECK_OK(troupe_port_publish(stage.ports[SOURCE], "prices.tea", TROUPE_TYPE_BLOB,
-                                     &scene.sent, sizeof(scene.sent), 0));
-        stage_sleep(1000);
-        CHECK_EQ_U64(take(viewer).last, scene.sent);
-        stage_end();
-    }
+    begin();
+    const troupe_ref_t actor = stage_spawn(SOURCE, &relay, NULL);
+    (void)view("prices.*", &latest);
+    troupe_inbox_t *viewer = view("prices.tea", &latest);
+    REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 0));
+    CHECK_OK(stage_tell(SOURCE, actor, 0));
+    stage_sleep(100);
+    CHECK(publish_topics(100));
+    CHECK_OK(stage_tell(SOURCE, actor, 0));
+    stage_sleep(1);
+    REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(SOURCE, NULL), "prices.tea", NULL));
+    stage_sleep(40);
+    CHECK_OK(stage_tell(SOURCE, actor, 0));
+    stage_sleep(1000);
+    CHECK_EQ_U64(take(viewer).last, scene.sent);
+    stage_end();
 }
 
 static void publishers_wait_rather_than_keep_too_many_values(void)
