@@ -154,8 +154,7 @@ static bool is_handed_over(receiver_t *to, trp_lane_t stream)
 {
     deliver(to, BUSY_LEN, stream == TRP_LANE_BULK ? LARGE : MEDIUM);
     trp_peer_t *peer = enter(&a, &to->scene);
-    const bool is_replaced =
-        trp_direct_of(peer, stream)->is_used && peer->session.conn->lanes[stream].dealer == NULL;
+    const bool is_replaced = trp_direct_is_carrying(peer, stream);
     leave(&a);
     return is_replaced;
 }
@@ -166,6 +165,13 @@ static bool listens(void)
     const bool has_port = b.scene.end.link->direct->listener >= 0;
     leave(&b.scene);
     return has_port;
+}
+
+static bool has_zeromq_lane(trp_lane_t stream)
+{
+    const bool is_open = enter(&a, &b.scene)->session.conn->lanes[stream].dealer != NULL;
+    leave(&a);
+    return is_open;
 }
 
 /* Makes the stream look unused for long. Returns whether its lane has closed. */
@@ -190,6 +196,7 @@ static void a_stream_has_a_lane_only_while_it_is_busy(void)
             REQUIRE(CHECK_WAIT(is_handed_over(&b, stream), PAIR_WAIT_MS));
             CHECK_TRUE(info(&b).is_direct);
             CHECK_EVENTUALLY(is_closed_when_idle(stream), PAIR_WAIT_MS);
+            CHECK_FALSE(has_zeromq_lane(stream));
             CHECK_EVENTUALLY(state(&b.scene, &a, stream).in == NULL, PAIR_WAIT_MS);
         }
         CHECK_EQ_U64(info(&b).direct_fallbacks, 0);
@@ -211,6 +218,23 @@ static void a_lane_with_messages_in_flight_is_not_idle_and_can_fall_back(void)
         trp_lane_close(b.scene.end.link, trp_direct_of(peer, stream)->in);
         leave(&b.scene);
         CHECK_EVENTUALLY(info(&b).direct_fallbacks == 1, PAIR_WAIT_MS);
+        finish();
+    }
+}
+
+static void the_end_of_an_unused_connection_does_not_end_the_session(void)
+{
+    for (trp_lane_t stream = TRP_LANE_ORDINARY; stream < TRP_LANE_LEN; stream++) {
+        start();
+        REQUIRE(CHECK_WAIT(is_handed_over(&b, stream), PAIR_WAIT_MS));
+        CHECK_EQ_I64(shutdown(enter(&a, &b.scene)->session.conn->lanes[stream].fd, SHUT_RDWR), 0);
+        leave(&a);
+        CHECK_EVENTUALLY(!has_zeromq_lane(stream), PAIR_WAIT_MS);
+        deliver(&b, 1, LARGE);
+        CHECK_FALSE(has_zeromq_lane(stream));
+        trp_lane_close(b.scene.end.link, trp_direct_of(enter(&b.scene, &a), stream)->in);
+        leave(&b.scene);
+        deliver(&b, 1, LARGE);
         finish();
     }
 }
@@ -376,6 +400,7 @@ static void slow_rounds_do_not_keep_handshakes_waiting(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_stream_has_a_lane_only_while_it_is_busy),
     CHECK_CASE(a_lane_with_messages_in_flight_is_not_idle_and_can_fall_back),
+    CHECK_CASE(the_end_of_an_unused_connection_does_not_end_the_session),
     CHECK_CASE(a_cut_at_any_step_leaves_the_frames_with_zeromq),
     CHECK_CASE(a_handover_leaves_another_connection_alone),
     CHECK_CASE(a_node_makes_one_handover_at_a_time),

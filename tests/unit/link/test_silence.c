@@ -99,6 +99,14 @@ static void slow_pings_give_only_the_data_lanes_more_time(void)
     }
 }
 
+static void distance_gives_a_lane_no_more_time(void)
+{
+    begin();
+    silence.ping_ns = silence.best_ping_ns = trp_clock_from_ms(300);
+    samples[TRP_LANE_BULK].is_awaited = true;
+    CHECK_EQ_U64(seconds_until(TRP_SILENCE_END), 4);
+}
+
 /* Reads a little, and waits until TCP has moved more. */
 static void let_some_through(int from, int to)
 {
@@ -168,6 +176,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_pause_of_this_process_is_not_the_silence_of_a_peer),
     CHECK_CASE(a_lane_that_stays_blocked_is_reported_once_and_tried_rarely),
     CHECK_CASE(slow_pings_give_only_the_data_lanes_more_time),
+    CHECK_CASE(distance_gives_a_lane_no_more_time),
     CHECK_CASE(a_lane_on_which_tcp_moves_a_backlog_is_only_slow),
     CHECK_CASE(a_lane_whose_handshake_advances_is_only_slow),
 };

@@ -44,11 +44,12 @@ static uint64_t silence_elapsed(const trp_silence_t *silence, uint64_t now)
     return elapsed < max ? elapsed : max;
 }
 
-/* If pings are slow, a node is starved or the whole path is congested. New connections would only make that worse, and
+/* If pings slow down, a node is starved or the whole path is congested. New connections would only make that worse, and
  * could take long enough to down a member. */
 static uint64_t silence_elapsed_for_data(const trp_silence_t *silence, uint64_t elapsed)
 {
-    return elapsed - trp_min(2 * silence->ping_ns, elapsed / 4 * 3);
+    const uint64_t delay_ns = silence->ping_ns - trp_min(silence->ping_ns, silence->best_ping_ns);
+    return elapsed - trp_min(2 * delay_ns, elapsed / 4 * 3);
 }
 
 trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,

@@ -9,8 +9,8 @@
  *
  * The control lane is silent if no frame arrives on it. A data lane is silent if the peer acknowledges nothing of
  * what was sent. A peer's link thread acknowledges frames however slow its actors are. A lane on which TCP is still
- * moving a large frame or a handshake is slow, and not silent. While pings are slow too, a data lane gets up to four
- * times as long.
+ * moving a large frame or a handshake is slow, and not silent. While pings are slower than before, a data lane gets up
+ * to four times as long.
  *
  * Thread rule: the link thread. */
 
@@ -42,8 +42,8 @@ typedef struct trp_silence {
     trp_lane_silence_t lanes[TRP_LANE_LEN];
     uint64_t checked_ns; /* 0: not yet in this session. */
     uint64_t calm_ns;    /* For how long no lane has been silent. */
-    uint64_t
-        ping_ns; /* The caller sets it to the last ping's round trip, or to TRP_LINK_PING_MS without a pong. */
+    /* The caller sets these: the last ping's round trip, or TRP_LINK_PING_MS without a pong; and the session's best. */
+    uint64_t ping_ns, best_ping_ns;
     uint32_t strikes; /* Recent sessions that were ended for silence. */
     uint8_t lane;     /* The subject of the last verdict. */
     bool is_blocked;
@@ -59,6 +59,7 @@ typedef enum trp_silence_verdict {
 static inline void trp_silence_begin_session(trp_silence_t *silence)
 {
     silence->checked_ns = 0;
+    silence->best_ping_ns = 0;
 }
 
 /* Call every TRP_LINK_PING_MS. A lane may be silent for `limit_ns`. */
