@@ -244,7 +244,8 @@ static void core_advance(trp_cluster_core_t *core, uint64_t raw)
                 raw - time->skipped + CORE_STALE_FACTOR * core->timings.stable_after;
         }
         core->stats.starved++;
-        trp_detector_on_starved(core, raw - time->skipped, gap);
+        time->starved_at = raw - time->skipped;
+        trp_detector_on_starved(core, time->starved_at, gap);
         trp_view_note(core, TRP_NOTE_STARVED, core->self->uid, gap / TRP_NS_PER_MS);
     }
     time->raw = raw;

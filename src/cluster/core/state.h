@@ -29,8 +29,9 @@
 typedef struct trp_time {
     uint64_t now;
     uint64_t raw;
-    uint64_t skipped; /* raw - now */
-    uint64_t wakeup;  /* raw time of the next tick that was asked for. */
+    uint64_t skipped;    /* raw - now */
+    uint64_t starved_at; /* `now` at the last late step. */
+    uint64_t wakeup;     /* raw time of the next tick that was asked for. */
     uint64_t
         stale_until; /* Set after a long stall, in which this node may have been downed unnoticed. */
 } trp_time_t;

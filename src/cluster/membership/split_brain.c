@@ -169,10 +169,11 @@ static bool split_brain_follow(trp_cluster_core_t *core)
     return fingerprint != 0;
 }
 
+/* A starved node begins its wait anew, because the others may share its host, and refute late. */
 static uint64_t split_brain_due_at(const trp_cluster_core_t *core)
 {
     const trp_split_t *split = &core->split;
-    uint64_t stable = split->since + core->timings.stable_after;
+    uint64_t stable = trp_max(split->since, core->time.starved_at) + core->timings.stable_after;
     uint64_t unstable =
         split->first_since + core->timings.stable_after * SPLIT_BRAIN_UNSTABLE_FACTOR;
     return stable < unstable ? stable : unstable;

@@ -20,9 +20,14 @@ void trp_timer_set(trp_link_t *link, trp_timer_t *timer, uint64_t delay_ns)
 }
 
 /* The uid keeps nodes on one host out of step. */
+uint64_t trp_timer_phase(const trp_link_t *link, uint64_t period_ns)
+{
+    return (link->now + link->options.uid % period_ns) % period_ns;
+}
+
 void trp_timer_set_aligned(trp_link_t *link, trp_timer_t *timer, uint64_t period_ns)
 {
-    trp_timer_set(link, timer, period_ns - (link->now + link->options.uid % period_ns) % period_ns);
+    trp_timer_set(link, timer, period_ns - trp_timer_phase(link, period_ns));
 }
 
 void trp_timer_cancel(trp_link_t *link, trp_timer_t *timer)

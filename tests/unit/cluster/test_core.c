@@ -14,6 +14,7 @@
 #include "cluster/core/uids.h"
 #include "cluster/gossip/suspicion.h"
 #include "cluster/limits.h"
+#include "cluster/membership/split_brain.h"
 #include "cluster/wire/wire.h"
 #include "support/check.h"
 #include "support/cluster_core.h"
@@ -409,6 +410,18 @@ static void a_clock_that_goes_back_stands_still(void)
     trp_cluster_core_destroy(&core);
 }
 
+static void starvation_restarts_the_wait_before_a_downing(void)
+{
+    trp_cluster_core_t *core = formed();
+    const uint64_t since = core->time.now;
+    core->time.wakeup = core->time.raw + TRP_NS_PER_S;
+    trp_cluster_core_tick(core, core->time.wakeup + TRP_NS_PER_S);
+    core->split.fingerprint = 1;
+    core->split.since = core->split.first_since = since;
+    CHECK_EQ_U64(trp_split_brain_wakeup(core), since + TRP_NS_PER_S + core->timings.stable_after);
+    trp_cluster_core_destroy(&core);
+}
+
 static void a_node_alone_leaves_at_once(void)
 {
     wanted_t wanted;
@@ -732,6 +745,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_suspected_node_refutes),
     CHECK_CASE(a_full_table_lets_nobody_in),
     CHECK_CASE(a_clock_that_goes_back_stands_still),
+    CHECK_CASE(starvation_restarts_the_wait_before_a_downing),
     CHECK_CASE(a_node_alone_leaves_at_once),
     CHECK_CASE(an_idle_node_alone_sleeps),
     CHECK_CASE(a_node_that_knows_peers_but_no_seeds_asks_them_and_then_forms),

@@ -107,6 +107,15 @@ static void distance_gives_a_lane_no_more_time(void)
     CHECK_EQ_U64(seconds_until(TRP_SILENCE_END), 4);
 }
 
+static void late_checks_give_the_control_lane_more_time(void)
+{
+    begin();
+    silence.late_ns = trp_clock_from_ms(200);
+    for (uint32_t second = 1; second <= 11; second++) {
+        CHECK_EQ_I64(tick(1), second < 11 ? TRP_SILENCE_NONE : TRP_SILENCE_END);
+    }
+}
+
 /* Reads a little, and waits until TCP has moved more. */
 static void let_some_through(int from, int to)
 {
@@ -177,6 +186,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_lane_that_stays_blocked_is_reported_once_and_tried_rarely),
     CHECK_CASE(slow_pings_give_only_the_data_lanes_more_time),
     CHECK_CASE(distance_gives_a_lane_no_more_time),
+    CHECK_CASE(late_checks_give_the_control_lane_more_time),
     CHECK_CASE(a_lane_on_which_tcp_moves_a_backlog_is_only_slow),
     CHECK_CASE(a_lane_whose_handshake_advances_is_only_slow),
 };

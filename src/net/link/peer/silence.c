@@ -44,12 +44,15 @@ static uint64_t silence_elapsed(const trp_silence_t *silence, uint64_t now)
     return elapsed < max ? elapsed : max;
 }
 
-/* If pings slow down, a node is starved or the whole path is congested. New connections would only make that worse, and
- * could take long enough to down a member. */
-static uint64_t silence_elapsed_for_data(const trp_silence_t *silence, uint64_t elapsed)
+/* The part of the elapsed time that counts as silence. If checks are late or pings slow down, a node is starved or the
+ * whole path is congested. New connections would only make that worse, and could take long enough to down a member. */
+static uint64_t silence_counted(const trp_silence_t *silence, uint8_t lane, uint64_t elapsed)
 {
-    const uint64_t delay_ns = silence->ping_ns - trp_min(silence->ping_ns, silence->best_ping_ns);
-    return elapsed - trp_min(2 * delay_ns, elapsed / 4 * 3);
+    uint64_t delay = 2 * silence->late_ns; /* A round trip passes this thread twice. */
+    if (lane != TRP_LANE_CONTROL) {
+        delay += silence->ping_ns - trp_min(silence->ping_ns, silence->best_ping_ns);
+    }
+    return elapsed - trp_min(2 * delay, elapsed / 4 * 3);
 }
 
 trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
@@ -63,8 +66,7 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
     silence->checked_ns = now;
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         silence_measure(&silence->lanes[lane], lane, &samples[lane],
-                        lane == TRP_LANE_CONTROL ? elapsed
-                                                 : silence_elapsed_for_data(silence, elapsed));
+                        silence_counted(silence, lane, elapsed));
         worst = silence->lanes[lane].silent_ns > silence->lanes[worst].silent_ns ? lane : worst;
     }
     const uint64_t silent_ns = silence->lanes[worst].silent_ns;

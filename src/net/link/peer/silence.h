@@ -9,8 +9,8 @@
  *
  * The control lane is silent if no frame arrives on it. A data lane is silent if the peer acknowledges nothing of
  * what was sent. A peer's link thread acknowledges frames however slow its actors are. A lane on which TCP is still
- * moving a large frame or a handshake is slow, and not silent. While pings are slower than before, a data lane gets up
- * to four times as long.
+ * moving a large frame or a handshake is slow, and not silent. While checks are late, each lane gets up to four times
+ * as long. So does a data lane while pings are slower than before.
  *
  * Thread rule: the link thread. */
 
@@ -44,6 +44,7 @@ typedef struct trp_silence {
     uint64_t calm_ns;    /* For how long no lane has been silent. */
     /* The caller sets these: the last ping's round trip, or TRP_LINK_PING_MS without a pong; and the session's best. */
     uint64_t ping_ns, best_ping_ns;
+    uint64_t late_ns; /* The caller sets it too: how late this check is. */
     uint32_t strikes; /* Recent sessions that were ended for silence. */
     uint8_t lane;     /* The subject of the last verdict. */
     bool is_blocked;
