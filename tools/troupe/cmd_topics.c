@@ -687,7 +687,8 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
     }
     bool with_parts = sub_is_raw(args) || args->is_json;
     bool is_watched = topics_is(args, "sub") && isatty(STDOUT_FILENO) &&
-                      tool_flag(args, "group") == NULL && tool_flag(args, "consumer") == NULL;
+                      tool_flag(args, "count") == NULL && tool_flag(args, "group") == NULL &&
+                      tool_flag(args, "consumer") == NULL;
     tool_exit_t code = sub_begin(&client, args, with_parts, is_watched, &answer);
     /* An older node may not know "drop". A node of release 0.1 knows no parts either. */
     while (topics_is(args, "sub") && (with_parts || is_watched) && topics_is_unknown(answer)) {
