@@ -85,7 +85,7 @@ groups:
       # The reasons that are left out also occur in healthy programs.
       - alert: TroupeMessagesDropped
         expr: >-
-          increase(troupe_messages_dropped_total{reason!~"no subscriber|no such actor|stale incarnation|late reply|timer cancelled|stopped with mail|nothing matches the path"}[5m]) > 0
+          increase(troupe_messages_dropped_total{reason!~"no subscriber|subscriber too slow|no such actor|stale incarnation|late reply|timer cancelled|stopped with mail|nothing matches the path"}[5m]) > 0
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} drops messages: {{ $labels.reason }}."}
       - alert: TroupeLinkStalled

@@ -9,6 +9,9 @@
  *
  *     shard --node--> queue: value of topic A, value of topic B, ...   --every 50 ms--> link
  *
+ * The shortcuts for small publishes know only the parking mark. But a publish that opens a frame comes here, and so
+ * does each one while its topic has a kept value.
+ *
  * Thread rule: the shard's dispatcher. */
 
 #ifndef TROUPE_PUBSUB_REMOTE_H

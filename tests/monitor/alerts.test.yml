@@ -23,6 +23,7 @@ tests:
       - {series: 'troupe_messages_dropped_total{instance="bad",reason="link lost"}', values: 0x18 1 1}
       - {series: 'troupe_messages_dropped_total{instance="good",reason="link lost"}', values: 7x20}
       - {series: 'troupe_messages_dropped_total{instance="good",reason="no subscriber"}', values: 0+9x20}
+      - {series: 'troupe_messages_dropped_total{instance="good",reason="subscriber too slow"}', values: 0+9x20}
       - {series: 'troupe_link_stalled{instance="bad",peer="b:7000"}', values: 1x20}
       - {series: 'troupe_link_stalled{instance="good",peer="b:7000"}', values: 0x19 1}
       - {series: 'troupe_message_memory_bytes{instance="bad"}', values: 90x20}

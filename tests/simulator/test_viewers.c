@@ -103,6 +103,13 @@ static uint64_t refusals(void)
     return info.queue_full;
 }
 
+static uint64_t drops(troupe_drop_t reason)
+{
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    CHECK_OK(troupe_node_stats(stage_node(SOURCE), 1000, &stats));
+    return stats.user.dropped[reason];
+}
+
 static void settle(void)
 {
     REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 0));
@@ -111,7 +118,6 @@ static void settle(void)
 
 static void check_viewer(const char *name, const troupe_subscribe_options_t *options, size_t size)
 {
-    troupe_stats_t stats = {.size = sizeof(stats)};
     begin();
     scene.size = size;
     troupe_inbox_t *viewer = view(name, options);
@@ -120,8 +126,8 @@ static void check_viewer(const char *name, const troupe_subscribe_options_t *opt
     const values_t values = take(viewer);
     CHECK_EQ_U64(values.last, scene.sent);
     CHECK_EQ_U64(values.len + troupe_inbox_dropped(viewer), scene.sent);
-    CHECK_OK(troupe_node_stats(stage_node(SOURCE), 1000, &stats));
-    CHECK_GT_U64(stats.user.dropped[TROUPE_DROP_LINK_QUEUE_FULL], 0);
+    CHECK_GT_U64(drops(TROUPE_DROP_SLOW_SUBSCRIBER), 0);
+    CHECK_EQ_U64(drops(TROUPE_DROP_LINK_QUEUE_FULL) + refusals(), 0);
     stage_end();
 }
 
@@ -179,19 +185,86 @@ static void a_quiet_topic_gets_its_turn_beside_a_flood(void)
     stage_end();
 }
 
+static void fill_without_viewers(void)
+{
+    (void)stage_inbox(FAR, "prices.tea");
+    scene.never_wait = true;
+    fill();
+    scene.never_wait = false;
+}
+
+static void a_viewer_gets_values_while_other_mail_fills_the_queue(void)
+{
+    begin();
+    troupe_inbox_t *viewer = view("status", &latest);
+    fill_without_viewers();
+    const uint64_t refused = refusals();
+    publish("status");
+    stage_sleep(STEP_MS);
+    CHECK_EQ_U64(refusals(), refused);
+    scene.never_wait = true;
+    CHECK(feed(SETTLE_MS / STEP_MS));
+    CHECK_EQ_U64(take(viewer).len, 1);
+    stage_end();
+}
+
+/* A lossless feed would queue two windows, which take 4 s. */
+static void other_mail_and_a_stop_wait_behind_few_values(void)
+{
+    begin();
+    troupe_inbox_t *viewer = view("prices.tea", &latest);
+    troupe_inbox_t *orders = stage_inbox(FAR, "orders");
+    const uint64_t begin_ms = troupe_sim_now_ms(stage.sim);
+    for (uint32_t i = 0; i < 100; i++) {
+        CHECK_OK(stage_publish(SOURCE, "orders", sizeof(scene.sent)));
+        (void)feed(10);
+    }
+    CHECK_LT_U64(troupe_sim_now_ms(stage.sim) - begin_ms, 10500);
+    CHECK_OK(troupe_node_stop(stage_node(SOURCE), 4000));
+    CHECK_EQ_U64(take(orders).len, 100);
+    CHECK_EQ_U64(take(viewer).last, scene.sent);
+    stage_end();
+}
+
+static void the_queues_of_many_viewers_leave_memory_for_the_feed(void)
+{
+    scene = (struct viewers_scene){.size = 60000};
+    stage_begin(3, 48 * MIB);
+    for (uint32_t node = NEAR; node <= FAR; node++) {
+        REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(node, NULL), "prices.tea", &latest));
+        REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, node, MIB));
+    }
+    CHECK(feed(500));
+    stage_end();
+}
+
+static void a_burst_on_a_healthy_link_ends_with_its_last_value(void)
+{
+    begin();
+    settle();
+    troupe_inbox_t *viewer = view("prices.tea", &latest);
+    for (uint32_t i = 0; i < 1000; i++) {
+        publish("prices.tea");
+    }
+    stage_sleep(200);
+    CHECK_EQ_U64(take(viewer).last, scene.sent);
+    stage_end();
+}
+
 static void a_priority_topic_passes_the_full_queue(void)
 {
     const troupe_topic_options_t options = {sizeof(options), .priority = true};
     begin();
     REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), "alarm", strlen("alarm"), &options,
                                  &(troupe_topic_t){0}));
-    (void)view("prices.tea", &latest);
     troupe_inbox_t *alarms = view("alarm", &latest);
-    fill();
+    fill_without_viewers();
     const uint64_t refused = refusals();
+    publish("alarm");
     publish("alarm");
     stage_sleep(SETTLE_MS);
     CHECK_EQ_U64(refusals(), refused); /* The retries of the last price do not count either. */
+    CHECK_EQ_U64(drops(TROUPE_DROP_SLOW_SUBSCRIBER), 0);
     CHECK_EQ_U64(take(alarms).len, 1);
     stage_end();
 }
@@ -247,7 +320,7 @@ static void a_stop_and_a_drain_wait_for_the_kept_values(void)
     for (int is_stop = 0; is_stop < 2; is_stop++) {
         begin();
         troupe_inbox_t *viewer = view("prices.*", &latest);
-        CHECK(publish_topics(250));
+        CHECK(publish_topics(190));
         CHECK_OK(is_stop ? troupe_node_stop(stage_node(SOURCE), 120000)
                          : troupe_inbox_unsubscribe_pattern(viewer, "prices.*", &drain));
         stage_sleep(40000);
@@ -292,7 +365,7 @@ static void the_values_for_a_lost_node_are_dropped(void)
     troupe_stats_t stats = {.size = sizeof(stats)};
     begin();
     (void)view("prices.*", &latest);
-    CHECK(publish_topics(250));
+    CHECK(publish_topics(190));
     REQUIRE_OK(troupe_sim_partition(stage.sim, &(uint32_t){FAR}, 1));
     stage_sleep(30000);
     CHECK_OK(troupe_node_stats(stage_node(SOURCE), 1000, &stats));
@@ -311,6 +384,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_values_for_a_lost_node_are_dropped),
     CHECK_CASE(a_priority_topic_passes_the_full_queue),
     CHECK_CASE(no_later_publish_overtakes_a_kept_value),
+    CHECK_CASE(a_viewer_gets_values_while_other_mail_fills_the_queue),
+    CHECK_CASE(other_mail_and_a_stop_wait_behind_few_values),
+    CHECK_CASE(the_queues_of_many_viewers_leave_memory_for_the_feed),
+    CHECK_CASE(a_burst_on_a_healthy_link_ends_with_its_last_value),
 };
 
 CHECK_MAIN("simulator.viewers", cases)
