@@ -168,7 +168,10 @@ typedef struct troupe_consumer_options {
 /* Makes the calling thread a worker, and calls `fn` for each entry. Returns OK when `fn` has ended the worker and
  * the acknowledgements are committed, or ETIMEOUT when no entry has come for `timeout_ms`. If the topic does not
  * answer, that can take 10 s longer. EFULL: the topic has 256 consumers, or the consumer has 1,024 waiting workers.
- * ENOMEM: an entry that could not be decoded is given back without a failure. */
+ * ENOMEM: an entry that could not be decoded is given back without a failure.
+ *
+ * Since 0.7, another thread may destroy or recreate the node while `fn` runs. `fn` must then not use that node, and
+ * the call returns ESTOPPED. The entry comes again, unless `fn` keeps it, and the next node settles its lease. */
 TROUPE_API troupe_err_t troupe_consumer_run(troupe_node_t *node,
                                             const troupe_consumer_options_t *options,
                                             uint32_t timeout_ms, troupe_entry_fn fn, void *context);

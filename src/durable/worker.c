@@ -285,6 +285,8 @@ troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_opti
     troupe_err_t err = fn != NULL ? worker_init(&worker, node, options) : TROUPE_EINVAL;
     err = err == TROUPE_OK ? trp_durable_client_open(&worker.client, &inbox) : err;
     if (err == TROUPE_OK) {
+        /* troupe_node_destroy reads this, and then leaves the node's memory to the last inbox. */
+        atomic_store(&trp_node_runtime(node)->has_consumed, true);
         worker.inbox = inbox;
         err = worker_run(&worker, inbox, timeout_ms, fn, context);
         trp_buf_fini(&worker.verdicts);

@@ -84,7 +84,7 @@ typedef struct trp_module {
     troupe_err_t (*start[TRP_START_STAGES])(trp_node_t *node);
     /* From the last module to the first, as are the next two. A stop repeats the phases of a leave. */
     trp_phase_fn phases[TRP_PHASES];
-    /* Under troupe_main, the stopped node is freed when its last port closes. Lets go of the module's own ports. */
+    /* Lets go of the module's own ports, if the stopped node is to be freed when its last port closes. */
     void (*release)(trp_node_t *node);
     /* The threads have ended. Also called if `create` has failed or has not run, as is the next. */
     void (*destroy)(trp_node_t *node);

@@ -457,7 +457,9 @@ void troupe_node_destroy(troupe_node_t **public_node)
     if (node->started_ms != 0) {
         (void)!troupe_node_stop(*public_node, 0);
     }
-    if (node->is_of_main) {
+    /* Threads of the program, or a consumer's callback, may outlast the node. */
+    const trp_runtime_t *runtime = node->base.runtime;
+    if (node->is_of_main || (runtime != NULL && atomic_load(&runtime->has_consumed))) {
         /* The log closes before the node is freed. The sink stays set, for a thread that has begun a record. */
         for (size_t i = 0; i < TROUPE_LOG_ROOM_COUNT; i++) {
             trp_log_set_level(&node->log, (troupe_log_room_t)i, TROUPE_LOG_OFF);

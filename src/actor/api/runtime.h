@@ -81,6 +81,7 @@ typedef struct trp_runtime {
     _Atomic uint8_t closed;      /* TRP_CLOSED_*. */
     _Atomic uint32_t fork_depth; /* trp_fork_depth at the start; UINT32_MAX before. */
     _Atomic uint64_t lost_tells; /* A guest's tells that no entity took. Its stop reports them. */
+    _Atomic bool has_consumed;   /* A thread has been in troupe_consumer_run. */
     sigset_t program_signals;    /* These stay blocked in offloaded jobs. */
     trp_node_cleanup_t *_Atomic cleanups; /* The newest first. */
     trp_remote_port_t remote;             /* All NULL: there are no other nodes. */

@@ -29,10 +29,8 @@ static troupe_err_t store_create(const char *url, troupe_store_t **ret_store)
     return trp_memory_store_create(1, ret_store);
 }
 
-/* Calls `step` with its first, second, ... allocation failing, and `check` after each call. */
-static void sweep(void (*step)(void), void (*check)(void))
+static void start_node(void)
 {
-    const int64_t live = trp_memory_live();
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     options.dispatchers = 1;
     options.log_level = TROUPE_LOG_OFF;
@@ -40,6 +38,13 @@ static void sweep(void (*step)(void), void (*check)(void))
     options.store_create = store_create;
     REQUIRE_OK(troupe_node_create(&options, &node));
     REQUIRE_OK(troupe_node_start(node));
+}
+
+/* Calls `step` with its first, second, ... allocation failing, and `check` after each call. */
+static void sweep(void (*step)(void), void (*check)(void))
+{
+    const int64_t live = trp_memory_live();
+    start_node();
     REQUIRE_OK(troupe_inbox_open(node, NULL, &inbox));
     kind = NULL;
     for (uint64_t count = 0, left = 0; left == 0; count++) {
@@ -225,10 +230,34 @@ static void a_topic_keeps_and_delivers_what_it_has_confirmed(void)
     sweep(topic_step, topic_check);
 }
 
+static troupe_err_t destroy_node(const troupe_entry_t *entry, void *context)
+{
+    (void)context;
+    troupe_node_destroy(&node);
+    CHECK(entry->bytes.size == 3 && memcmp(entry->bytes.data, "tea", 3) == 0);
+    return TROUPE_ECANCELED;
+}
+
+static void a_consumers_callback_may_outlast_its_node(void)
+{
+    const int64_t live = trp_memory_live();
+    const troupe_consumer_options_t options = {.size = sizeof(options), .topic = "t", .name = "c"};
+    troupe_producer_t *producer = NULL;
+    uint64_t seq = 0;
+    start_node();
+    REQUIRE_OK(troupe_producer_open(node, "t", 0, &producer));
+    CHECK_OK(troupe_producer_publish(producer, TROUPE_TYPE_TEXT, "tea", 3, PATIENCE_MS, &seq));
+    troupe_producer_close(&producer);
+    CHECK_ERR(troupe_consumer_run(node, &options, PATIENCE_MS, destroy_node, NULL),
+              TROUPE_ESTOPPED);
+    CHECK_EQ_I64(trp_memory_live(), live);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_kind_can_be_offered_after_a_shortage),
     CHECK_CASE(an_entity_keeps_what_it_has_confirmed),
     CHECK_CASE(a_topic_keeps_and_delivers_what_it_has_confirmed),
+    CHECK_CASE(a_consumers_callback_may_outlast_its_node),
 };
 
 CHECK_MAIN("entity.memory", cases)
