@@ -89,6 +89,26 @@ def eventually(condition):
         time.sleep(0.02)
 
 
+@contextlib.contextmanager
+def only_server(*flags):
+    """Yields its address, and a function that restarts it."""
+    address = f"127.0.0.1:{free_port()}"
+    command = [BUILD / "troupe", "node", f"--node.bind={address}", "--admin.socket=none", "--log.level=error", *flags]
+    servers = [subprocess.Popen(command)]
+
+    def restart(meanwhile=lambda: None):
+        servers[-1].terminate()
+        servers[-1].wait()
+        meanwhile()
+        servers.append(subprocess.Popen(command))
+
+    try:
+        yield address, restart
+    finally:
+        servers[-1].kill()
+        servers[-1].wait()
+
+
 def resident_kib():
     return int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE") // 1024
 

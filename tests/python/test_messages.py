@@ -3,12 +3,17 @@
 
 """The blocking API: topics, actors, entities, contracts and durable topics, and their misuse."""
 
+import dataclasses
+import datetime
+import decimal
+import enum
 import json
 import math
 import queue
 import subprocess
 import sys
 import threading
+import uuid
 from pathlib import Path
 
 from harness import (BUILD, COUNTER, PATIENCE, SEED, SOURCE, Count, Point, case, eventually, free_port, join, main,
@@ -129,6 +134,80 @@ def messages_of_a_contract_are_dictionaries():
 
 
 @case
+def dataclasses_and_models_are_sent_as_json_or_as_fields():
+    class Size(enum.Enum):
+        LARGE = "large"
+
+    @dataclasses.dataclass
+    class Cup:
+        size: Size
+        at: datetime.date
+        id: uuid.UUID
+        price: decimal.Decimal
+        dtype: str | None = None
+
+    Money = dataclasses.make_dataclass("Money", ["cents"])
+    Optionals = dataclasses.make_dataclass("Optionals", ["i64", "point"])
+    cup = Cup(Size.LARGE, datetime.date(2020, 1, 2), uuid.UUID(int=1), decimal.Decimal("0.10"))
+    as_json = {"size": "large", "at": "2020-01-02", "id": str(cup.id), "price": "0.10", "dtype": None}
+    with join(contracts=[describe_bank()]) as node:
+        echo = node.actor(COUNTER).ask
+        assert echo(cup).json() == as_json and echo({"cups": [Money(cup)]}).json() == {"cups": [{"cents": as_json}]}
+        assert echo(Money(2), type="bank.money").json() == node.call("bank.teller.deposit", Money(2)) == {"cents": 2}
+        optionals = node.subscribe("t")
+        node.publish("t", Optionals(3, None), type="kinds.optionals")
+        assert optionals.receive(PATIENCE).json() == {"i64": 3}
+        with raises(TypeError, "cannot be sent"):
+            echo(Money)
+        assert "pydantic" not in sys.modules
+        pydantic = need_module("pydantic")
+
+        class Order(pydantic.BaseModel):
+            amount: int = pydantic.Field(alias="cents")
+            at: datetime.datetime | None = None
+
+        order = Order(cents=3, at=datetime.datetime(2020, 1, 2))
+        assert Order(**echo(order).json()) == order == Order(**echo([Money(order)]).json()[0]["cents"])
+        assert node.call("bank.teller.deposit", Order(cents=3)) == {"cents": 5}
+        with raises(TypeError, "cannot be sent"):
+            echo(Order)
+
+
+@case
+def mypy_finds_a_missing_await_and_wrong_arguments_of_spawn():
+    need_module("mypy")
+    code = """import troupe, troupe.aio
+class Counter:
+    def __init__(self, start: int, name: str = "") -> None: ...
+class Plain: ...
+def either(message: troupe.Message) -> None:
+    message.reply("")
+async def handle(message: troupe.aio.Message) -> None:
+    await message.reply("")
+    message.reply("")  # wrong
+async def main(node: troupe.aio.Node, blocking: troupe.Node) -> None:
+    await node.subscribe("t", handle)
+    await node.subscribe("t", either)
+    async for message in await node.subscribe("t"):
+        either(message)
+        message.reply("")  # wrong
+    await node.spawn("a", Counter, 1, topic="t")
+    await node.spawn("a", Counter, "1")  # wrong
+    blocking.spawn(name="a", cls=Plain)
+    blocking.spawn("a", Counter, 1, "b")
+    blocking.spawn("a", max, 1, 2, 3, 4, 5)
+    blocking.spawn("a", Counter)  # wrong
+    blocking.spawn("a", Plain, 1)  # wrong
+"""
+    Path("typed.py").write_text(code)
+    command = [sys.executable, "-m", "mypy", "--strict", "typed.py"]
+    output = subprocess.run(command, capture_output=True, text=True).stdout
+    found = {int(line.split(":")[1]) for line in output.splitlines() if ": error:" in line}
+    assert found == {n for n, line in enumerate(code.splitlines(), 1) if line.endswith("# wrong")}, output
+    assert troupe.aio.Message is troupe.Message
+
+
+@case
 def a_contracts_message_arrives_without_its_contract():
     with join() as node:
         money = node.subscribe("money")
@@ -217,7 +296,7 @@ def an_exception_reaches_the_asker_and_restarts_the_actor():
             assert [ref.ask().json() for _ in "12"] == [11, 12]
             with raises(troupe.Failed, "KeyError('tea')"):
                 ref.ask("boom")
-        eventually(lambda: b.spawn("n", Count))
+        assert ref.ask().json() == 11
         b.subscribe("d", lambda m: 1 / m.json())
         with raises(troupe.Failed, "ZeroDivisionError"):
             a.request("d", 0)

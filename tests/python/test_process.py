@@ -19,7 +19,7 @@ import threading
 import time
 from pathlib import Path
 
-from harness import (BUILD, COUNTER, PATIENCE, SEED, case, eventually, free_port, join, main, need_module, raises,
+from harness import (COUNTER, PATIENCE, SEED, case, eventually, join, main, need_module, only_server, raises,
                      script, take, troupe)
 
 
@@ -177,26 +177,6 @@ def is_gone(node, address):
     with raises(troupe.Error) as caught:
         node.actor(f"troupe://{address}/user/none").ask(timeout=0.2)
     return caught[0].code == 9  # TROUPE_ENODE
-
-
-@contextlib.contextmanager
-def only_server():
-    """Yields its address, and a function that restarts it."""
-    address = f"127.0.0.1:{free_port()}"
-    command = [BUILD / "troupe", "node", f"--node.bind={address}", "--admin.socket=none", "--log.level=error"]
-    servers = [subprocess.Popen(command)]
-
-    def restart(meanwhile):
-        servers[-1].terminate()
-        servers[-1].wait()
-        meanwhile()
-        servers.append(subprocess.Popen(command))
-
-    try:
-        yield address, restart
-    finally:
-        servers[-1].kill()
-        servers[-1].wait()
 
 
 @case

@@ -1,12 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Producers and consumers of durable topics. A consumer's callback runs on the Python thread that consumes. */
+/* Producers and consumers of durable topics. A consumer's callback runs on the Python thread that consumes.
+ *
+ * The thread leaves the node while the handler runs, so that a rejoin need not wait for a job. If the node has stopped
+ * meanwhile, the library keeps its memory until troupe_consumer_run returns. */
 
 #include "native.h"
 
+#include <poll.h>
+
 /* An idle consumer returns this often, so that it can end. */
 #define DURABLE_IDLE_MS 500u
+#define DURABLE_SETTLE_MS 10000u /* For one try, */
+#define DURABLE_PAUSE_MS 20      /* and between two. */
 
 PyObject *py_producer_open(PyObject *node, PyObject *args)
 {
@@ -21,50 +28,117 @@ PyObject *py_producer_open(PyObject *node, PyObject *args)
 
 typedef struct py_consumer {
     py_node_t *node;
+    troupe_node_t *incarnation;
+    uint64_t stops; /* The node's count in that incarnation. */
+    troupe_consumer_options_t options;
     PyObject *handler;
     PyThreadState *thread;
     bool is_working; /* From the first entry on, a stop waits for the acknowledgements. */
+    bool is_late;    /* The incarnation has ended during a handler, and the thread stays outside. */
+    troupe_lease_t lease; /* These two are for that handler's entry. An id of 0: no verdict. */
+    troupe_lease_verdict_t verdict;
 } py_consumer_t;
+
+static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *entry)
+{
+    py_node_t *node = consumer->node;
+    PyObject *args =
+        Py_BuildValue("NKIN", py_entry_new(node, entry), (unsigned long long)entry->seq,
+                      entry->failures, py_text(troupe_entry_id(entry)));
+    if (args == NULL || !node->is_running) {
+        Py_XDECREF(args);
+        return NULL;
+    }
+    node->jobs++;
+    py_node_leave(node);
+    PyObject *verdict = PyObject_CallObject(consumer->handler, args);
+    Py_DECREF(args);
+    consumer->is_late =
+        node->stops != consumer->stops || py_node_is_lost(node) || !py_node_enter(node);
+    if (!consumer->is_late) {
+        node->jobs--;
+    }
+    return verdict;
+}
 
 static troupe_err_t durable_on_entry(const troupe_entry_t *entry, void *context)
 {
     py_consumer_t *consumer = context;
-    if (!consumer->is_working && troupe_node_work_begin(consumer->node->node) != TROUPE_OK) {
+    if (!consumer->is_working && troupe_node_work_begin(consumer->incarnation) != TROUPE_OK) {
         return TROUPE_ECANCELED;
     }
     consumer->is_working = true;
     PyEval_RestoreThread(consumer->thread);
-    PyObject *verdict = PyObject_CallFunction(
-        consumer->handler, "NKIN", py_entry_new(consumer->node, entry),
-        (unsigned long long)entry->seq, entry->failures, py_text(troupe_entry_id(entry)));
+    PyObject *verdict = durable_call(consumer, entry);
     troupe_err_t err = TROUPE_ECANCELED;
     if (verdict != NULL && verdict != Py_None) {
         err = verdict == Py_True ? TROUPE_OK : TROUPE_EFAILED;
     }
     Py_XDECREF(verdict);
+    if (consumer->is_late && err != TROUPE_ECANCELED) {
+        consumer->verdict = err == TROUPE_OK ? TROUPE_LEASE_DONE : TROUPE_LEASE_RETRY;
+        (void)!troupe_entry_keep(entry, &consumer->lease);
+        err = TROUPE_ECANCELED;
+    }
+    if (consumer->is_late && consumer->node->stops == consumer->stops) {
+        troupe_node_work_end(consumer->incarnation);
+    }
     consumer->thread = PyEval_SaveThread();
     return err;
 }
 
+/* Gives a late verdict through the next incarnation. Otherwise a finished job would time out, and run again. */
+static void durable_settle(const py_consumer_t *consumer)
+{
+    py_node_t *node = consumer->node;
+    troupe_err_t err = consumer->lease.id != 0 ? TROUPE_ESTOPPED : TROUPE_OK;
+    while ((err == TROUPE_ESTOPPED || err == TROUPE_ETIMEOUT) && node->node != NULL) {
+        troupe_node_t *next = node->is_running && py_node_enter(node) ? node->node : NULL;
+        PyThreadState *thread = PyEval_SaveThread();
+        if (next != NULL) {
+            err = troupe_consumer_settle(next, &consumer->options, consumer->lease,
+                                         consumer->verdict, DURABLE_SETTLE_MS);
+        }
+        if (err != TROUPE_OK) {
+            (void)poll(NULL, 0, DURABLE_PAUSE_MS);
+        }
+        PyEval_RestoreThread(thread);
+        if (next != NULL) {
+            py_node_leave(node);
+        }
+    }
+    node->jobs--;
+    if (node->is_running && node->stops != consumer->stops) {
+        troupe_node_work_end(node->node);
+    }
+}
+
 PyObject *py_consume(PyObject *node, PyObject *args)
 {
-    troupe_consumer_options_t options = TROUPE_CONSUMER_OPTIONS_INIT;
-    py_consumer_t consumer = {.node = (py_node_t *)node};
-    if (!PyArg_ParseTuple(args, "ssIIO", &options.topic, &options.name, &options.batch_len,
-                          &options.tries_max, &consumer.handler) ||
+    py_consumer_t consumer = {.node = (py_node_t *)node, .options = TROUPE_CONSUMER_OPTIONS_INIT};
+    troupe_consumer_options_t *options = &consumer.options;
+    if (!PyArg_ParseTuple(args, "ssIIIIO", &options->topic, &options->name, &options->batch_len,
+                          &options->tries_max, &options->ack_timeout_ms, &options->window,
+                          &consumer.handler) ||
         !py_node_enter(consumer.node)) {
         return NULL;
     }
+    consumer.incarnation = consumer.node->node;
+    consumer.stops = consumer.node->stops;
     consumer.thread = PyEval_SaveThread();
-    const troupe_err_t err = troupe_consumer_run(consumer.node->node, &options, DURABLE_IDLE_MS,
+    const troupe_err_t err = troupe_consumer_run(consumer.incarnation, options, DURABLE_IDLE_MS,
                                                  durable_on_entry, &consumer);
-    if (consumer.is_working) {
-        troupe_node_work_end(consumer.node->node);
+    if (consumer.is_working && !consumer.is_late) {
+        troupe_node_work_end(consumer.incarnation);
     }
     PyEval_RestoreThread(consumer.thread);
-    py_node_leave(consumer.node);
+    if (consumer.is_late) {
+        durable_settle(&consumer);
+    } else {
+        py_node_leave(consumer.node);
+    }
     if (PyErr_Occurred() != NULL) {
         return NULL;
     }
-    return err == TROUPE_ETIMEOUT ? py_none() : py_result(err, options.topic);
+    return err == TROUPE_ETIMEOUT ? py_none() : py_node_result(consumer.node, err, options->topic);
 }

@@ -31,8 +31,9 @@ PyObject *py_handle_end(py_handle_t *handle, troupe_err_t err, const char *detai
 {
     py_node_leave(handle->node);
     if (err != TROUPE_OK) {
+        (void)py_node_result(handle->node, err, detail);
         Py_DECREF(&handle->base);
-        return py_fail(err, detail);
+        return NULL;
     }
     return &handle->base;
 }
@@ -128,7 +129,9 @@ static PyObject *inbox_begin_work(PyObject *object, PyObject *Py_UNUSED(args))
 static troupe_inbox_t *inbox_enter(const py_handle_t *self)
 {
     if (self->inbox == NULL && self->node->is_running) {
-        (void)py_fail(TROUPE_ESTOPPED, "the subscription is closed");
+        (void)py_fail(TROUPE_ESTOPPED, self->link != NULL
+                                           ? "the subscription is closed"
+                                           : "the node has had to rejoin its cluster");
         return NULL;
     }
     return py_node_enter(self->node) ? self->inbox : NULL;
@@ -153,7 +156,12 @@ static PyObject *inbox_take(py_handle_t *self, PyObject *owner, uint32_t wait_ms
         return py_none();
     }
     if (err != TROUPE_OK) {
-        return err == TROUPE_ESTOPPED ? py_node_fail(self->node) : py_fail(err, NULL);
+        return py_node_result(self->node, err, NULL);
+    }
+    if (self->is_draining && troupe_letter_message(letter)->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
+        troupe_letter_free(&letter);
+        troupe_inbox_close(&self->inbox);
+        return py_fail(TROUPE_ESTOPPED, "the subscription is closed");
     }
     handle_begin_work(self);
     PyObject *message = py_message_new(self, owner, &letter);
@@ -211,7 +219,27 @@ static PyObject *inbox_subscribe(PyObject *object, PyObject *args)
     PyEval_RestoreThread(thread);
     py_node_leave(self->node);
     /* A silent member learns of the subscription later. */
-    return err == TROUPE_ETIMEOUT ? py_none() : py_result(err, topic);
+    return err == TROUPE_ETIMEOUT ? py_none() : py_node_result(self->node, err, topic);
+}
+
+static PyObject *inbox_drain(PyObject *object, PyObject *args)
+{
+    py_handle_t *self = (py_handle_t *)object;
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    const char *topic = NULL;
+    const char *group = NULL;
+    int is_pattern = 0;
+    if (!PyArg_ParseTuple(args, "spz", &topic, &is_pattern, &group) || inbox_enter(self) == NULL) {
+        return NULL;
+    }
+    options.group = group;
+    options.drain = true;
+    self->is_draining = true;
+    const troupe_err_t err = is_pattern
+                                 ? troupe_inbox_unsubscribe_pattern(self->inbox, topic, &options)
+                                 : troupe_inbox_unsubscribe(self->inbox, topic, &options);
+    py_node_leave(self->node);
+    return py_node_result(self->node, err, topic);
 }
 
 static PyObject *inbox_watch(PyObject *object, PyObject *ref)
@@ -223,7 +251,7 @@ static PyObject *inbox_watch(PyObject *object, PyObject *ref)
     }
     const troupe_err_t err = troupe_inbox_watch(self->inbox, who);
     py_node_leave(self->node);
-    return py_result(err, NULL);
+    return py_node_result(self->node, err, NULL);
 }
 
 static PyObject *inbox_dup(PyObject *object, PyObject *Py_UNUSED(args))
@@ -243,6 +271,7 @@ static PyMethodDef handle_methods[] = {
     {"count_work", inbox_count_work, METH_O, NULL},
     {"receive", (PyCFunction)(void (*)(void))inbox_receive, METH_FASTCALL, NULL},
     {"subscribe", inbox_subscribe, METH_VARARGS, NULL},
+    {"drain", inbox_drain, METH_VARARGS, NULL},
     {"watch", inbox_watch, METH_O, NULL},
     {"dup", inbox_dup, METH_NOARGS, NULL},
     {"read_result", py_service_read, METH_VARARGS, NULL},

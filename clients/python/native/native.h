@@ -65,7 +65,10 @@ typedef struct py_node {
     PyObject *contracts;  /* A capsule for each description. The node's types point into them. */
     PyObject *type_names; /* A cache, by the type's id. */
     uint32_t users;       /* Calls that have entered. */
+    uint32_t jobs; /* Consumers' handlers that run. The next incarnation counts them as its work. */
+    uint64_t stops; /* Tells one incarnation from the next. */
     bool is_running;
+    bool has_rejoined; /* The last stop was for a rejoin. */
     bool is_inherited; /* This process is a forked child. */
     int log_fd;
     _Atomic uint64_t log_dropped; /* The node's threads add to it. Relaxed: it orders nothing. */
@@ -73,8 +76,12 @@ typedef struct py_node {
 
 extern PyType_Spec py_node_spec;
 
+/* Whether the node has lost its cluster, and has yet to be stopped. */
+bool py_node_is_lost(const py_node_t *node);
 /* Raises Stopped, with the reason. Returns NULL. */
 PyObject *py_node_fail(const py_node_t *node);
+/* As py_result, but Stopped says why the node does not run. */
+PyObject *py_node_result(const py_node_t *node, troupe_err_t err, const char *detail);
 /* False: it has raised Stopped. */
 bool py_node_enter(py_node_t *node);
 void py_node_leave(py_node_t *node);
@@ -95,6 +102,7 @@ typedef struct py_handle {
     PyObject *unread; /* A message whose receive a signal has interrupted, or NULL. */
     bool counts_work; /* A message counts as the node's work until the next receive. */
     bool is_working;
+    bool is_draining; /* The inbox closes when the answer to its unsubscribe comes. */
 } py_handle_t;
 
 extern PyType_Spec py_handle_spec;

@@ -11,18 +11,52 @@
 
 #define NODE_LOG_LINE_SIZE 8192u
 
+/* A guest that has lost its servers refuses work and sends while its state is still up. */
+static bool node_is_member(const py_node_t *node)
+{
+    const bool is_member = node->is_running && troupe_node_is_up(node->node) &&
+                           troupe_node_work_begin(node->node) == TROUPE_OK;
+    if (is_member) {
+        troupe_node_work_end(node->node);
+    }
+    return is_member;
+}
+
+bool py_node_is_lost(const py_node_t *node)
+{
+    return node->is_running && !node_is_member(node) &&
+           (troupe_node_is_up(node->node) || troupe_node_state(node->node) == TROUPE_NODE_DOWN);
+}
+
+/* NULL: the node runs. */
+static const char *node_why_stopped(const py_node_t *node)
+{
+    const troupe_node_state_t state =
+        node->node != NULL ? troupe_node_state(node->node) : TROUPE_NODE_STOPPED;
+    if (node->is_inherited) {
+        return "a node does not survive fork(); create it in the child";
+    }
+    if (node_is_member(node)) {
+        return NULL;
+    }
+    if (state == TROUPE_NODE_LEAVING || state == TROUPE_NODE_LEFT) {
+        return "the node is not a member of its cluster now";
+    }
+    if (node->has_rejoined || py_node_is_lost(node)) {
+        return "the node has lost its cluster, and is rejoining";
+    }
+    return state >= TROUPE_NODE_STOPPING ? "the node is closed"
+                                         : "the node is not a member of its cluster now";
+}
+
 PyObject *py_node_fail(const py_node_t *node)
 {
-    if (node->is_inherited) {
-        return py_fail(TROUPE_ESTOPPED, "a node does not survive fork(); create it in the child");
-    }
-    if (node->node == NULL || troupe_node_state(node->node) >= TROUPE_NODE_STOPPING) {
-        return py_fail(TROUPE_ESTOPPED, "the node is closed");
-    }
-    if (!troupe_node_is_up(node->node)) {
-        return py_fail(TROUPE_ESTOPPED, "the node is not a member of its cluster now");
-    }
-    return py_fail(TROUPE_ESTOPPED, NULL);
+    return py_fail(TROUPE_ESTOPPED, node_why_stopped(node));
+}
+
+PyObject *py_node_result(const py_node_t *node, troupe_err_t err, const char *detail)
+{
+    return err == TROUPE_ESTOPPED ? py_node_fail(node) : py_result(err, detail);
 }
 
 bool py_node_enter(py_node_t *node)
@@ -179,6 +213,9 @@ static PyObject *node_start(PyObject *object, PyObject *Py_UNUSED(args))
         troupe_inbox_discard_mail(self->sender);
         err = troupe_port_open(self->node, &self->port);
     }
+    for (uint32_t i = 0; i < self->jobs && err == TROUPE_OK; i++) {
+        (void)!troupe_node_work_begin(self->node);
+    }
     self->is_running = err == TROUPE_OK;
     return py_result(err, NULL);
 }
@@ -192,16 +229,9 @@ static PyObject *node_is_up(PyObject *object, PyObject *Py_UNUSED(args))
     return PyBool_FromLong(troupe_node_is_up(self->node));
 }
 
-/* A guest that has lost its servers refuses work and sends while its state is still up. */
-static PyObject *node_can_send(PyObject *object, PyObject *Py_UNUSED(args))
+static PyObject *node_obstacle(PyObject *object, PyObject *Py_UNUSED(args))
 {
-    const py_node_t *self = (py_node_t *)object;
-    const bool can_send = self->is_running && troupe_node_is_up(self->node) &&
-                          troupe_node_work_begin(self->node) == TROUPE_OK;
-    if (can_send) {
-        troupe_node_work_end(self->node);
-    }
-    return PyBool_FromLong(can_send);
+    return py_text(troupe_text_from(node_why_stopped((py_node_t *)object)));
 }
 
 /* The stop ends every wait in the library, so the calls that have entered soon leave. */
@@ -209,14 +239,17 @@ static PyObject *node_stop(PyObject *object, PyObject *args)
 {
     py_node_t *self = (py_node_t *)object;
     unsigned timeout_ms = 0;
-    if (!PyArg_ParseTuple(args, "I", &timeout_ms)) {
+    int rejoins = 0;
+    if (!PyArg_ParseTuple(args, "Ip", &timeout_ms, &rejoins)) {
         return NULL;
     }
+    self->has_rejoined = rejoins != 0;
     PyThreadState *thread = PyEval_SaveThread();
     const troupe_err_t err =
         self->node != NULL ? troupe_node_stop(self->node, timeout_ms) : TROUPE_OK;
     PyEval_RestoreThread(thread);
     self->is_running = false;
+    self->stops++;
     while (self->users > 0) {
         thread = PyEval_SaveThread();
         (void)poll(NULL, 0, 1);
@@ -228,6 +261,20 @@ static PyObject *node_stop(PyObject *object, PyObject *args)
     troupe_inbox_close(&self->sender);
     troupe_port_close(&self->port);
     return PyBool_FromLong(err == TROUPE_OK);
+}
+
+static PyObject *node_reload_keys(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    py_node_t *self = (py_node_t *)object;
+    if (!py_node_enter(self)) {
+        return NULL;
+    }
+    PyThreadState *thread = PyEval_SaveThread();
+    const troupe_err_t err = troupe_node_reload_keys(self->node);
+    PyEval_RestoreThread(thread);
+    py_node_leave(self);
+    return py_node_result(
+        self, err, err == TROUPE_ECONFIG ? "the old keys stay; the log names the file" : NULL);
 }
 
 static PyObject *node_destroy(PyObject *object, PyObject *Py_UNUSED(args))
@@ -298,7 +345,29 @@ static PyObject *node_lookup(PyObject *object, PyObject *args)
     }
     const troupe_err_t err = troupe_node_lookup(self->node, path, &ref);
     py_node_leave(self);
-    return err == TROUPE_OK ? py_ref(ref) : py_fail(err, path);
+    return err == TROUPE_OK ? py_ref(ref) : py_node_result(self, err, path);
+}
+
+static void node_find_kind(void *user, const troupe_kind_info_t *info)
+{
+    troupe_kind_info_t *wanted = user;
+    if (strcmp(info->name, wanted->name) == 0) {
+        wanted->nodes = info->nodes;
+    }
+}
+
+static PyObject *node_lacks_kind(PyObject *object, PyObject *args)
+{
+    const py_node_t *self = (py_node_t *)object;
+    troupe_kind_info_t wanted = {.name = TROUPE_DURABLE_KIND};
+    if (!PyArg_ParseTuple(args, "|s", &wanted.name)) {
+        return NULL;
+    }
+    if (!node_is_member(self)) {
+        return PyBool_FromLong(false);
+    }
+    troupe_kinds(self->node, node_find_kind, &wanted);
+    return PyBool_FromLong(wanted.nodes == 0);
 }
 
 static PyMethodDef node_methods[] = {
@@ -309,7 +378,9 @@ static PyMethodDef node_methods[] = {
     {"register_contract", py_contract_register, METH_O, NULL},
     {"start", node_start, METH_NOARGS, NULL},
     {"is_up", node_is_up, METH_NOARGS, NULL},
-    {"can_send", node_can_send, METH_NOARGS, NULL},
+    {"obstacle", node_obstacle, METH_NOARGS, NULL},
+    {"lacks_kind", node_lacks_kind, METH_VARARGS, NULL},
+    {"reload_keys", node_reload_keys, METH_NOARGS, NULL},
     {"stop", node_stop, METH_VARARGS, NULL},
     {"destroy", node_destroy, METH_NOARGS, NULL},
     {"disown", node_disown, METH_NOARGS, NULL},

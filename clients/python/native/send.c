@@ -222,7 +222,7 @@ static PyObject *send_fail(const py_outgoing_t *out, troupe_err_t err)
 {
     char detail[TROUPE_PROBLEM_SIZE];
     if (err != TROUPE_ETOOBIG && err != TROUPE_EINVAL) {
-        return err == TROUPE_ESTOPPED ? py_node_fail(out->node) : py_fail(err, out->name);
+        return py_node_result(out->node, err, out->name);
     }
     (void)snprintf(detail, sizeof(detail), "%zu bytes to '%.100s'%s%s", out->message.size,
                    out->name, out->operation == SEND_APPEND ? "; an entry may have 1 MiB" : "",

@@ -95,7 +95,7 @@ PyObject *py_service_describe(PyObject *node, PyObject *args)
     PyEval_RestoreThread(thread);
     py_node_leave(self);
     PyObject *description = err == TROUPE_OK ? PyBytes_FromStringAndSize(data, (Py_ssize_t)size)
-                                             : py_fail(err, wanted.name);
+                                             : py_node_result(self, err, wanted.name);
     free(data);
     return description;
 }

@@ -14,14 +14,15 @@ import signal
 import threading
 from collections.abc import Callable, Iterator
 from time import monotonic, sleep
-from typing import Any, Self
+from typing import Any, Self, overload
 
-from ._errors import (EFULL, GRACE, Error, NotFound, Stopped, Timeout, check_key, check_name,
+from ._errors import (EFULL, ETIMEOUT, GRACE, Error, NotFound, Stopped, Timeout, check_key, check_name,
                       check_timeout, make_error)
-from ._handlers import Consumer, Handler, Mailbox, Supervisor, check_handler, check_result, log, logging_failed_close
+from ._handlers import (Consumer, Handler, Mailbox, Supervisor, check_handler, check_result, clear_own_frames, log,
+                        logging_failure)
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REQUEST, TELL, Body, Entry, Headers, Message,
                        Route, encode, flatten, route_publish)
-from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, T, U, V, actor_path, check_call, in_background, read_result
 from ._sigterm import on_sigterm
 
 SLICE_MS = 50
@@ -48,21 +49,26 @@ class Subscription(Mailbox):
             end, wait_ms = math.inf, SLICE_MS
         else:
             end, wait_ms = monotonic() + check_timeout(timeout), 0
-        while True:
-            session, inbox = self._session, self._inbox
-            if self._saved and (message := self._take_saved()) is not None:
-                return message
-            try:
-                if (message := inbox.receive(self._node, wait_ms)) is not None:
+        try:
+            while True:
+                session, inbox = self._session, self._inbox
+                if self._saved and (message := self._take_saved()) is not None:
                     return message
-            except Stopped:
-                if not self._reopens(session):
-                    raise
-                sleep(PAUSE)
-            # The last look keeps the GIL, since a message may have come while another thread held it.
-            if wait_ms == 0 and monotonic() >= end:
-                raise Timeout(f"no message on {self._topic} within {timeout} s")
-            wait_ms = slice_ms(end - monotonic())
+                try:
+                    if (message := inbox.receive(self._node, wait_ms)) is not None:
+                        return message
+                except Stopped:
+                    if not self._reopens(session):
+                        raise
+                    sleep(PAUSE)
+                # The last look keeps the GIL, since a message may have come while another thread held it.
+                if wait_ms == 0 and monotonic() >= end:
+                    raise Timeout(f"no message on {self._topic} within {timeout} s")
+                wait_ms = slice_ms(end - monotonic())
+        except BaseException as error:
+            clear_own_frames(error)
+            self = inbox = None  # type: ignore[assignment]
+            raise
 
     def __iter__(self) -> Iterator[Message]:
         self._set_reader(threading.current_thread())
@@ -76,6 +82,7 @@ class Subscription(Mailbox):
                 self._node._check_failure()
         finally:
             self._set_reader(None)
+            del self  # See clear_own_frames.
 
     def _start(self, handler: Handler | None) -> Self:
         try:
@@ -112,10 +119,11 @@ class Subscription(Mailbox):
             self._report(message, error)
             while self._node._is_rejoining():  # The rest of the mail would fail too.
                 sleep(PAUSE)
-            if isinstance(handler, Supervisor):
-                with logging_failed_close():
+            if isinstance(handler, Supervisor) and handler.instance is not None:
+                with logging_failure("close"):
                     handler.close()
-                handler.restart()
+                with logging_failure("start"):
+                    handler.restart()
 
 
 class Ref(BaseRef):
@@ -160,8 +168,8 @@ class Actor(Ref):
 class Node(BaseNode):
     """A node that any thread may use. Creating it waits until it is up.
 
-    A body is bytes, a str, a NumPy array, a ctypes structure, or a value that is sent as JSON. With `type`, it is a
-    dictionary with the fields of that contract's message. Times are seconds.
+    A body is bytes, a str, a NumPy array, a ctypes structure, or a value that is sent as JSON, such as a dataclass or
+    a pydantic model. With `type`, it has the fields of that contract's message. Times are seconds.
     """
 
     def _started(self) -> None:
@@ -175,9 +183,10 @@ class Node(BaseNode):
     def close(self, timeout: float = CLOSE_TIMEOUT) -> None:
         """Lets the handlers finish their mail, delivers what was sent, and leaves the cluster.
 
-        Raises Timeout if that was cut short; the node is closed all the same. In a handler, it does not wait.
+        Without `timeout`, it may take `node.stop_timeout_ms`. Raises Timeout if that was cut short; the node is closed
+        all the same. In a handler, it does not wait.
         """
-        timeout = check_timeout(timeout)
+        timeout = self._close_timeout(timeout)
         self._begin_close(timeout, threading.current_thread())
         self._finish_close(timeout)
 
@@ -228,10 +237,29 @@ class Node(BaseNode):
         route = (REQUEST, check_name("topic", topic), None, "")
         return self._ask(route, encode(body, headers, type), timeout)._checked(topic)
 
+    # Type checkers compare up to three arguments with the constructor. mypy 1.0 lacks TypeVarTuple.
+    @overload
+    def spawn(self, name: str, cls: Callable[[], Any], *, topic: str | None = None) -> Actor: ...
+    @overload
+    def spawn(self, name: str, cls: Callable[[T], Any], a: T, /, *, topic: str | None = None) -> Actor: ...
+
+    @overload
+    def spawn(self, name: str, cls: Callable[[T, U], Any], a: T, b: U, /, *,
+              topic: str | None = None) -> Actor: ...
+
+    @overload
+    def spawn(self, name: str, cls: Callable[[T, U, V], Any], a: T, b: U, c: V, /, *,
+              topic: str | None = None) -> Actor: ...
+
+    @overload
+    def spawn(self, name: str, cls: Callable[..., Any], a: Any, b: Any, c: Any, d: Any, /, *args: Any,
+              topic: str | None = None) -> Actor: ...
+
     def spawn(self, name: str, cls: Callable[..., Any], *args: Any, topic: str | None = None) -> Actor:
         """Runs `cls(*args).receive(message)` as the handler of /user/NAME, and of `topic` if that is given.
 
-        After an exception, a new instance takes over, ten times a minute at most. An instance may have a `close()`.
+        After an exception, a new instance takes over. If it cannot start, the next message tries again. An instance
+        may have a `close()`.
         """
         actor = Actor(self, actor_path(name))
         supervisor = Supervisor(cls, args)
@@ -247,17 +275,17 @@ class Node(BaseNode):
         """Names an entity, wherever it runs."""
         return Ref(self, kind, check_key("key", key))
 
-    def call(self, method: str, fields: dict[str, Any] | None = None, *, key: str = "", headers: Headers = None,
+    def call(self, method: str, fields: Any = None, *, key: str = "", headers: Headers = None,
              timeout: float = 10) -> Any:
         """Calls CONTRACT.SERVICE.METHOD, and returns the reply's fields, or None. A declared error raises Failed."""
-        service, name = split_method(method, fields, key)
+        service, name, fields = check_call(method, fields, key)
         session, end = self._session, monotonic() + check_timeout(timeout)
         if (proxy := session.proxies.get(service)) is None:
             if not concurrent.futures.wait([fetch := session.fetch_proxy(service)], end - monotonic()).done:
                 raise Timeout(f"no servant of {service} has answered within {timeout} s")
             proxy = fetch.result()
         try:
-            body = (fields or {}, None, flatten(headers))
+            body = (fields, None, flatten(headers))
             return read_result(proxy, name, self._ask((CALL, name, proxy, key), body, max(end - monotonic(), 0)))
         except Error as error:
             session.note_call_error(service, error)
@@ -270,13 +298,15 @@ class Node(BaseNode):
         return self._session.read_receipt(topic, answer)
 
     def consume(self, topic: str, name: str, handler: Callable[[Entry], Any], *, batch: int = 0,
-                tries: int = 0) -> Consumer:
+                tries: int = 0, timeout: float = 0, window: int = 0) -> Consumer:
         """Works for a durable topic's consumer, on its own thread. If the handler raises, the entry comes again.
 
         The worker takes `batch` entries at a time (0: 64). After `tries` failures (0: 5), an entry is a dead letter.
+        A handler has `timeout` seconds (0: 30), and then another worker gets its entry. At most `window` entries
+        (0: 1,024) are unfinished, so 1 keeps the order. Except for `batch`, 0 keeps what the consumer has stored.
         """
         check_blocking(handler)
-        return Consumer(self, topic, name, handler, batch, tries)
+        return Consumer(self, topic, name, handler, batch, tries, timeout, window)
 
     def _send(self, route: Route, body: Body, timeout: float, tag: int = 0, answers: Any = None) -> None:
         left, wait_ms, end = check_timeout(timeout), 0, 0.0
@@ -297,7 +327,10 @@ class Node(BaseNode):
         wait_ms = SLICE_MS
         while (answer := inbox.receive(self, wait_ms)) is None:
             if wait_ms == 0:
+                self._check_offered(route, ETIMEOUT)
                 raise Timeout(f"no answer from {route[1]} within {timeout} s")
             wait_ms = slice_ms(began + timeout + GRACE - monotonic())
         idle.append(inbox)
+        if answer._error:
+            self._check_offered(route, answer._error)
         return answer

@@ -9,19 +9,20 @@ import collections
 import contextlib
 import functools
 import logging
+import math
 import time
+import traceback
 from collections.abc import Callable, Iterator
 from types import CoroutineType
 from typing import TYPE_CHECKING, Any, Self
 
-from ._errors import GRACE, Error, Invalid, Stopped, check_integer, check_key, check_name, wrong_type
-from ._message import EMPTY, REFUSAL, Entry, Message
+from ._errors import GRACE, Error, Invalid, Stopped, check_integer, check_key, check_name, check_timeout, wrong_type
+from ._message import Entry, Message
 
 if TYPE_CHECKING:
     from ._node import BaseNode
 
-RESTARTS_MAX = 10
-RESTARTS_PERIOD = 60
+WINDOW_MAX = 1024  # TROUPE_CONSUMER_WINDOW_MAX
 
 Handler = Callable[[Message], Any]
 log = logging.getLogger("troupe")
@@ -39,17 +40,29 @@ def check_result(result: object) -> None:
         raise TypeError("a coroutine function needs troupe.aio.Node")
 
 
+def clear_own_frames(error: BaseException) -> None:
+    """Notebooks and web frameworks keep tracebacks. The package's frames in them must not keep a subscription open.
+
+    The caller's frame is still running, so the caller drops its own references.
+    """
+    for frame, _ in traceback.walk_tb(error.__traceback__):
+        if frame.f_globals.get("__name__", "").startswith("troupe."):
+            with contextlib.suppress(RuntimeError):
+                frame.clear()
+
+
 class Supervisor:
-    """Holds an actor's instance, and replaces it after an exception."""
+    """Holds an actor's instance, and replaces it after an exception. Each failure uses up a message, so none loops."""
 
     def __init__(self, cls: Callable[..., Any], args: tuple[Any, ...]) -> None:
         self.make: Callable[[], Any] = lambda: cls(*args)
         self.instance = self.make()
-        self.failures: list[float] = []
         if not callable(getattr(self.instance, "receive", None)):
             raise TypeError(f"{cls!r} has no method receive(self, message)")
 
     def __call__(self, message: Message) -> Any:
+        if self.instance is None:  # The last start has failed.
+            self.instance = self.make()
         return self.instance.receive(message)
 
     def close(self) -> Any:
@@ -58,22 +71,18 @@ class Supervisor:
         return getattr(instance, "close", lambda: None)()
 
     def restart(self) -> None:
-        now = time.monotonic()
-        self.failures = [at for at in self.failures if at > now - RESTARTS_PERIOD] + [now]
-        if len(self.failures) > RESTARTS_MAX:
-            raise Stopped(f"the actor has failed more than {RESTARTS_MAX} times in {RESTARTS_PERIOD} s")
         self.instance = self.make()
 
 
 @contextlib.contextmanager
-def logging_failed_close(is_failure: Callable[[BaseException], bool] = lambda _: True) -> Iterator[None]:
-    """A failed instance must be replaced, even if its `close` raises too."""
+def logging_failure(step: str, is_failure: Callable[[BaseException], bool] = lambda _: True) -> Iterator[None]:
+    """An actor goes on, even if the close of its failed instance or the start of the next one raises."""
     try:
         yield
     except BaseException as error:
         if not is_failure(error):
             raise
-        log.exception("an actor's close has raised")
+        log.exception("an actor's %s has raised", step)
 
 
 class Mailbox:
@@ -89,7 +98,8 @@ class Mailbox:
         self._node, self._topic, self._name, self._has_handler = node, topic, name, has_handler
         self._group = "troupe.queue." + queue if queue else group
         self._keep = check_integer("keep", keep, 31)
-        self._is_closed = False
+        self._is_pattern = topic is not None and not {"*", ">"}.isdisjoint(topic.split("."))
+        self._is_closed = self._is_draining = False
         self._reader: object = None  # The thread or task that iterates.
         self._saved: collections.deque[Message] = collections.deque()  # The unread mail of earlier inboxes.
         self._open()
@@ -102,7 +112,7 @@ class Mailbox:
         self._session, self._stopped_at = session, 0.0
         if self._saved:
             self._inbox.begin_work()
-        if self._is_closed:
+        if self._is_closed or self._is_draining:
             self._inbox.close()
 
     def _save_mail(self) -> None:
@@ -122,14 +132,15 @@ class Mailbox:
     def _subscribe(self) -> None:
         """Waits for all members, so the program's threads run this in the background."""
         if self._topic is not None:
-            is_pattern = not {"*", ">"}.isdisjoint(self._topic.split("."))
-            self._inbox.subscribe(self._topic, is_pattern, self._group, self._keep)
+            self._inbox.subscribe(self._topic, self._is_pattern, self._group, self._keep)
 
     def _reopens(self, session: object) -> bool:
         """Whether another inbox follows the one that was opened in `session`, and has stopped."""
         node = self._node
         if self._is_closed or node._is_closing:
             return False
+        if self._is_draining:
+            return bool(self._saved)
         if node.state != "up" or session is not node._session:
             return True
         # Either the inbox was killed, or the node is going down: its inboxes stop before its state changes.
@@ -146,10 +157,15 @@ class Mailbox:
 
     def _report(self, message: Message, error: BaseException) -> None:
         log.error("the handler of %s has raised", self._name or message.topic, exc_info=error)
-        if message.is_request:
-            text = repr(error).encode(errors="replace").decode().replace("\0", "")
-            with contextlib.suppress(Error):
-                self._node._native.send((REFUSAL, text, message._sender, ""), EMPTY, 0)
+        with contextlib.suppress(Error):
+            message.refuse(repr(error))
+
+    def drain(self) -> None:
+        """Takes no new messages, and ends the subscription behind those that were sent to it. It does not wait."""
+        if self._topic is not None and not self._is_draining:
+            self._is_draining = True
+            with contextlib.suppress(Stopped):  # Then no new messages come anyway.
+                self._inbox.drain(self._topic, self._is_pattern, self._group)
 
     def close(self) -> None:
         """Ends the subscription. Unread jobs go to other members, and other unread messages are dropped."""
@@ -169,11 +185,14 @@ class Consumer:
     """A worker of a durable topic, from `Node.consume`. It runs until it or its node is closed."""
 
     def __init__(self, node: BaseNode, topic: str, name: str, handler: Callable[[Entry], Any], batch: int,
-                 tries: int) -> None:
+                 tries: int, timeout: float, window: int) -> None:
         for what, value in ("topic", topic), ("name", name):
             check_key(what, check_name(what, value))
         check_handler(handler)
-        self._batch, self._tries = check_integer("batch", batch, 32), check_integer("tries", tries, 7)
+        if check_integer("window", window, 32) > WINDOW_MAX:
+            raise Invalid(f"window must be at most {WINDOW_MAX}, not {window}")
+        self._options = (check_integer("batch", batch, 32), check_integer("tries", tries, 7),
+                         math.ceil(check_timeout(timeout) * 1000), window)
         node._native.check()
         self._node, self._topic, self._name, self._handler = node, topic, name, handler
         self._is_closed = False
@@ -185,7 +204,7 @@ class Consumer:
     def _run(self) -> None:
         while not self._is_over():
             try:
-                self._node._native.consume(self._topic, self._name, self._batch, self._tries, self._handle)
+                self._node._native.consume(self._topic, self._name, *self._options, self._handle)
             except Error as error:
                 if not isinstance(error, Stopped):
                     log.error("the consumer %s of %s cannot read: %s", self._name, self._topic, error)

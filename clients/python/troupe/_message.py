@@ -6,13 +6,17 @@
 from __future__ import annotations
 
 import builtins
+import contextlib
+import dataclasses
+import enum
 import json
 import sys
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import Any, Self, TypeVar
 
 from . import _native
-from ._errors import EBODY, EFAILED, ETYPE, Invalid, check_integer, check_name, check_text, make_error, wrong_type
+from ._errors import (EBODY, EFAILED, ESTOPPED, ETYPE, Invalid, Stopped, check_integer, check_name, check_text,
+                      make_error, wrong_type)
 
 # native/send.c has the same numbers.
 (PUBLISH, TO_GROUPS, BY_KEY, TELL, ENTITY_TELL, REPLY, REFUSAL, REQUEST, ASK, ENTITY_ASK, LOOKUP, APPEND,
@@ -92,9 +96,21 @@ class Message(Content):
             raise Invalid("the message has no sender to reply to")
         return self._node._send((REPLY, "", sender, ""), encode(body, headers, type), timeout)
 
-    def _checked(self, target: str) -> Message:
+    def refuse(self, text: str) -> None:
+        """Makes the asker raise Failed with the text. Unlike an exception, this leaves an actor its state.
+
+        It never waits. If the message is no request, it does nothing.
+        """
+        text = check_text("text", text).encode(errors="replace").decode().replace("\0", "")
+        if self._is_request:
+            with contextlib.suppress(Stopped):  # The request has failed with the node.
+                self._node._native.send((REFUSAL, text, self._sender, ""), EMPTY, 0)
+
+    def _checked(self, target: str) -> Self:
         if self._error:
             text = str(self.data, "utf-8", "replace")
+            if self._error == ESTOPPED:
+                text = self._node._native.obstacle() or text or f"{target} has stopped"
             raise make_error(self._error, text or (f"{target} has failed" if self._error == EFAILED else target))
         return self
 
@@ -133,9 +149,43 @@ def flatten(headers: Headers) -> tuple[str, ...]:
     return tuple(texts)
 
 
+def is_model(value: Any) -> bool:
+    """Whether the value is a pydantic model. Version 2 also has version 1, under another name."""
+    modules = map(sys.modules.get, ("pydantic.main", "pydantic.v1.main"))
+    return any(module and isinstance(value, module.BaseModel) for module in modules)
+
+
+def is_dataclass(value: Any) -> bool:
+    return dataclasses.is_dataclass(type(value))
+
+
+def to_fields(value: Any) -> Any:
+    """Turns a dataclass or a model into a contract's fields, of which an absent one has no key."""
+    if isinstance(value, dict):
+        return value
+    if is_dataclass(value):
+        return dataclasses.asdict(value, dict_factory=lambda pairs: {k: v for k, v in pairs if v is not None})
+    if is_model(value):
+        return (getattr(value, "model_dump", None) or value.dict)(by_alias=True, exclude_none=True)
+    return value
+
+
 def to_builtin(value: Any) -> Any:
-    if hasattr(value, "dtype"):  # NumPy's numbers and arrays.
+    if hasattr(value, "dtype") and hasattr(value, "tolist"):  # NumPy's numbers and arrays.
         return value.tolist()
+    if is_dataclass(value):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if is_model(value):  # With aliases, the model can read its own JSON.
+        return json.loads((getattr(value, "model_dump_json", None) or value.json)(by_alias=True))
+    if isinstance(value, enum.Enum):
+        return value.value
+    import datetime
+    import decimal
+    import uuid
+    if isinstance(value, (datetime.date, datetime.time)):
+        return value.isoformat()
+    if isinstance(value, (decimal.Decimal, uuid.UUID)):
+        return str(value)
     raise TypeError(f"a {type(value).__name__} cannot be sent as JSON")
 
 
@@ -145,7 +195,7 @@ to_json = json.JSONEncoder(default=to_builtin).encode
 def encode(body: Any, headers: Headers, type: str | None) -> Body:
     texts = flatten(headers)
     if type is not None:
-        return body, check_name("type", type), texts
+        return to_fields(body), check_name("type", type), texts
     if isinstance(body, (bytes, str, bytearray)):
         return body, None, texts
     if isinstance(body, memoryview):

@@ -12,6 +12,7 @@ from __future__ import annotations
 import atexit
 import collections
 import contextlib
+import functools
 import json
 import logging
 import os
@@ -28,24 +29,32 @@ from urllib.parse import quote
 
 from . import _native
 from ._config import Path, configure, read_contract
-from ._errors import (EBODY, EFULL, ERAISED, ETIMEOUT, EVERSION, GRACE, Error, Failed, Invalid, NotFound, Stopped,
-                      Timeout, check_key, check_name, check_timeout, make_error, wrong_type)
+from ._errors import (EBODY, EFULL, ENOACTOR, ERAISED, ETIMEOUT, EVERSION, GRACE, Error, Failed, Invalid, NotFound,
+                      Stopped, Timeout, check_key, check_name, check_timeout, make_error, wrong_type)
 from ._handlers import Mailbox, log
-from ._message import APPEND, Message, Route, describe_struct
+from ._message import APPEND, ENTITY_ASK, Message, Route, describe_struct, to_fields
 
 T = TypeVar("T")
+U = TypeVar("U")
+V = TypeVar("V")
 
 # All times are seconds.
 PAUSE = 0.02  # Between two looks at a node that rejoins, or for a service.
 SEED_PAUSE = 0.5  # Between two looks for a seed that has no name or no route yet.
 DISCOVERY = 2  # A new member may need this long to hear of a service.
-CLOSE_TIMEOUT = 10
 PRODUCERS_MAX = 64
 LOG_LINE_SIZE = 8192
 LOG_BATCH = 1000
 LEVELS = {"trace": 5, "debug": logging.DEBUG, "info": logging.INFO, "warn": logging.WARNING, "error": logging.ERROR}
 
 running: set[BaseNode] = set()
+
+
+class Default(int):
+    """The default of a parameter, which differs from the same number in a call only by its identity."""
+
+
+CLOSE_TIMEOUT = Default(10)  # Stands for node.stop_timeout_ms.
 
 
 def in_background(function: Callable[[], T]) -> Future[T]:
@@ -64,18 +73,26 @@ def in_background(function: Callable[[], T]) -> Future[T]:
     return future
 
 
+@functools.cache
+def warn_of_gevent() -> None:
+    """Logs, because a filter can turn `warnings.warn` into an exception."""
+    log.warning("gevent has patched threading, so a handler blocks all other greenlets while it waits for a message; "
+                "use real threads, as with gunicorn's --threads, or patch_all(thread=False)")
+
+
 def actor_path(name: str) -> str:
     return "/user/" + quote(check_name("name", name), safe="")
 
 
-def split_method(method: str, fields: object, key: str) -> tuple[str, str]:
+def check_call(method: str, fields: object, key: str) -> tuple[str, str, object]:
+    """Returns the service, the method's name and the fields."""
     service, _, name = check_name("method", method).rpartition(".")
     if not service or not name:
         raise Invalid(f"method must be CONTRACT.SERVICE.METHOD, not {method!r}")
-    if fields is not None and not isinstance(fields, dict):
-        raise wrong_type("fields", "a dict", fields)
+    if not isinstance(fields := {} if fields is None else to_fields(fields), dict):
+        raise wrong_type("fields", "a dict, a dataclass or a model", fields)
     check_key("key", key)
-    return service, name
+    return service, name, fields
 
 
 def read_result(proxy: _native.Handle, method: str, answer: Message) -> Any:
@@ -235,6 +252,10 @@ class BaseNode:
     def __repr__(self) -> str:
         return f"<Node {self.address or 'without links'}, {self.state}>"
 
+    def reload_keys(self) -> None:
+        """Reads the files of the secret key and the allowed keys again. If one is wrong, the old keys stay."""
+        self._native.reload_keys()
+
     def _start(self) -> None:
         for warning in self._native.create().splitlines():
             log.warning("%s", warning)
@@ -270,7 +291,15 @@ class BaseNode:
         self._check_failure()
 
     def _is_rejoining(self) -> bool:
-        return not (self._is_closing or self._is_inherited or self._native.can_send())
+        return not (self._is_closing or self._is_inherited) and bool(self._native.obstacle())
+
+    def _check_offered(self, route: Route, code: int) -> None:
+        """After an ask has failed. Mail waits for a member that offers its kind, so it fails only by a timeout."""
+        if code in (ETIMEOUT, ENOACTOR):
+            if route[0] == ENTITY_ASK and self._native.lacks_kind(route[1]):
+                raise make_error(code, f"no member offers the kind {route[1]!r}")
+            if route[0] == APPEND and self._native.lacks_kind():
+                raise make_error(code, f"no member has a working store for {route[1]!r}; a server needs store.url")
 
     def _check_failure(self) -> None:
         if self._failure is not None:
@@ -289,6 +318,9 @@ class BaseNode:
         return [mailbox for ref in self._mailboxes.copy() if (mailbox := ref()) and not mailbox._is_closed]
 
     def _start_thread(self, name: str, function: Callable[[], None]) -> None:
+        if (monkey := sys.modules.get("gevent.monkey")) and monkey.is_module_patched("threading"):
+            warn_of_gevent()
+
         def run() -> None:
             self._threads.add(threading.current_thread())
             try:
@@ -312,7 +344,7 @@ class BaseNode:
                     raise Stopped("the cluster has downed this node, and node.rejoin is false")
                 for mailbox in self._open_mailboxes():
                     mailbox._save_mail()
-                self._has_lost_mail |= not self._native.stop(GRACE * 1000)
+                self._has_lost_mail |= not self._native.stop(GRACE * 1000, True)
                 self._start()
         except Error as error:
             self._failure = error
@@ -372,7 +404,7 @@ class BaseNode:
     def _end(self) -> None:
         self._is_closing = True
         if hasattr(self, "_native"):
-            self._was_cut_short = not self._native.stop(int(self._stop_timeout * 1000))
+            self._was_cut_short = not self._native.stop(int(self._stop_timeout * 1000), False)
             self._has_lost_mail |= any(mailbox._saved for mailbox in self._open_mailboxes())
             self._native.destroy()
             self._forward_log()
@@ -383,6 +415,10 @@ class BaseNode:
         self._joined.set()
 
     # ---- closing
+
+    def _close_timeout(self, timeout: float = CLOSE_TIMEOUT) -> float:
+        option = self._native.option("node.stop_timeout_ms") if timeout is CLOSE_TIMEOUT else None
+        return check_timeout(int(option) / 1000 if option else timeout)
 
     def _begin_close(self, timeout: float, closer: object) -> None:
         """The stop would wait for the unread messages of subscriptions that nobody is going to read."""
@@ -415,8 +451,8 @@ class BaseNode:
 def close_all() -> None:
     for node in running.copy():
         with contextlib.suppress(Timeout):  # The log has the reason.
-            node._begin_close(CLOSE_TIMEOUT, threading.current_thread())
-            node._finish_close(CLOSE_TIMEOUT)
+            node._begin_close(timeout := node._close_timeout(), threading.current_thread())
+            node._finish_close(timeout)
 
 
 finalized_pid = 0

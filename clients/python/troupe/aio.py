@@ -15,27 +15,40 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextlib
+import functools
+import gc
 import inspect
 import itertools
 import os
 import weakref
-from collections.abc import AsyncIterator, Callable, Generator
+from collections.abc import AsyncIterator, Callable, Coroutine, Generator
 from time import monotonic
-from typing import Any, Self
+from typing import TYPE_CHECKING, Any, Self, overload
 
-from . import _handlers, _native
-from ._errors import (EFULL, GRACE, Error, Failed, Invalid, NotFound, Stopped, Timeout, check_key, check_name,
-                      check_timeout, make_error)
-from ._handlers import Handler, Mailbox, Supervisor, check_handler, log
+from . import _handlers, _message, _native
+from ._errors import (EFULL, ETIMEOUT, GRACE, Error, Failed, Invalid, NotFound, Stopped, Timeout, check_key,
+                      check_name, check_timeout, make_error)
+from ._handlers import Mailbox, Supervisor, check_handler, clear_own_frames, log, logging_failure
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REPLY, REQUEST, TELL, Body, Entry, Headers,
-                       Message, Route, encode, flatten, route_publish)
-from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, actor_path, in_background, read_result, split_method
+                       Route, encode, flatten, route_publish)
+from ._node import CLOSE_TIMEOUT, PAUSE, BaseNode, BaseRef, T, U, V, actor_path, check_call, in_background, read_result
 from ._sigterm import on_sigterm
 
 __all__ = ["Actor", "Consumer", "Entry", "Error", "Failed", "Invalid", "Message", "Node", "NotFound", "Ref", "Stopped",
            "Subscription", "Timeout"]
 
 _TURN = 0.002  # A task that never has to wait lets the others run after so many seconds.
+
+if TYPE_CHECKING:
+    class Message(_message.Message):
+        """Lets a type checker find a missing `await`. At run time, both kinds of node have one class."""
+
+        def reply(self, body: Any = b"", *, headers: Headers = None, type: str | None = None,
+                  timeout: float = 30) -> Coroutine[Any, Any, None]: ...
+else:
+    Message = _message.Message
+
+Handler = Callable[[Message], Any]
 
 
 async def _resolve(result: Any) -> Any:
@@ -108,14 +121,29 @@ class _Answers:
                 _wake(waiter, Stopped(str(error)))
 
 
+def _collect_if_abandoned(iteration: weakref.ref[_Iteration], task: asyncio.Task[Any]) -> None:
+    """A task has ended, and its `async for` lives on in a generator, as when Starlette's client leaves during a send.
+
+    The task's exception forms a cycle with that generator, and an idle process collects no garbage. Closing the
+    subscription would be wrong, because another task may resume the generator. The task's callers unwind first.
+    """
+    if task.cancelled() or task.get_stack(limit=1):  # Unlike `exception`, this does not silence asyncio's warning.
+        task.get_loop().call_later(GRACE, lambda: iteration() is None or gc.collect())
+
+
 class _Iteration:
     """Lives as long as an `async for`. A generator would not survive a cancelled `anext`."""
 
     def __init__(self, subscription: Subscription) -> None:
-        self.subscription = subscription
-        subscription._set_reader(asyncio.current_task())
+        self.subscription, self.task = subscription, asyncio.current_task()
+        self.on_done = functools.partial(_collect_if_abandoned, weakref.ref(self))
+        subscription._set_reader(self.task)
+        if self.task is not None and not subscription._keep:  # With `keep`, it holds up nobody.
+            self.task.add_done_callback(self.on_done)
 
     def __del__(self) -> None:
+        if self.task is not None:
+            self.task.remove_done_callback(self.on_done)
         self.subscription._set_reader(None)
 
     def __aiter__(self) -> Self:
@@ -134,27 +162,32 @@ class Subscription(Mailbox):
 
     async def receive(self, timeout: float | None = None) -> Message:
         """Takes the next message. Raises Timeout, or Stopped after a close. A cancellation loses no message."""
-        if timeout is not None:
-            return await self._receive_within(check_timeout(timeout))
-        if monotonic() > self._turn_ends:
-            await asyncio.sleep(0)
-            self._turn_ends = monotonic() + _TURN
-        while True:
-            session, inbox = self._session, self._inbox
-            if self._saved and (message := self._take_saved()) is not None:
-                return message
-            try:
-                if (message := inbox.receive(self._node, 0)) is not None:
-                    return message
-                if self._polled is not inbox or self._readable.loop is not asyncio.get_running_loop():
-                    self._readable, self._polled = _Readable(inbox), inbox
-            except Stopped:
-                if not self._reopens(session):
-                    raise
-                await asyncio.sleep(PAUSE)
-                continue
-            await self._readable.wait()
-            self._turn_ends = monotonic() + _TURN
+        try:
+            if timeout is not None:
+                return await self._receive_within(check_timeout(timeout))
+            if monotonic() > self._turn_ends:
+                await asyncio.sleep(0)
+                self._turn_ends = monotonic() + _TURN
+            while True:
+                session, inbox = self._session, self._inbox
+                if self._saved and (message := self._take_saved()) is not None:
+                    return message  # type: ignore[return-value]
+                try:
+                    if (message := inbox.receive(self._node, 0)) is not None:
+                        return message  # type: ignore[return-value]
+                    if self._polled is not inbox or self._readable.loop is not asyncio.get_running_loop():
+                        self._readable, self._polled = _Readable(inbox), inbox
+                except Stopped:
+                    if not self._reopens(session):
+                        raise
+                    await asyncio.sleep(PAUSE)
+                    continue
+                await self._readable.wait()
+                self._turn_ends = monotonic() + _TURN
+        except BaseException as error:
+            clear_own_frames(error)
+            self = inbox = None  # type: ignore[assignment]
+            raise
 
     async def _receive_within(self, timeout: float) -> Message:
         with contextlib.suppress(TimeoutError):
@@ -162,7 +195,7 @@ class Subscription(Mailbox):
                 return await self.receive()
         with contextlib.suppress(Stopped):  # The time may have passed before the first look.
             if message := self._inbox.receive(self._node, 0):
-                return message
+                return message  # type: ignore[return-value]
         raise Timeout(f"no message on {self._topic} within {timeout} s")
 
     def __aiter__(self) -> AsyncIterator[Message]:
@@ -177,8 +210,10 @@ class Subscription(Mailbox):
         except Stopped:
             if self._node._is_inherited:
                 raise
-        if not self._has_handler:
-            self._node._check_failure()
+            if not self._has_handler:
+                self._node._check_failure()
+        finally:
+            del self  # See clear_own_frames.
         raise StopAsyncIteration
 
     async def __aenter__(self) -> Self:
@@ -212,19 +247,20 @@ class Subscription(Mailbox):
             self._report(message, error)
             while self._node._is_rejoining():  # The rest of the mail would fail too.
                 await asyncio.sleep(PAUSE)
-            if isinstance(handler, Supervisor):
-                with _handlers.logging_failed_close(_is_failure):
+            if isinstance(handler, Supervisor) and handler.instance is not None:
+                with logging_failure("close", _is_failure):
                     await _resolve(handler.close())
-                handler.restart()
+                with logging_failure("start", _is_failure):
+                    handler.restart()
 
 
 class Consumer(_handlers.Consumer):
     """As `troupe.Consumer`. A thread fetches the entries, and the handler runs in the loop. Awaiting it is optional."""
 
     def __init__(self, node: Node, topic: str, name: str, handler: Callable[[Entry], Any], batch: int,
-                 tries: int) -> None:
+                 tries: int, timeout: float, window: int) -> None:
         self._loop, self._tasks = asyncio.get_running_loop(), node._tasks
-        super().__init__(node, topic, name, handler, batch, tries)
+        super().__init__(node, topic, name, handler, batch, tries, timeout, window)
 
     def __await__(self) -> Generator[None, None, Self]:
         yield from ()
@@ -325,7 +361,7 @@ class Node(BaseNode):
 
     async def close(self, timeout: float = CLOSE_TIMEOUT) -> None:
         """As `troupe.Node.close`. Handlers that have not finished in time are cancelled."""
-        timeout = check_timeout(timeout)
+        timeout = self._close_timeout(timeout)
         end = monotonic() + timeout
         self._begin_close(timeout, asyncio.current_task())
         if self._is_inherited or asyncio.current_task() in self._tasks:
@@ -373,6 +409,24 @@ class Node(BaseNode):
         route = (REQUEST, check_name("topic", topic), None, "")
         return (await self._ask(route, encode(body, headers, type), timeout))._checked(topic)
 
+    # Type checkers compare up to three arguments with the constructor. mypy 1.0 lacks TypeVarTuple.
+    @overload
+    async def spawn(self, name: str, cls: Callable[[], Any], *, topic: str | None = None) -> Actor: ...
+    @overload
+    async def spawn(self, name: str, cls: Callable[[T], Any], a: T, /, *, topic: str | None = None) -> Actor: ...
+
+    @overload
+    async def spawn(self, name: str, cls: Callable[[T, U], Any], a: T, b: U, /, *,
+                    topic: str | None = None) -> Actor: ...
+
+    @overload
+    async def spawn(self, name: str, cls: Callable[[T, U, V], Any], a: T, b: U, c: V, /, *,
+                    topic: str | None = None) -> Actor: ...
+
+    @overload
+    async def spawn(self, name: str, cls: Callable[..., Any], a: Any, b: Any, c: Any, d: Any, /, *args: Any,
+                    topic: str | None = None) -> Actor: ...
+
     async def spawn(self, name: str, cls: Callable[..., Any], *args: Any, topic: str | None = None) -> Actor:
         """As `troupe.Node.spawn`. The instance's `receive` and `close` may be coroutine functions."""
         actor = Actor(self, actor_path(name))
@@ -388,10 +442,10 @@ class Node(BaseNode):
         """Names an entity, wherever it runs."""
         return Ref(self, kind, check_key("key", key))
 
-    async def call(self, method: str, fields: dict[str, Any] | None = None, *, key: str = "", headers: Headers = None,
+    async def call(self, method: str, fields: Any = None, *, key: str = "", headers: Headers = None,
                    timeout: float = 10) -> Any:
         """Calls CONTRACT.SERVICE.METHOD, and returns the reply's fields, or None. A declared error raises Failed."""
-        service, name = split_method(method, fields, key)
+        service, name, fields = check_call(method, fields, key)
         session, end = self._session, monotonic() + check_timeout(timeout)
         if (proxy := session.proxies.get(service)) is None:
             fetch = asyncio.wrap_future(session.fetch_proxy(service))
@@ -401,7 +455,7 @@ class Node(BaseNode):
             except TimeoutError:
                 raise Timeout(f"no servant of {service} has answered within {timeout} s") from None
         try:
-            body = (fields or {}, None, flatten(headers))
+            body = (fields, None, flatten(headers))
             return read_result(proxy, name, await self._ask((CALL, name, proxy, key), body, max(end - monotonic(), 0)))
         except Error as error:
             session.note_call_error(service, error)
@@ -414,12 +468,14 @@ class Node(BaseNode):
         return self._session.read_receipt(topic, answer)
 
     def consume(self, topic: str, name: str, handler: Callable[[Entry], Any], *, batch: int = 0,
-                tries: int = 0) -> Consumer:
+                tries: int = 0, timeout: float = 0, window: int = 0) -> Consumer:
         """Works for a durable topic's consumer. If the handler raises, the entry comes again.
 
         The worker takes `batch` entries at a time (0: 64). After `tries` failures (0: 5), an entry is a dead letter.
+        A handler has `timeout` seconds (0: 30), and then another worker gets its entry. At most `window` entries
+        (0: 1,024) are unfinished, so 1 keeps the order. Except for `batch`, 0 keeps what the consumer has stored.
         """
-        return Consumer(self, topic, name, handler, batch, tries)
+        return Consumer(self, topic, name, handler, batch, tries, timeout, window)
 
     async def _serve(self, subscription: Subscription, handler: Handler | None) -> Subscription:
         try:
@@ -468,5 +524,9 @@ class Node(BaseNode):
             timer.cancel()
             del answers.waiters[tag]
         if isinstance(answer, Message):
+            if answer._error:
+                self._check_offered(route, answer._error)
             return answer
+        if answer is None:
+            self._check_offered(route, ETIMEOUT)
         raise answer or Timeout(f"no answer from {route[1]} within {timeout} s")
