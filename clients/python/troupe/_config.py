@@ -42,8 +42,11 @@ def read_contract(path: Path) -> bytes:
         if not path.endswith(".troupe"):
             return file.read(DESCRIPTION_SIZE_MAX + 1)
     import subprocess
+    from ._command import bundled
+    # Under gunicorn or systemd, PATH may lack the environment's commands.
+    troupec = bundled("troupec") if os.path.exists(bundled("troupec")) else "troupec"
     try:
-        done = subprocess.run(["troupec", "describe", os.path.abspath(path)], capture_output=True)
+        done = subprocess.run([troupec, "describe", os.path.abspath(path)], capture_output=True)
     except FileNotFoundError:
         raise Invalid(f"{path}: troupec is not in PATH; install it, or pass a file that `troupec describe` has "
                       "written") from None
