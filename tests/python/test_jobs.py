@@ -156,6 +156,32 @@ async def whatever_the_program_holds_survives_a_cancellation():
 
 
 @case
+async def loops_that_are_cancelled_together_share_a_collection():
+    async def events(subscription):
+        async for message in subscription:
+            yield message
+
+    async def read_one_and_hang(generator):
+        await anext(generator)
+        await have_read.wait()
+        await asyncio.Event().wait()
+
+    async with troupe.aio.Node() as node:
+        generators = [events(await node.subscribe("t")) for _ in range(50)]
+        have_read, phases = asyncio.Barrier(len(generators) + 1), []
+        tasks = [asyncio.create_task(read_one_and_hang(generator)) for generator in generators]
+        await node.publish("t")
+        await have_read.wait()
+        gc.disable()
+        gc.callbacks.append(lambda phase, _: phases.append(phase))
+        for task in tasks:
+            task.cancel()
+        await asyncio.wait(tasks)
+        await asyncio.sleep(1.5)  # The loop runs its earlier timers first.
+        assert 1 <= phases.count("start") < 10, phases.count("start")
+
+
+@case
 def a_drained_subscription_works_off_its_jobs_and_takes_no_more():
     done, is_released = queue.Queue(), threading.Event()
     with join() as boss, join() as node:

@@ -38,6 +38,7 @@ __all__ = ["Actor", "Consumer", "Entry", "Error", "Failed", "Invalid", "Message"
            "Subscription", "Timeout"]
 
 _TURN = 0.002  # A task that never has to wait lets the others run after so many seconds.
+_collected_at = 0.0
 
 if TYPE_CHECKING:
     class Message(_message.Message):
@@ -128,7 +129,15 @@ def _collect_if_abandoned(iteration: weakref.ref[_Iteration], task: asyncio.Task
     subscription would be wrong, because another task may resume the generator. The task's callers unwind first.
     """
     if task.cancelled() or task.get_stack(limit=1):  # Unlike `exception`, this does not silence asyncio's warning.
-        task.get_loop().call_later(GRACE, lambda: iteration() is None or gc.collect())
+        task.get_loop().call_later(GRACE, _collect, iteration, monotonic() + GRACE / 2)
+
+
+def _collect(iteration: weakref.ref[_Iteration], unwound_at: float) -> None:
+    """Tasks that end together share a collection. It blocks the loop, and frees no generator that the program holds."""
+    global _collected_at
+    if iteration() is not None and _collected_at < unwound_at:
+        _collected_at = monotonic()
+        gc.collect()
 
 
 class _Iteration:
