@@ -174,6 +174,23 @@ def dataclasses_and_models_are_sent_as_json_or_as_fields():
 
 
 @case
+def a_dataclass_may_hold_views_and_models_as_fields():
+    """A received body above 64 KiB is a view."""
+    Optionals = dataclasses.make_dataclass("Optionals", ["bytes", "point"])
+    with troupe.Node(contracts=[KINDS]) as node:
+        optionals = node.subscribe("t")
+        node.publish("t", Optionals(memoryview(b"tea"), None), type="kinds.optionals")
+        assert optionals.receive(PATIENCE).json() == {"bytes": b"tea"}
+        Tree = dataclasses.make_dataclass("Tree", [("name", str), ("children", list, ()), ("named", dict, None)])
+        node.publish("t", Tree("a", [Tree("b", named={})], {"k": Tree("c", named={})}), type="kinds.tree")
+        tree = optionals.receive(PATIENCE).json()
+        assert (tree["children"][0]["name"], tree["named"]["k"]["name"]) == ("b", "c")
+        point = need_module("pydantic").create_model("Point", x=(int, 1))()
+        node.publish("t", Optionals(None, point), type="kinds.optionals")
+        assert optionals.receive(PATIENCE).json() == {"point": {"x": 1, "y": -7}}
+
+
+@case
 def mypy_finds_a_missing_await_and_wrong_arguments_of_spawn():
     need_module("mypy")
     code = """import troupe, troupe.aio

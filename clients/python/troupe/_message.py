@@ -164,10 +164,22 @@ def to_fields(value: Any) -> Any:
     if isinstance(value, dict):
         return value
     if is_dataclass(value):
-        return dataclasses.asdict(value, dict_factory=lambda pairs: {k: v for k, v in pairs if v is not None})
+        pairs = ((field.name, getattr(value, field.name)) for field in dataclasses.fields(value))
+        return {name: to_field(item) for name, item in pairs if item is not None}
     if is_model(value):
         return (getattr(value, "model_dump", None) or value.dict)(by_alias=True, exclude_none=True)
     return value
+
+
+def to_field(value: Any) -> Any:
+    """Unlike `dataclasses.asdict`, this copies no other value, because a memoryview cannot be copied."""
+    if isinstance(value, (int, float, str, bytes)):
+        return value
+    if isinstance(value, (list, tuple)):
+        return [to_field(item) for item in value]
+    if isinstance(value, dict):
+        return {key: to_field(item) for key, item in value.items()}
+    return to_fields(value)
 
 
 def to_builtin(value: Any) -> Any:
