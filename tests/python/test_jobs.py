@@ -11,12 +11,13 @@ import queue
 import signal
 import subprocess
 import sys
+import textwrap
 import threading
 import time
 from pathlib import Path
 
-from harness import (PATIENCE, SEED, Count, case, descriptors, eventually, join, main, need_module, only_server, raises,
-                     script, take, troupe)
+from harness import (PATIENCE, SEED, SOURCE, Count, case, descriptors, eventually, join, main, need_module, only_server,
+                     raises, script, take, troupe)
 
 
 def has_ended(node, topic):
@@ -415,6 +416,20 @@ def a_node_reloads_its_keys():
             assert node.request("ping").text == "ok"
     with raises(troupe.Stopped, "closed"):
         server.reload_keys()
+
+
+@case
+def the_guides_handler_of_sighup_survives_a_wrong_key_file():
+    item = (SOURCE / "docs/guide/python.md").read_text().split("- **Keys.**")[1].split("\n- ")[0]
+    code = textwrap.dedent(item.split("```")[1].removeprefix("python"))
+    subprocess.run(["troupe", "keygen", "--out", "a"], check=True, capture_output=True)
+    with troupe.Node({"security.secret_key_file": "a", "security.allowed_keys_file": "a.pub"},
+                     bind="127.0.0.1:0") as node:
+        exec(code, {"contextlib": contextlib, "node": node, "signal": signal, "troupe": troupe})
+        Path("a.pub").unlink()
+        with raises(troupe.Invalid):
+            node.reload_keys()
+        signal.raise_signal(signal.SIGHUP)
 
 
 class Picky(Count):
