@@ -182,6 +182,19 @@ def gunicorn_loses_no_order_without_preload():
 
 
 @case
+def gunicorn_outlasts_a_cluster_that_is_away_when_a_worker_starts():
+    need_module("gunicorn")
+    page, peer = Page(), int(os.environ["PEER_PID"])
+    os.kill(peer, signal.SIGSTOP)
+    server = page.start("gunicorn")
+    with raises(subprocess.TimeoutExpired):
+        server.wait(25)  # By default, a node waits for 20 s.
+    os.kill(peer, signal.SIGCONT)
+    eventually(lambda: page.post({"id": "first"}))
+    stop(server)
+
+
+@case
 def a_pool_that_is_joined_delivers_every_publish():
     page = Page()
     with join() as node:
