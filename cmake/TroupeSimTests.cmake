@@ -46,6 +46,9 @@ troupe_contract(test_simulator_typed "${PROJECT_SOURCE_DIR}/tests/contracts/kind
 # It looks into the link's outboxes.
 target_include_directories(test_simulator_memory SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}" ${TRP_ZMQ_INCLUDE_DIRS})
 
+# It calls the replacements of ZeroMQ.
+target_include_directories(test_simulator_network SYSTEM PRIVATE ${TRP_ZMQ_INCLUDE_DIRS})
+
 # The program of scripts/sim.
 file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.c" "${folder}/program/*.c")
 list(FILTER sources EXCLUDE REGEX "/(test_[^/]*|final_counts[.]c)$")

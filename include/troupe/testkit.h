@@ -32,7 +32,7 @@ TROUPE_BEGIN_DECLS
 typedef struct troupe_sim troupe_sim_t;
 typedef struct troupe_probe troupe_probe_t;
 
-#define TROUPE_SIM_NODES_MAX 500u
+#define TROUPE_SIM_NODES_MAX 1100u
 #define TROUPE_SIM_ALL UINT32_MAX /* In place of a node's number, where a function allows it. */
 
 /* Zero means the default. Append only. The callbacks run on the main thread of the simulated
@@ -78,11 +78,12 @@ TROUPE_API void troupe_sim_sleep(troupe_sim_t *sim, uint64_t duration_ms);
 TROUPE_API uint64_t troupe_sim_now_ms(const troupe_sim_t *sim);
 
 typedef struct troupe_sim_stats {
-    size_t size;         /* sizeof(troupe_sim_stats_t), set by the caller */
-    uint64_t switches;   /* From one simulated thread to another. */
-    uint64_t bytes_sent; /* On links. */
-    uint64_t trace_hash; /* Hashes the schedule of threads. Equal runs have equal hashes. */
-    uint64_t bytes_hash; /* Hashes all bytes sent. */
+    size_t size;          /* sizeof(troupe_sim_stats_t), set by the caller */
+    uint64_t switches;    /* From one simulated thread to another. */
+    uint64_t bytes_sent;  /* On links. */
+    uint64_t trace_hash;  /* Hashes the schedule of threads. Equal runs have equal hashes. */
+    uint64_t bytes_hash;  /* Hashes all bytes sent. */
+    uint64_t connections; /* Between hosts, that are open now. Since 0.7. */
 } troupe_sim_stats_t;
 
 /* Reads the simulation's counters. */
@@ -140,6 +141,21 @@ TROUPE_API troupe_err_t troupe_sim_cut(troupe_sim_t *sim, uint32_t from, uint32_
 TROUPE_API troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_t len);
 /* Ends all cuts and partitions. */
 TROUPE_API troupe_err_t troupe_sim_heal(troupe_sim_t *sim);
+
+typedef enum troupe_sim_firewall {
+    TROUPE_SIM_ACCEPT = 0,
+    TROUPE_SIM_DROP = 1,   /* The dial gets no answer. */
+    TROUPE_SIM_REJECT = 2, /* The dial is refused. */
+} troupe_sim_firewall_t;
+
+/* Decides what becomes of new connections that `from` makes to `to`. Open connections, and those that `to` makes, carry
+ * data both ways. Neither troupe_sim_heal nor a plan changes a firewall. Since 0.7. */
+TROUPE_API troupe_err_t troupe_sim_firewall(troupe_sim_t *sim, uint32_t from, uint32_t to,
+                                            troupe_sim_firewall_t rule);
+/* Puts one host behind a NAT router of its own, or takes it out. Such a host dials out, but no other host can dial it or
+ * look up its name. Its node has the address 172.17.0.2:7000, as has every node behind NAT, and reaches itself there.
+ * EBUSY: the node runs. Since 0.7. */
+TROUPE_API troupe_err_t troupe_sim_nat(troupe_sim_t *sim, uint32_t index, bool is_behind_nat);
 
 /* These hit one connection that `from` has made to `to`, chosen by the seed. ENOENT: there is none. */
 

@@ -17,6 +17,7 @@
 #define CONNECTION_HEADER_SIZE 66u                    /* Of a packet, for the bandwidth. */
 #define CONNECTION_RETRY_MIN_NS (200 * TRP_NS_PER_MS) /* TCP's timeout, which doubles. */
 #define CONNECTION_RETRY_MAX_NS (6400 * TRP_NS_PER_MS)
+#define CONNECTION_BUFFER_SIZE (256u << 10) /* The kernels of both ends hold so much together. */
 #define CONNECTION_PAUSED_NS (20 * TRP_NS_PER_MS) /* Between looks at a paused receiver. */
 
 typedef enum connection_state {
@@ -36,6 +37,7 @@ typedef struct trp_mock_connection_end {
     trp_mock_socket_t *socket;    /* NULL while it is unused or closed. */
     trp_descriptor_t *descriptor; /* From TCP's handshake until it is closed. */
     bool is_within_message;       /* The last part that it received has more behind it. */
+    bool awaits_room;             /* A send has met the high-water mark. */
     int probes_missed;
     trp_sim_alarm_t timer; /* For the handshake, and then for TCP's keepalive. */
     trp_connection_counts_t counts;
@@ -113,6 +115,40 @@ static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
 static void connection_put_control(connection_end_t *end, trp_mock_packet_kind_t kind)
 {
     connection_put(end, trp_mock_packet_create(kind, (trp_mock_part_t){0}));
+}
+
+/* A message counts towards the high-water mark if the kernels have no room for it. */
+static bool connection_is_full(const connection_end_t *end)
+{
+    const trp_list_t *queues[] = {&end->peer->unread, &end->under_way};
+    uint64_t size = 0;
+    int len = 0;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(queues) && end->socket->send_len_max > 0; i++) {
+        TRP_LIST_FOREACH (at, queues[i]) {
+            const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
+            size += connection_size(packet);
+            len += size > CONNECTION_BUFFER_SIZE && !packet->part.has_more;
+            if (len == end->socket->send_len_max) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool trp_connections_is_full(trp_mock_socket_t *router)
+{
+    const bool is_full = connection_is_full(router->end);
+    router->end->awaits_room |= is_full;
+    return is_full;
+}
+
+static void connection_signal_room(connection_end_t *end)
+{
+    if (end->awaits_room && end->socket != NULL && !connection_is_full(end)) {
+        end->awaits_room = false;
+        trp_descriptor_signal(end->socket->signal, 1);
+    }
 }
 
 void trp_connections_send(trp_mock_socket_t *socket, trp_mock_part_t part)
@@ -336,6 +372,13 @@ static trp_mock_socket_t *connection_find_router(const trp_world_host_t *host, u
     return NULL;
 }
 
+/* A firewall looks only at TCP's first packet. */
+static bool connection_meets(const connection_t *connection, troupe_sim_firewall_t rule)
+{
+    return connection->server.state == CONNECTION_UNUSED &&
+           trp_world_firewall(connection->client.host, connection->server.host) == rule;
+}
+
 static void connection_begin_greeting(connection_end_t *end, uint16_t event,
                                       trp_mock_packet_kind_t answer)
 {
@@ -350,7 +393,9 @@ static void connection_begin_greeting(connection_end_t *end, uint16_t event,
 
 static void connection_accept(connection_end_t *end)
 {
-    end->socket = connection_find_router(end->host, end->connection->port);
+    if (!connection_meets(end->connection, TROUPE_SIM_REJECT)) {
+        end->socket = connection_find_router(end->host, end->connection->port);
+    }
     if (end->socket == NULL) {
         connection_close(end, false);
         return;
@@ -456,13 +501,14 @@ static void connection_on_reading(trp_sim_alarm_t *alarm)
         }
         trp_mock_packet_destroy(packet);
     }
+    connection_signal_room(end->peer);
     connection_collect(end->connection);
 }
 
 static void connection_on_arrival(trp_sim_alarm_t *alarm)
 {
     connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, arrival);
-    if (!connection_is_passable(end)) {
+    if (!connection_is_passable(end) || connection_meets(end->connection, TROUPE_SIM_DROP)) {
         end->retry_ns = end->retry_ns == 0 ? CONNECTION_RETRY_MIN_NS : end->retry_ns;
         trp_sim_alarm_set(alarm, trp_world.now + end->retry_ns, connection_on_arrival);
         end->retry_ns *= end->retry_ns < CONNECTION_RETRY_MAX_NS ? 2 : 1;
@@ -545,8 +591,21 @@ void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, s
         if (size == sizeof(end->connection->id) &&
             memcmp(routing_id, &end->connection->id, size) == 0) {
             router->end = end;
+            return;
         }
     }
+}
+
+uint64_t trp_connections_open_len(void)
+{
+    uint64_t len = 0;
+    TRP_LIST_FOREACH (at, &connection_table.all) {
+        const connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
+        len += connection->client.state == CONNECTION_OPEN &&
+               connection->server.state == CONNECTION_OPEN &&
+               connection->client.host != connection->server.host;
+    }
+    return len;
 }
 
 /* ---- faults ---------------------------------------------------------------------------------- */

@@ -25,6 +25,10 @@ bool trp_connections_listen(trp_mock_socket_t *router);
 void trp_connections_dial(trp_mock_socket_t *dealer, trp_world_host_t *host, uint16_t port);
 /* Sets router->end to the connection of that routing id, or to NULL. */
 void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, size_t size);
+/* The number of connections between hosts that are open at both ends. */
+uint64_t trp_connections_open_len(void);
+/* Whether the ROUTER's queue for router->end is at its high-water mark. If so, ZMQ_FD signals when it has room. */
+bool trp_connections_is_full(trp_mock_socket_t *router);
 /* Sends to socket->end, and takes the bytes over. */
 void trp_connections_send(trp_mock_socket_t *socket, trp_mock_part_t part);
 

@@ -2,7 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Replaces ZeroMQ, as far as the link uses it: DEALERs that connect once, a ROUTER that is handed its
- * listening socket, and their monitors. There is no CURVE, no heartbeat and no high-water mark. */
+ * listening socket, and their monitors. There is no CURVE and no heartbeat. The only high-water mark
+ * is that of a ROUTER's sends. */
 
 #include <arpa/inet.h>
 #include <string.h>
@@ -18,6 +19,7 @@
 
 #define MOCK_TCP "tcp://"
 #define MOCK_HOST_SIZE 256
+#define MOCK_SEND_LEN_MAX 1000 /* ZeroMQ's default high-water mark. */
 
 _Static_assert(sizeof(trp_mock_part_t) <= sizeof(zmq_msg_t), "a part fits into a zmq_msg_t");
 
@@ -156,6 +158,7 @@ void *trp_fake_zmq_socket(void *context, int type)
     trp_mock_socket_t *socket = trp_world_alloc(sizeof(*socket));
     socket->context = context;
     socket->type = type;
+    socket->send_len_max = MOCK_SEND_LEN_MAX;
     socket->signal = trp_descriptor_open(TRP_DESCRIPTOR_EVENT);
     trp_list_init(&socket->inbox);
     trp_list_init(&socket->accepted);
@@ -209,6 +212,12 @@ int trp_fake_zmq_setsockopt(void *handle, int option, const void *value, size_t 
     case ZMQ_TCP_KEEPALIVE_CNT:
         socket->keepalive_probes = number;
         return 0;
+    case ZMQ_SNDHWM:
+        socket->send_len_max = number;
+        return 0;
+    case ZMQ_ROUTER_MANDATORY:
+        socket->is_mandatory = number != 0;
+        return 0;
     case ZMQ_USE_FD:
         socket->listener = trp_descriptor_find(number);
         return 0;
@@ -233,7 +242,9 @@ int trp_fake_zmq_getsockopt(void *handle, int option, void *ret_value, size_t *s
     trp_mock_socket_t *socket = handle;
     int value = socket->signal->fd;
     if (option == ZMQ_EVENTS) {
-        value = (mock_look(socket) ? ZMQ_POLLIN : 0) | (socket->end != NULL ? ZMQ_POLLOUT : 0);
+        /* A ROUTER's ZMQ_POLLOUT says nothing about any one peer. */
+        const bool can_send = socket->type == ZMQ_ROUTER || socket->end != NULL;
+        value = (mock_look(socket) ? ZMQ_POLLIN : 0) | (can_send ? ZMQ_POLLOUT : 0);
     } else if (option != ZMQ_FD) {
         trp_world_abort("the library reads an option of ZeroMQ that fake_zmq.c does not know");
     }
@@ -321,6 +332,21 @@ int trp_fake_zmq_connect(void *handle, const char *endpoint)
 
 /* ---- sending and receiving: never blocking --------------------------------------------------- */
 
+/* Chooses the connection for a ROUTER's next message. Returns 0, or the errno that says why there is none. */
+static int mock_route(trp_mock_socket_t *router, zmq_msg_t *routing_id)
+{
+    trp_connections_select(router, trp_fake_zmq_msg_data(routing_id),
+                           trp_fake_zmq_msg_size(routing_id));
+    if (router->end == NULL) {
+        return EHOSTUNREACH;
+    }
+    if (trp_connections_is_full(router)) {
+        router->end = NULL;
+        return EAGAIN;
+    }
+    return 0;
+}
+
 TRP_FAKE(zmq_msg_send);
 int trp_fake_zmq_msg_send(zmq_msg_t *message, void *handle, int flags)
 {
@@ -332,7 +358,10 @@ int trp_fake_zmq_msg_send(zmq_msg_t *message, void *handle, int flags)
         return trp_fail_with(EAGAIN);
     }
     if (socket->type == ZMQ_ROUTER && !socket->is_sending) {
-        trp_connections_select(socket, trp_fake_zmq_msg_data(message), size);
+        const int error = mock_route(socket, message);
+        if (error != 0 && socket->is_mandatory) {
+            return trp_fail_with(error);
+        }
         trp_mock_bytes_unref(part.bytes);
     } else if (socket->end != NULL) {
         trp_connections_send(socket, part);

@@ -15,6 +15,7 @@ typedef enum faults_field {
     FAULTS_DELAY,
     FAULTS_BANDWIDTH,
     FAULTS_CUT,
+    FAULTS_FIREWALL,
 } faults_field_t;
 
 static bool faults_is_choice(const troupe_sim_t *sim, uint32_t choice)
@@ -165,7 +166,21 @@ static void faults_set(trp_world_route_t *route, faults_field_t field, uint64_t 
     case FAULTS_CUT:
         route->is_cut = value != 0;
         break;
+    case FAULTS_FIREWALL:
+        route->firewall = (uint8_t)value;
+        break;
     }
+}
+
+/* A thousand hosts have a million routes, so a call visits only those that it sets. */
+static uint32_t faults_first(uint32_t choice)
+{
+    return choice == TROUPE_SIM_ALL ? 0 : choice;
+}
+
+static uint32_t faults_end(uint32_t choice)
+{
+    return choice == TROUPE_SIM_ALL ? trp_world.hosts_len : choice + 1;
 }
 
 static troupe_err_t faults_set_routes(const troupe_sim_t *sim, uint32_t from, uint32_t to,
@@ -174,9 +189,9 @@ static troupe_err_t faults_set_routes(const troupe_sim_t *sim, uint32_t from, ui
     if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
         return TROUPE_EINVAL;
     }
-    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
-        for (uint32_t j = 0; j < trp_world.hosts_len; j++) {
-            if (i != j && faults_matches(from, i) && faults_matches(to, j)) {
+    for (uint32_t i = faults_first(from); i < faults_end(from); i++) {
+        for (uint32_t j = faults_first(to); j < faults_end(to); j++) {
+            if (i != j) {
                 faults_set(&trp_world.hosts[i].routes[j], field, value);
             }
         }
@@ -222,6 +237,27 @@ troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_
             trp_world.hosts[i].routes[j].is_cut |= is_inside[i] != is_inside[j];
         }
     }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_firewall(troupe_sim_t *sim, uint32_t from, uint32_t to,
+                                 troupe_sim_firewall_t rule)
+{
+    if ((uint32_t)rule > TROUPE_SIM_REJECT) {
+        return TROUPE_EINVAL;
+    }
+    return faults_set_routes(sim, from, to, FAULTS_FIREWALL, rule);
+}
+
+troupe_err_t troupe_sim_nat(troupe_sim_t *sim, uint32_t index, bool is_behind_nat)
+{
+    if (!trp_simulation_has(sim, index)) {
+        return TROUPE_EINVAL;
+    }
+    if (trp_simulation_program(sim, index) != NULL) {
+        return TROUPE_EBUSY;
+    }
+    trp_world.hosts[index].is_behind_nat = is_behind_nat;
     return TROUPE_OK;
 }
 

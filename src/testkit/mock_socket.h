@@ -63,6 +63,8 @@ typedef struct trp_mock_socket {
     uint64_t handshake_ns; /* Options; 0: off. */
     uint64_t keepalive_ns;
     int keepalive_probes;
+    int send_len_max;           /* ZMQ_SNDHWM, which only a ROUTER obeys. */
+    bool is_mandatory;          /* ZMQ_ROUTER_MANDATORY */
     trp_descriptor_t *listener; /* ZMQ_USE_FD */
 
     int events; /* Those that are sent to `monitor`. */

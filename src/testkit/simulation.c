@@ -140,9 +140,9 @@ static void *program_main(void *argument)
 static void simulation_write_addresses(troupe_sim_t *sim, uint32_t index)
 {
     trp_simulation_node_t *node = &sim->nodes[index];
-    const uint32_t ip = trp_world.hosts[index].ip;
-    (void)trp_text_format(node->bind, sizeof(node->bind), "10.0.%u.%u:%u", ip >> 8 & 0xffu,
-                          ip & 0xffu, SIMULATION_PORT);
+    const uint32_t ip = trp_world_own_ip(&trp_world.hosts[index]);
+    (void)trp_text_format(node->bind, sizeof(node->bind), "%u.%u.%u.%u:%u", ip >> 24,
+                          ip >> 16 & 0xffu, ip >> 8 & 0xffu, ip & 0xffu, SIMULATION_PORT);
     (void)trp_text_format(node->advertise, sizeof(node->advertise), "node%u:%u", index,
                           SIMULATION_PORT);
     if (!sim->options.use_names) {
@@ -234,8 +234,12 @@ troupe_err_t troupe_sim_stats(const troupe_sim_t *sim, troupe_sim_stats_t *ret_s
     if (sim == NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_sim_stats_t stats = {sizeof(*ret_stats), trp_world.switches, trp_world.bytes_sent,
-                                trp_world.trace_hash, trp_world.bytes_hash};
+    troupe_sim_stats_t stats = {.size = sizeof(*ret_stats),
+                                .switches = trp_world.switches,
+                                .bytes_sent = trp_world.bytes_sent,
+                                .trace_hash = trp_world.trace_hash,
+                                .bytes_hash = trp_world.bytes_hash,
+                                .connections = trp_connections_open_len()};
     return TRP_SIZED_WRITE(ret_stats, &stats);
 }
 

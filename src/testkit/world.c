@@ -112,13 +112,23 @@ void trp_world_set_drift(trp_world_host_t *host, int32_t ppm)
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
+uint32_t trp_world_own_ip(const trp_world_host_t *host)
+{
+    return host->is_behind_nat ? TRP_WORLD_PRIVATE_IP : host->ip;
+}
+
+troupe_sim_firewall_t trp_world_firewall(const trp_world_host_t *from, const trp_world_host_t *to)
+{
+    return to->is_behind_nat && from != to ? TROUPE_SIM_DROP : from->routes[to->index].firewall;
+}
+
 static trp_world_host_t *world_balance(void)
 {
     trp_world_host_t *chosen = NULL;
     uint64_t seen = 0;
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         trp_world_host_t *host = &trp_world.hosts[i];
-        if (host->ip != 0 && !host->is_unlisted &&
+        if (host->ip != 0 && !host->is_unlisted && !host->is_behind_nat &&
             trp_random_below(&trp_world.random, ++seen) == 0) {
             chosen = host;
         }
@@ -128,7 +138,8 @@ static trp_world_host_t *world_balance(void)
 
 trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
 {
-    if (ip >> 24 == IN_LOOPBACKNET) {
+    if (ip >> 24 == IN_LOOPBACKNET ||
+        (ip == TRP_WORLD_PRIVATE_IP && from != NULL && from->is_behind_nat)) {
         return from;
     }
     for (uint32_t i = 0; i < trp_world.hosts_len && ip != 0; i++) {
@@ -156,6 +167,9 @@ uint32_t trp_world_free_ip(void)
 uint32_t trp_world_listed_ip(const trp_world_host_t *from, uint32_t index)
 {
     const trp_world_host_t *host = &trp_world.hosts[index];
+    if (host->is_behind_nat) {
+        return from == host ? TRP_WORLD_PRIVATE_IP : 0;
+    }
     if (from->routes[index].is_name_missing) {
         return 0;
     }

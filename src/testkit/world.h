@@ -18,6 +18,7 @@
 #include <stdint.h>
 
 #include <troupe/store.h>
+#include <troupe/testkit.h>
 
 #include "base/hash.h"
 #include "base/list.h"
@@ -26,12 +27,14 @@
 #define TRP_WORLD_START_NS UINT64_C(3600000000000) /* Code may take a time of 0 for "never". */
 #define TRP_WORLD_FIRST_IP 0x0a000001u             /* 10.0.0.1 is host 0, until it moves. */
 #define TRP_WORLD_BALANCER_IP 0x0a010001u /* 10.1.0.1 passes each connection to a random host. */
+#define TRP_WORLD_PRIVATE_IP 0xac110002u  /* Every host behind NAT has 172.17.0.2. */
 
 /* One direction between two hosts. */
 typedef struct trp_world_route {
     uint64_t delay_ns;
     uint64_t bytes_per_s; /* Of each connection; 0: no limit. */
     bool is_cut;
+    uint8_t firewall; /* A troupe_sim_firewall_t, for the connections that the sender makes. */
     /* The sender's name server says that the receiver's name does not exist. */
     bool is_name_missing;
     uint32_t stale_ip; /* What that server last knew of the name; 0: nothing. */
@@ -43,6 +46,7 @@ typedef struct trp_world_host {
      * apart. */
     uint32_t machine;
     uint32_t ip;               /* 0: the machine is gone. */
+    bool is_behind_nat;        /* `ip` is that of its router. */
     bool is_unlisted;          /* Neither the name service nor the balancer knows it. */
     bool is_replaced;          /* Its next process runs on a new machine. */
     uint64_t wake_delay_ns;    /* A thread waits up to so long for a processor. */
@@ -105,6 +109,10 @@ uint64_t trp_world_clock(const trp_world_host_t *host);
 uint64_t trp_world_time_of(const trp_world_host_t *host, uint64_t clock_ns);
 void trp_world_set_drift(trp_world_host_t *host, int32_t ppm);
 
+/* The address that the host's own programs see. */
+uint32_t trp_world_own_ip(const trp_world_host_t *host);
+/* The fate of a new connection, by firewalls and NAT. */
+troupe_sim_firewall_t trp_world_firewall(const trp_world_host_t *from, const trp_world_host_t *to);
 /* The host that `from` reaches at that IPv4 address, or NULL. */
 trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip);
 /* The IPv4 address that the name server of `from` has for a host, or for a host name; or 0. */
