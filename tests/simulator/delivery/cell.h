@@ -10,7 +10,8 @@
  *     host 4   guest:  the partner, if that is a guest
  *     host 5   guest:  the bystander, and the second worker of a group or a consumer
  *
- * The event happens to the subject, or to the servers. An only server runs on host 0.
+ * The event happens to the subject, or to the servers. An only server runs on host 0. Any server may relay for a hidden
+ * guest, so if one of three restarts in such a cell, the seed rotates the servers' roles.
  *
  * Thread rule: the simulation's thread. */
 
@@ -54,6 +55,14 @@ typedef enum cell_when {
     WHEN_LEAVES_WITHOUT_DATABASE,
     WHEN_LEN,
 } cell_when_t;
+
+/* No host can dial a hidden guest. */
+typedef enum cell_reach {
+    REACH_OPEN,
+    REACH_HIDDEN,      /* The subject, or the partner if the subject is a server. */
+    REACH_BOTH_HIDDEN, /* The subject, its partner and the bystander. */
+    REACH_LEN,
+} cell_reach_t;
 
 /* One incarnation of a process's node. */
 typedef struct cell_life {
@@ -104,6 +113,7 @@ typedef struct cell {
     bool subject_is_thread;
     bool subject_sends;
     bool partner_is_guest;
+    cell_reach_t reach;
 } cell_t;
 
 /* The state of the cell that runs. */
@@ -112,6 +122,7 @@ typedef struct cell_run {
     bool is_verbose;
     troupe_sim_t *sim;
     uint32_t servers;
+    uint32_t first_server; /* The host that has the role of host 0. */
     cell_process_t processes[CELL_HOSTS];
     cell_life_t lives[CELL_LIVES_MAX];
     uint32_t lives_len;

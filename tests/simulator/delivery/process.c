@@ -15,6 +15,7 @@
 #include "testkit/fiber.h"
 #include "testkit/store/store_client.h"
 
+#define PROCESS_BIND_SIZE 24u
 #define PROCESS_POLL_MS 7u
 #define PROCESS_STOP_MS 10000u /* The default of node.stop_timeout_ms. */
 
@@ -23,6 +24,16 @@ static const char *const seeds[CELL_SERVERS] = {"10.0.0.1:7000", "10.0.0.2:7000"
 static const char *process_seeds(void)
 {
     return cell_run.servers == 1 ? seeds[0] : "10.0.0.1:7000,10.0.0.2:7000,10.0.0.3:7000";
+}
+
+/* Guests behind NAT have the same port too, so that only their uids tell them apart. */
+static void process_format_bind(const cell_process_t *process, char ret_bind[PROCESS_BIND_SIZE])
+{
+    if (process->process.host->is_behind_nat) {
+        (void)trp_text_copy(ret_bind, PROCESS_BIND_SIZE, "172.17.0.2:7000");
+    } else {
+        (void)trp_text_format(ret_bind, PROCESS_BIND_SIZE, "10.0.0.%u:0", process->host + 1);
+    }
 }
 
 static void life_note_end(cell_life_t *life)
@@ -139,11 +150,12 @@ static troupe_err_t process_run_server(cell_process_t *process)
 static troupe_err_t process_run_joined(cell_process_t *process)
 {
     char defaults[128];
+    char bind[PROCESS_BIND_SIZE];
     troupe_joined_t *member = NULL;
+    process_format_bind(process, bind);
     (void)trp_text_format(
         defaults, sizeof(defaults),
-        "{node.bind: '10.0.0.%u:0', security.insecure: true, admin.socket: none, log.level: info}",
-        process->host + 1);
+        "{node.bind: '%s', security.insecure: true, admin.socket: none, log.level: info}", bind);
     TROUPE_TRY(troupe_join(TROUPE_WITH(join, .seeds = process_seeds(), .defaults = defaults,
                                        .log = process_log, .log_user = process),
                            &member));
@@ -223,7 +235,9 @@ static troupe_err_t process_run_main(cell_process_t *process)
                         "--admin.socket=none",
                         "--log.level=off"};
     char *argv[TRP_ARRAY_LEN(words)];
-    (void)trp_text_format(words[1], sizeof(words[1]), "--node.bind=10.0.0.%u:0", process->host + 1);
+    char bind[PROCESS_BIND_SIZE];
+    process_format_bind(process, bind);
+    (void)trp_text_format(words[1], sizeof(words[1]), "--node.bind=%s", bind);
     (void)trp_text_format(words[2], sizeof(words[2]), "--cluster.seeds=%s", process_seeds());
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         argv[i] = words[i];

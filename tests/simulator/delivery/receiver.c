@@ -172,6 +172,7 @@ troupe_err_t cell_server_start(cell_life_t *life)
                                                  .restore = ignore_message, .is_durable = true),
                                      NULL));
     }
-    const bool hears_bystander = life->process->host == 0 && cell_run.servers > 1;
+    const bool hears_bystander =
+        life->process->host == cell_run.first_server && cell_run.servers > 1;
     return hears_bystander ? troupe_node_spawn(life->node, &listener, NULL, NULL) : TROUPE_OK;
 }

@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The delivery table: OK means delivered, for each combination of who, what and when. verdict.c has the rules.
+/* The delivery table: OK means delivered, for each combination of who, reach, what and when. verdict.c has the rules.
  *
  *     troupe-delivery                 runs a sample of the cells, or all of them with TROUPE_TEST_FULL
  *     troupe-delivery [-v] PATTERN    runs the cells whose names match, such as "guest-*job*"; -v shows the logs
  *
- * TROUPE_TEST_SEED chooses the sample, the moments of the events and the network's delay. */
+ * TROUPE_TEST_SEED chooses the sample, the moments of the events, the network's delay, and what hides a guest. */
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -19,6 +19,7 @@
 #include "testkit/fiber.h"
 
 #define TABLE_SAMPLE_ONE_IN 12u
+#define TABLE_CELLS_PER_REACH (16u * WHAT_LEN * WHEN_LEN)
 #define TABLE_POLL_MS 20u
 #define TABLE_PATIENCE_MS 120000u
 #define TABLE_LATE_MAIL_MS                                                                         \
@@ -38,6 +39,7 @@ static const char *const when_names[WHEN_LEN] = {"nothing",
                                                  "only-server-restarts",
                                                  "database-away",
                                                  "leaves-without-database"};
+static const char *const reach_suffixes[REACH_LEN] = {"", ".hidden", ".both-hidden"};
 
 static char cell_name[128];
 
@@ -52,8 +54,11 @@ static bool table_has(const cell_t *cell)
         ((is_for_entities || cell_is_for_a_service(cell)) && receiver_is_thread)) {
         return false;
     }
-    return cell->when != WHEN_ONLY_SERVER_RESTARTS || cell->subject_is_guest ||
-           cell->partner_is_guest;
+    if (cell->reach == REACH_BOTH_HIDDEN) {
+        return cell->subject_is_guest && cell->partner_is_guest;
+    }
+    const bool needs_guest = cell->when == WHEN_ONLY_SERVER_RESTARTS || cell->reach == REACH_HIDDEN;
+    return !needs_guest || cell->subject_is_guest || cell->partner_is_guest;
 }
 
 static void table_await(const cell_process_t *process)
@@ -81,13 +86,20 @@ static void table_stop(cell_process_t *process)
     table_await(process);
 }
 
+static cell_process_t *table_server(uint32_t role)
+{
+    return &cell_run.processes[(cell_run.first_server + role) % cell_run.servers];
+}
+
 /* Returns the subject. */
-static cell_process_t *table_assign_roles(const cell_t *cell)
+static cell_process_t *table_assign_roles(const cell_t *cell, uint64_t seed)
 {
     cell_run.servers = cell->when == WHEN_ONLY_SERVER_RESTARTS ? 1 : CELL_SERVERS;
-    cell_process_t *subject =
-        &cell_run.processes[cell->subject_is_guest ? 3 : 1 % cell_run.servers];
-    cell_process_t *partner = &cell_run.processes[cell->partner_is_guest ? 4 : 0];
+    if (cell->reach != REACH_OPEN && cell->when == WHEN_SERVER_RESTARTS) {
+        cell_run.first_server = (uint8_t)(seed >> 16) % CELL_SERVERS;
+    }
+    cell_process_t *subject = cell->subject_is_guest ? &cell_run.processes[3] : table_server(1);
+    cell_process_t *partner = cell->partner_is_guest ? &cell_run.processes[4] : table_server(0);
     cell_process_t *bystander = &cell_run.processes[5];
     subject->sends = partner->receives = cell->subject_sends;
     subject->receives = partner->sends = !cell->subject_sends;
@@ -100,6 +112,26 @@ static cell_process_t *table_assign_roles(const cell_t *cell)
     return subject;
 }
 
+/* Half of the cells have NAT, and the others a firewall that drops or rejects. */
+static void table_hide_guests(const cell_t *cell, uint64_t seed)
+{
+    const uint32_t choice = seed >> 24 & 3;
+    for (uint32_t host = CELL_SERVERS; host < CELL_HOSTS && cell->reach != REACH_OPEN; host++) {
+        if (cell->reach == REACH_HIDDEN && host != (cell->subject_is_guest ? 3 : 4)) {
+            continue;
+        }
+        const troupe_sim_firewall_t rule = choice == 2 ? TROUPE_SIM_DROP : TROUPE_SIM_REJECT;
+        cell_note_error(&cell_run.setup_error,
+                        choice < 2 ? troupe_sim_nat(cell_run.sim, host, true)
+                                   : troupe_sim_firewall(cell_run.sim, TROUPE_SIM_ALL, host, rule));
+        if (cell_run.is_verbose) {
+            static const char *const names[] = {"NAT", "NAT", "a firewall that drops",
+                                                "a firewall that rejects"};
+            printf("host %u is behind %s\n", host, names[choice]);
+        }
+    }
+}
+
 static void table_set_outage(bool is_out)
 {
     cell_note_error(&cell_run.setup_error,
@@ -108,7 +140,7 @@ static void table_set_outage(bool is_out)
 
 static void table_cause_event(cell_process_t *subject)
 {
-    cell_process_t *last_server = &cell_run.processes[cell_run.servers - 1];
+    cell_process_t *last_server = table_server(cell_run.servers - 1);
     switch (cell_run.cell.when) {
     case WHEN_JOINS:
         cell_process_start(subject);
@@ -156,13 +188,14 @@ static bool table_awaits_mail(void)
 
 static void table_run(const cell_t *cell, uint64_t seed)
 {
-    cell_process_t *subject = table_assign_roles(cell);
+    cell_process_t *subject = table_assign_roles(cell, seed);
     if (troupe_sim_create(TROUPE_WITH(sim, .seed = seed, .nodes = CELL_HOSTS, .has_store = true),
                           &cell_run.sim) != TROUPE_OK ||
         troupe_sim_delay(cell_run.sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, seed >> 32 & 1 ? 10 : 0) !=
             TROUPE_OK) {
         trp_world_abort("the simulation cannot be created");
     }
+    table_hide_guests(cell, seed);
     for (uint32_t host = 0; host < CELL_HOSTS; host++) {
         cell_process_t *process = &cell_run.processes[host];
         process->host = host;
@@ -199,13 +232,15 @@ int main(int argc, char **argv)
     uint32_t cells = 0;
     uint32_t failed = 0;
     uint32_t excused = 0;
-    for (uint32_t i = 0; i < 16 * WHAT_LEN * WHEN_LEN; i++) {
-        const cell_t cell = {i / 16 % WHAT_LEN, i / 16 / WHAT_LEN, i & 8, i & 4, i & 2, i & 1};
+    for (uint32_t i = 0; i < TABLE_CELLS_PER_REACH * (argc > 1 ? REACH_LEN : 1); i++) {
+        const cell_t cell = {
+            i / 16 % WHAT_LEN,        i / 16 / WHAT_LEN % WHEN_LEN, i & 8, i & 4, i & 2, i & 1,
+            i / TABLE_CELLS_PER_REACH};
         (void)snprintf(
-            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s",
+            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s%s",
             cell.subject_is_guest ? "guest" : "server", cell.subject_is_thread ? "thread" : "actor",
             cell.subject_sends ? "to" : "from", cell.partner_is_guest ? "guest" : "server",
-            what_names[cell.what], when_names[cell.when]);
+            what_names[cell.what], when_names[cell.when], reach_suffixes[cell.reach]);
         const uint64_t seed = trp_hash_stable(cell_name, strlen(cell_name), base_seed);
         if (!table_has(&cell) || fnmatch(pattern, cell_name, 0) != 0 ||
             (seed >> 40) % one_in != 0) {
