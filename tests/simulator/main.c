@@ -149,11 +149,24 @@ static bool fails_alike(const trp_plan_t *faults, void *user)
     return strcmp(judge(&failure->plan, false).invariant, failure->invariant) == 0;
 }
 
+/* Opens each guest whose reach does not matter to the failure. */
+static void shrink_reach(plan_t *plan, const char *invariant)
+{
+    for (uint32_t unit = 1; unit <= plan->reach; unit *= 10) {
+        plan_t less = *plan;
+        less.reach -= less.reach / unit % 10 * unit;
+        if (less.reach != plan->reach && strcmp(judge(&less, false).invariant, invariant) == 0) {
+            *plan = less;
+        }
+    }
+}
+
 static void report(const plan_t *plan, const outcome_t *outcome)
 {
     plan_t small = *plan;
     if (!options.is_verbose) {
         trp_plan_shrink(&small.faults, fails_alike, &(failure_t){*plan, outcome->invariant});
+        shrink_reach(&small, outcome->invariant);
     }
     printf("seed %" PRIu64 " FAILED %s at %.3f s: %s\n", plan->seed, outcome->invariant,
            (double)outcome->virtual_ms / 1000, outcome->detail);

@@ -40,7 +40,37 @@ static const struct {
     {"memory_mib", offsetof(plan_t, memory_mib), 0, 1024},
     {"direct", offsetof(plan_t, direct), 0, PLAN_DIRECT_ALL},
     {"guests", offsetof(plan_t, guests), 0, PLAN_NODES_MAX - 1},
+    {"reach", offsetof(plan_t, reach), 0, UINT32_MAX},
 };
+
+/* ---- reach ----------------------------------------------------------------------------------- */
+
+troupe_err_t plan_set_reach(troupe_sim_t *sim, uint32_t index, uint32_t servers, uint32_t nodes,
+                            plan_reach_t reach)
+{
+    const bool drops = reach == PLAN_REACH_DROPS_ALL || reach == PLAN_REACH_DROPS_GUESTS;
+    const troupe_sim_firewall_t rule = drops ? TROUPE_SIM_DROP : TROUPE_SIM_REJECT;
+    if (reach <= PLAN_REACH_NAT) {
+        return troupe_sim_nat(sim, index, reach == PLAN_REACH_NAT);
+    }
+    if (reach <= PLAN_REACH_REJECTS_ALL) {
+        return troupe_sim_firewall(sim, TROUPE_SIM_ALL, index, rule);
+    }
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t from = servers; from < nodes && err == TROUPE_OK; from++) {
+        err = troupe_sim_firewall(sim, from, index, rule);
+    }
+    return err;
+}
+
+static bool reach_is_valid(const plan_t *plan)
+{
+    uint32_t rest = plan->reach;
+    for (uint32_t i = 0; i < plan->guests && rest % 10 < PLAN_REACH_LEN; i++) {
+        rest /= 10;
+    }
+    return rest == 0;
+}
 
 /* ---- drawing --------------------------------------------------------------------------------- */
 
@@ -368,8 +398,9 @@ void plan_print(const plan_t *plan, FILE *out)
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings); i++) {
         uint32_t value = 0;
         memcpy(&value, (const char *)plan + settings[i].offset, sizeof(value));
-        if (value > 0 || settings[i].offset != offsetof(plan_t, guests)) {
-            (void)fprintf(out, " %s=%u", settings[i].name, value);
+        const uint32_t digits = settings[i].offset == offsetof(plan_t, reach) ? plan->guests : 1;
+        if (value > 0 || settings[i].offset < offsetof(plan_t, guests)) {
+            (void)fprintf(out, " %s=%0*u", settings[i].name, (int)digits, value);
         }
     }
     (void)fputs(plan->faults.len > 0 ? " " : "", out);
@@ -406,6 +437,6 @@ bool plan_parse(const char *text, plan_t *ret_plan)
         is_good = is_good && step_is_valid(&plan.faults.items[i]);
     }
     *ret_plan = plan;
-    return is_good && plan.seeds + plan.guests <= plan.nodes &&
+    return is_good && plan.seeds + plan.guests <= plan.nodes && reach_is_valid(&plan) &&
            (plan.store || plan.strategy != TROUPE_SPLIT_LEASE);
 }

@@ -34,6 +34,17 @@ enum {
 
 #define PLAN_DIRECT_ALL ((1u << PLAN_NODES_MAX) - 1)
 
+/* The hosts that cannot dial a guest. A guest can always dial the servers, so this is no fault, and excuses nothing. */
+typedef enum plan_reach {
+    PLAN_REACH_OPEN,
+    PLAN_REACH_NAT,
+    PLAN_REACH_DROPS_ALL,
+    PLAN_REACH_REJECTS_ALL,
+    PLAN_REACH_DROPS_GUESTS, /* Two such guests are apart both ways. */
+    PLAN_REACH_REJECTS_GUESTS,
+    PLAN_REACH_LEN,
+} plan_reach_t;
+
 typedef struct plan {
     uint64_t seed;
     uint32_t nodes;
@@ -50,6 +61,8 @@ typedef struct plan {
     uint32_t memory_mib; /* A program's limits.memory; 0: the default. */
     uint32_t direct;     /* A bit for each node that has link.direct. */
     uint32_t guests;     /* The last so many nodes are guests. */
+    uint32_t
+        reach; /* A decimal digit for each guest, which is a plan_reach_t. The last is the last node's. */
     trp_plan_t faults;
 } plan_t;
 
@@ -60,6 +73,10 @@ static inline uint32_t plan_servers(const plan_t *plan)
 {
     return plan->nodes - plan->guests;
 }
+
+/* Sets up the network of a guest that has not started. The hosts from `servers` to before `nodes` are guests. */
+troupe_err_t plan_set_reach(troupe_sim_t *sim, uint32_t index, uint32_t servers, uint32_t nodes,
+                            plan_reach_t reach);
 
 plan_t plan_draw(uint64_t seed, plan_lease_t lease, bool needs_guests);
 plan_t plan_draw_program(uint64_t seed);

@@ -476,6 +476,9 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
             plan->faults.items[i].kind == TRP_FAULT_SILENCE && at > settled_ms ? at : settled_ms;
     }
     MUST(troupe_sim_create(&options, &record.sim));
+    for (uint32_t i = plan->nodes - 1, rest = plan->reach; rest > 0; i--, rest /= 10) {
+        MUST(plan_set_reach(record.sim, i, plan_servers(plan), plan->nodes, rest % 10));
+    }
     run.player = (trp_plan_player_t){.sim = record.sim,
                                      .plan = &plan->faults,
                                      .on_begin = run_on_begin,

@@ -29,7 +29,7 @@ done
 
 readonly setup='seed=1 nodes=3 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0 peers_file=0 store=0 program=0 window_kib=0 memory_mib=0 direct=0'
 for wrong in --seed=x --count=0 --jobs=1 --scale=2 --strict=x --plans=/nonexistent --plan=nodes=3 "--plan=$setup crash@1+1:3/=0" \
-    "--plan=$setup flood@1+1:0/=0"; do
+    "--plan=$setup flood@1+1:0/=0" "--plan=$setup reach=1" "--plan=${setup/nodes=3/nodes=4} guests=1 reach=6"; do
     status=0
     "$program" "$wrong" >/dev/null 2>&1 || status=$?
     [ "$status" = 2 ] || { echo "FAILED: $wrong ends with $status" && exit 1; }
