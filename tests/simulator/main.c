@@ -17,6 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "simulator/fleet.h"
 #include "simulator/program/program.h"
 #include "simulator/record.h"
 #include "simulator/run.h"
@@ -361,6 +362,9 @@ int main(int argc, char **argv)
     if (!parse_options(argc, argv)) {
         (void)fprintf(stderr, "troupe-sim: wrong arguments; see scripts/sim --help\n");
         return MAIN_USAGE;
+    }
+    if (options.scale != 0 && options.needs_guests) {
+        return !fleet_run((uint32_t)options.scale, options.first_seed, options.is_verbose);
     }
     if (options.scale != 0) {
         return !scale_run((uint32_t)options.scale, options.first_seed, options.is_verbose);

@@ -18,3 +18,4 @@ fi
 "$program" --from "${TROUPE_SIM_SEED:-1}" --count "$seeds"
 "$program" --programs --from "${TROUPE_SIM_SEED:-1}" --count "$((2 * seeds))"
 "$program" --scale 12 --seed "${TROUPE_SIM_SEED:-1}"
+"$program" --scale 12 --guests --seed "${TROUPE_SIM_SEED:-1}"
