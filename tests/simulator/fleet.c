@@ -13,6 +13,7 @@
 #include <troupe/troupe.h>
 
 #include "base/attr.h"
+#include "simulator/plan.h"
 #include "testkit/world.h"
 
 #define FLEET_SERVERS 3u
@@ -167,6 +168,9 @@ static bool fleet_check(const char *action, troupe_err_t err)
 static bool fleet_start(void)
 {
     troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = FLEET_SERVERS; i < fleet.nodes && err == TROUPE_OK; i++) {
+        err = plan_set_reach(fleet.sim, i, FLEET_SERVERS, fleet.nodes, i % PLAN_REACH_LEN);
+    }
     for (uint32_t i = 0; i < fleet.nodes && err == TROUPE_OK; i++) {
         err = troupe_sim_start(fleet.sim, i);
     }

@@ -233,6 +233,21 @@ static uint32_t plan_guests_max(const plan_t *plan)
     return plan->names != PLAN_NAMES_BALANCER ? plan->nodes - plan->seeds : 0;
 }
 
+/* In a quarter of the seeds all guests are open, and in another quarter all have one other reach. */
+static uint32_t draw_reach(uint64_t seed, uint32_t guests)
+{
+    trp_random_t random;
+    trp_random_seed(&random, seed ^ UINT8_MAX);
+    const uint32_t choice = trp_plan_between(&random, 0, 3);
+    const uint32_t common = trp_plan_between(&random, PLAN_REACH_NAT, PLAN_REACH_LEN - 1);
+    uint32_t reach = 0;
+    for (uint32_t i = 0; i < guests && choice > 0; i++) {
+        reach =
+            10 * reach + (choice == 1 ? common : trp_plan_between(&random, 0, PLAN_REACH_LEN - 1));
+    }
+    return reach;
+}
+
 plan_t plan_draw(uint64_t seed, plan_lease_t lease, bool needs_guests)
 {
     trp_random_t random;
@@ -244,6 +259,7 @@ plan_t plan_draw(uint64_t seed, plan_lease_t lease, bool needs_guests)
     }
     if (plan_guests_max(&plan) > 0 && (needs_guests || trp_plan_one_in(&random, 3))) {
         plan.guests = trp_plan_between(&random, 1, plan_guests_max(&plan));
+        plan.reach = draw_reach(seed, plan.guests);
     }
     return plan;
 }

@@ -18,7 +18,7 @@
 #include "support/check.h"
 #include "testkit/fiber.h"
 
-#define TABLE_SAMPLE_ONE_IN 12u
+#define TABLE_SAMPLE_ONE_IN 24u
 #define TABLE_CELLS_PER_REACH (16u * WHAT_LEN * WHEN_LEN)
 #define TABLE_POLL_MS 20u
 #define TABLE_PATIENCE_MS 120000u
@@ -232,7 +232,7 @@ int main(int argc, char **argv)
     uint32_t cells = 0;
     uint32_t failed = 0;
     uint32_t excused = 0;
-    for (uint32_t i = 0; i < TABLE_CELLS_PER_REACH * (argc > 1 ? REACH_LEN : 1); i++) {
+    for (uint32_t i = 0; i < TABLE_CELLS_PER_REACH * REACH_LEN; i++) {
         const cell_t cell = {
             i / 16 % WHAT_LEN,        i / 16 / WHAT_LEN % WHEN_LEN, i & 8, i & 4, i & 2, i & 1,
             i / TABLE_CELLS_PER_REACH};
