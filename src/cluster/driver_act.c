@@ -52,8 +52,12 @@ static void act_connect(trp_cluster_t *cluster, const trp_output_t *output)
         act_dial(cluster, output->address);
         return;
     }
-    (void)!trp_link_dial_with_key(cluster->link, output->address, output->uid,
-                                  output->who != NULL ? output->who->key : "");
+    const char *key = output->who != NULL ? output->who->key : "";
+    if (output->who != NULL && output->who->is_guest) {
+        (void)!trp_link_dial_guest(cluster->link, output->address, output->uid, key);
+    } else {
+        (void)!trp_link_dial_with_key(cluster->link, output->address, output->uid, key);
+    }
 }
 
 static bool act_is_sought(trp_cluster_t *cluster, const char *address)

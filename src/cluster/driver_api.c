@@ -94,6 +94,8 @@ static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *
     uint64_t now = trp_clock_now();
     switch (event->kind) {
     case TRP_LINK_EVENT_UP:
+        trp_cluster_core_peer_way(core, event->uid, event->way == TRP_WAY_STANDBY,
+                                  !trp_way_dials(event->way));
         trp_cluster_core_peer_connected(core, now, event->uid, event->address);
         if (event->is_guest) {
             trp_cluster_core_peer_is_guest(core, event->uid);
@@ -313,6 +315,8 @@ static troupe_err_t driver_take_sessions(trp_cluster_t *cluster)
     size_t len = trp_link_peers(cluster->link, infos, capacity);
     for (size_t i = 0; i < len && i < capacity; i++) {
         if (infos[i].state == TRP_LINK_UP) {
+            trp_cluster_core_peer_way(cluster->core, infos[i].uid, infos[i].way == TRP_WAY_STANDBY,
+                                      !trp_way_dials(infos[i].way));
             trp_cluster_core_peer_connected(cluster->core, trp_clock_now(), infos[i].uid,
                                             infos[i].address);
         }

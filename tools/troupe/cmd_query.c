@@ -73,6 +73,7 @@ tool_exit_t tool_run_links(const tool_args_t *args)
         {"SESSIONS", "sessions", true},
         {"DROPPED", "queue_full", true},
         {"LANE", "lane", false},
+        {"WAY", "way", false},
         {"LARGE BODIES", "large_bodies", false},
         {"REFUSED BY", "refused_by", false},
         {"REASON", "reason", false},

@@ -149,6 +149,10 @@ void trp_cluster_core_message(trp_cluster_core_t *core, uint64_t now, uint64_t f
 /* A session with `uid` is established. `address` is the one that it advertises. */
 void trp_cluster_core_peer_connected(trp_cluster_core_t *core, uint64_t now, uint64_t uid,
                                      const char *address);
+/* Precedes peer_connected. On standby, a server forwards the peer's messages. A hidden peer was not reached at its
+ * address, which may be private. */
+void trp_cluster_core_peer_way(trp_cluster_core_t *core, uint64_t uid, bool is_standby,
+                               bool is_hidden);
 void trp_cluster_core_peer_disconnected(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 /* A dial of `address` has reached `uid`, which may be this node itself. */
 void trp_cluster_core_peer_alias(trp_cluster_core_t *core, uint64_t now, uint64_t uid,

@@ -10,6 +10,7 @@
 #include "base/number.h"
 #include "cluster/core/core.h"
 #include "cluster/core/core_dispatch.h"
+#include "cluster/core/guest_news.h"
 #include "cluster/core/send.h"
 #include "cluster/core/state.h"
 #include "cluster/core/view.h"
@@ -219,6 +220,8 @@ void trp_cluster_core_destroy(trp_cluster_core_t **core_p)
     trp_rumors_fini(&core->rumors);
     trp_outputs_fini(&core->outputs);
     trp_uids_fini(&core->connected);
+    trp_uids_fini(&core->standby);
+    trp_uids_fini(&core->hidden);
     trp_uids_fini(&core->settle.settled);
     trp_uids_fini(&core->settle.proposed);
     trp_uids_fini(&core->settle.partial);
@@ -263,6 +266,7 @@ static uint64_t core_next_wakeup(const trp_cluster_core_t *core)
         next = trp_min(next, core->finish_at);
         next = trp_min(next, trp_detector_wakeup(core));
         next = trp_min(next, trp_guests_wakeup(core));
+        next = trp_min(next, trp_guest_news_wakeup(core));
         next = trp_min(next, trp_propose_wakeup(core));
         next = trp_min(next, core->strategy == TRP_QUORUM_KEEP_ALL ? trp_keep_all_wakeup(core)
                                                                    : trp_split_brain_wakeup(core));
@@ -350,6 +354,7 @@ static void core_end(trp_cluster_core_t *core)
         core_member_tick(core);
     }
     if (core->phase == TRP_PHASE_MEMBER) {
+        trp_guest_news_tick(core);
         trp_view_update_roles(core);
     }
     core->time.wakeup = core_next_wakeup(core);
@@ -392,6 +397,22 @@ void trp_cluster_core_peer_connected(trp_cluster_core_t *core, uint64_t now, uin
     core_end(core);
 }
 
+static void core_mark(trp_cluster_core_t *core, trp_uids_t *uids, uint64_t uid, bool is_in)
+{
+    if (!is_in) {
+        trp_uids_remove(uids, uid);
+    } else if (trp_uids_add(uids, uid) != TROUPE_OK) {
+        core->stats.out_of_memory++;
+    }
+}
+
+void trp_cluster_core_peer_way(trp_cluster_core_t *core, uint64_t uid, bool is_standby,
+                               bool is_hidden)
+{
+    core_mark(core, &core->standby, uid, is_standby);
+    core_mark(core, &core->hidden, uid, is_hidden && !trp_member_is_guest(core->self));
+}
+
 void trp_cluster_core_peer_disconnected(trp_cluster_core_t *core, uint64_t now, uint64_t uid)
 {
     if (!core_begin(core, now)) {
@@ -402,6 +423,7 @@ void trp_cluster_core_peer_disconnected(trp_cluster_core_t *core, uint64_t now, 
         trp_join_on_disconnected(core, uid);
         trp_detector_on_disconnected(core, uid);
         trp_missing_links_on_change(core, uid);
+        trp_guests_on_disconnected(core, uid);
     }
     core_end(core);
 }

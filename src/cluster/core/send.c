@@ -70,15 +70,22 @@ bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_
     return trp_gossip_send(core, to, &wire, NULL);
 }
 
-void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
+static void gossip_send_each(trp_cluster_core_t *core, trp_wire_type_t type, bool is_guest)
 {
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member != core->self && member->state < TROUPE_MEMBER_DOWN &&
-            trp_view_is_connected(core, member->uid)) {
+        if (trp_member_is_guest(member) == is_guest && member != core->self &&
+            member->state < TROUPE_MEMBER_DOWN && trp_view_is_connected(core, member->uid)) {
             (void)trp_gossip_send_plain(core, member->uid, type);
         }
     }
+}
+
+/* Guests come first, because a server forwards nothing after a BYE. */
+void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
+{
+    gossip_send_each(core, type, true);
+    gossip_send_each(core, type, false);
 }
 
 void trp_gossip_send_verdict(trp_cluster_core_t *core, trp_member_t *member)
@@ -227,7 +234,8 @@ static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_membe
 {
     return trp_member_is_guest(member) == is_guest && member != core->self &&
            member->uid != except && trp_member_is_live(member) &&
-           member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid);
+           member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid) &&
+           !trp_uids_has(&core->standby, member->uid);
 }
 
 /* Draws members at random. False if that did not soon give `len` different ones that qualify. */
@@ -279,8 +287,9 @@ size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *re
     return gossip_send_choose(core, except, false, ret_uids, len);
 }
 
-/* Guests get copies of the messages to servers, so that they do not use up the transmissions of a rumor. */
-static void gossip_send_round(trp_cluster_core_t *core)
+/* Guests get copies of the messages to servers, so that they do not use up the transmissions of a rumor. Returns
+ * whether any member may hear the rumors. */
+static bool gossip_send_round(trp_cluster_core_t *core)
 {
     const trp_wire_t wire = {.type = TRP_WIRE_GOSSIP};
     uint64_t servers[TRP_GOSSIP_FANOUT];
@@ -301,6 +310,7 @@ static void gossip_send_round(trp_cluster_core_t *core)
             (void)trp_gossip_send(core, guests[i], &wire, &core->items);
         }
     }
+    return len > 0;
 }
 
 void trp_gossip_tick(trp_cluster_core_t *core)
@@ -308,10 +318,12 @@ void trp_gossip_tick(trp_cluster_core_t *core)
     if (core->time.now < core->gossip_at) {
         return;
     }
-    gossip_send_round(core);
+    /* The rumors of a guest whose links are all on standby wait for its probes of the servers. */
+    const bool goes_on = gossip_send_round(core) || !trp_member_is_guest(core->self);
     if (core->members.len == 1) { /* No rumors are needed: a joining node gets the whole view. */
         core->rumors.len = 0;
     }
-    core->gossip_at =
-        core->rumors.len == 0 ? TRP_CLOCK_NEVER : core->time.now + core->timings.gossip_interval;
+    core->gossip_at = core->rumors.len == 0 || !goes_on
+                          ? TRP_CLOCK_NEVER
+                          : core->time.now + core->timings.gossip_interval;
 }

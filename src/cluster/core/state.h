@@ -248,6 +248,8 @@ typedef struct trp_guests {
         stop_reason; /* Not 0: this guest has lost its servers, and its leave ends with this reason. */
     uint64_t check_at;
     uint64_t spared_until; /* No guest is downed before this time. */
+    trp_items_t news;      /* On a server: see guest_news.h. */
+    uint64_t news_at;      /* The earliest time to send them. */
 } trp_guests_t;
 
 typedef struct trp_first_sync {
@@ -272,7 +274,9 @@ struct trp_cluster_core {
     trp_members_t members;
     trp_member_t *self; /* In the table. */
     trp_tombstones_t tombstones;
-    trp_uids_t connected; /* Uids with a session, members or not. */
+    trp_uids_t connected; /* Uids whose link is up, members or not. */
+    trp_uids_t standby;   /* Those of them whose messages a server forwards. */
+    trp_uids_t hidden;    /* On a server: guests that it has not reached at their address. */
     trp_outputs_t outputs;
     trp_rumors_t rumors;
     uint64_t gossip_at; /* NEVER while there are no rumors. */

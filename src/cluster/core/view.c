@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "cluster/core/guest_news.h"
 
 #define VIEW_RUMOR_FACTOR 4       /* Transmissions per decimal digit of the member count. */
 #define VIEW_JOIN_RUMORS_MAX 32   /* With this many rumors queued, joins add no more. */
@@ -177,6 +178,7 @@ void trp_view_note(trp_cluster_core_t *core, trp_cluster_note_t note, uint64_t u
 static void view_event(trp_cluster_core_t *core, troupe_member_event_kind_t kind,
                        const trp_member_t *member)
 {
+    trp_guest_news_add(core, kind, member);
     trp_output_t output = {
         .kind = TRP_OUTPUT_EVENT,
         .event = kind,
@@ -397,6 +399,8 @@ void trp_view_cut(trp_cluster_core_t *core, const trp_member_t *member)
     /* The link reports no end of a session that it is told to forget. If a seed still seemed connected,
      * nobody would look for its next incarnation. */
     trp_uids_remove(&core->connected, member->uid);
+    trp_uids_remove(&core->standby, member->uid);
+    trp_uids_remove(&core->hidden, member->uid);
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         trp_contact_t *contact = &core->join.contacts[i];
         contact->uid = contact->uid == member->uid ? 0 : contact->uid;

@@ -54,6 +54,9 @@ static void merge_known(trp_cluster_core_t *core, uint64_t from, trp_member_t *m
     trp_view_set_state(core, member, (troupe_member_state_t)item->state);
     if (is_witness && (item->flags & TRP_FLAG_UNREACHABLE) != 0) {
         trp_suspicion_confirm(core, member, item->incarnation, from, true);
+        if (trp_member_is_guest(core->self)) {
+            trp_suspicion_cut_short(core, member);
+        }
     }
 }
 

@@ -44,8 +44,28 @@ bool trp_guests_defer_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
         return false;
     }
     core->guests.stop_reason = core->split.expects_leave ? TRP_STOP_LEFT : reason;
+    /* Nothing reaches a guest on standby any more, so the leave must not wait for it. */
+    for (size_t i = 0; i < core->standby.len; i++) {
+        trp_member_t *other = trp_members_find(&core->members, core->standby.items[i]);
+        if (other != NULL && trp_member_is_live(other)) {
+            trp_view_set_reach(core, other, TRP_UNREACHABLE);
+        }
+    }
     trp_outputs_push(&core->outputs, &(trp_output_t){.kind = TRP_OUTPUT_SERVERS_LOST});
     return true;
+}
+
+/* The servers may have reported the other guest unreachable before the last of them lost it. */
+void trp_guests_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
+{
+    trp_member_t *member = trp_members_find(&core->members, uid);
+    if (member != NULL && trp_uids_has(&core->standby, uid)) {
+        trp_suspicion_cut_short(core, member);
+    }
+    trp_uids_remove(&core->standby, uid);
+    if (member == NULL) {
+        trp_uids_remove(&core->hidden, uid);
+    }
 }
 
 /* ---- on a server ------------------------------------------------------------------------------ */

@@ -359,6 +359,9 @@ uint64_t trp_join_wakeup(const trp_cluster_core_t *core)
  * founded, and an alias may lead elsewhere next time. */
 static void join_link_contacts(trp_cluster_core_t *core, uint64_t uid, const char *address)
 {
+    if (trp_uids_has(&core->hidden, uid)) {
+        return; /* Its address leads elsewhere. It is a guest, so no founder needs its answer. */
+    }
     if (core->phase == TRP_PHASE_SEEKING &&
         trp_contacts_add(core, address, TRP_CONTACT_MET) != TROUPE_OK) {
         core->stats.out_of_memory++;
@@ -614,11 +617,15 @@ static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid)
  * that process may have voted it down first, and so still counts for the other side. */
 static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
 {
-    for (;;) {
-        trp_member_t *old =
-            trp_members_find_address(&core->members, member->identity->address, member->uid);
-        if (old == NULL || old == core->self) {
-            return;
+    if (trp_uids_has(&core->hidden, member->uid)) {
+        return; /* Nodes in other private networks may have the same address. */
+    }
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_member_t *old = core->members.items[i];
+        if (old == member || old == core->self || old->state >= TROUPE_MEMBER_DOWN ||
+            strcmp(old->identity->address, member->identity->address) != 0 ||
+            trp_uids_has(&core->hidden, old->uid)) {
+            continue;
         }
         trp_view_note(core, TRP_NOTE_REPLACED, old->uid, member->uid);
         trp_view_set_flags(core, old, core->time.now >= core->time.stale_until ? TRP_FLAG_GONE : 0);

@@ -20,6 +20,31 @@ typedef enum trp_link_state {
     TRP_LINK_DEAD, /* Gone permanently. */
 } trp_link_state_t;
 
+/* What carries a link's frames (relay/detour.h). */
+typedef enum trp_way {
+    TRP_WAY_PLAIN,   /* This node's connections, on which only refusals come back. */
+    TRP_WAY_DUPLEX,  /* This guest's connections, on which the peer sends too. */
+    TRP_WAY_REVERSE, /* The other end of those. */
+    TRP_WAY_TUNNEL,  /* A server's sessions. */
+    TRP_WAY_STANDBY, /* No session yet: a server forwards the messages of control services. */
+} trp_way_t;
+
+static inline const char *trp_way_name(trp_way_t way)
+{
+    static const char *const names[] = {[TRP_WAY_PLAIN] = "dialled",
+                                        [TRP_WAY_DUPLEX] = "reverse",
+                                        [TRP_WAY_REVERSE] = "reverse",
+                                        [TRP_WAY_TUNNEL] = "relayed",
+                                        [TRP_WAY_STANDBY] = "standby"};
+    return names[way];
+}
+
+/* Whether this node has reached the peer at its address, and owns the sockets. */
+static inline bool trp_way_dials(trp_way_t way)
+{
+    return way <= TRP_WAY_DUPLEX;
+}
+
 typedef enum trp_link_event_kind {
     TRP_LINK_EVENT_UP = 1,   /* A session has begun. No LOST need precede it. */
     TRP_LINK_EVENT_LOST,     /* The session has ended; see `reason`. */
@@ -43,6 +68,7 @@ typedef struct trp_link_event {
     uint64_t closed_uid; /* FAILED: the peer whose address has accepted no connection, or 0. */
     bool by_us;          /* REFUSED: this node refused the peer. */
     bool is_guest;       /* UP: the peer says that it is a guest. */
+    trp_way_t way;       /* UP, LOST. */
     bool is_repeat; /* LOST, UP: a session that was up is replaced, or a STALLED lane is retried. */
     uint64_t missed;   /* Earlier events that were dropped: no memory, or too many refusals. */
     char name[64];     /* The node's name, truncated. */

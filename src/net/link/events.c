@@ -166,6 +166,9 @@ static troupe_log_level_t event_level(const trp_link_t *link, const trp_link_eve
         if (link->is_ending || event->is_repeat || event->reason == TROUPE_ESTOPPED) {
             return TROUPE_LOG_DEBUG;
         }
+        if (event->way == TRP_WAY_STANDBY) {
+            return TROUPE_LOG_DEBUG; /* The servers log their sessions, and the cluster the member. */
+        }
         /* A closed connection is usually back at once, or belongs to a peer that has left. */
         return event->reason == TROUPE_EUNREACHABLE ? TROUPE_LOG_INFO : TROUPE_LOG_WARN;
     case TRP_LINK_EVENT_REFUSED:
@@ -255,6 +258,7 @@ void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *p
 {
     trp_link_event_t event = {.kind = kind, .reason = reason, .uid = peer->uid};
     event.is_guest = trp_peer_can(peer, TRP_LINK_CAP_GUEST);
+    event.way = trp_peer_way(peer);
     event.is_repeat =
         peer->is_renewing && (kind == TRP_LINK_EVENT_LOST || kind == TRP_LINK_EVENT_UP);
     (void)trp_text_copy(event.name, sizeof(event.name), peer->name);

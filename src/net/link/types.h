@@ -60,6 +60,7 @@ typedef struct trp_link_options {
     uint32_t tries_max;          /* 0: TRP_LINK_TRIES_MAX. For tests. */
     char program[TRP_LINK_PROGRAM_SIZE]; /* The program's version, for peers to show. */
     bool is_guest;                       /* The handshake tells the peers. */
+    bool links_on_demand; /* A guest keeps its links to other guests on standby (relay/route.h). */
 } trp_link_options_t;
 
 typedef enum trp_link_mark {
@@ -71,7 +72,8 @@ typedef enum trp_link_mark {
 /* Marked bytes that are still in flight. */
 typedef struct trp_link_marked {
     uint64_t moving;
-    uint64_t stalled; /* For peers that take nothing, or cannot be reached. */
+    uint64_t stalled;    /* For peers that take nothing, or cannot be reached. */
+    uint64_t for_guests; /* The part of both that is for guests. */
 } trp_link_marked_t;
 
 #define TRP_LINK_ON_LINK_THREAD UINT32_MAX

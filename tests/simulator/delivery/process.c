@@ -149,13 +149,14 @@ static troupe_err_t process_run_server(cell_process_t *process)
 
 static troupe_err_t process_run_joined(cell_process_t *process)
 {
-    char defaults[128];
+    char defaults[160];
     char bind[PROCESS_BIND_SIZE];
     troupe_joined_t *member = NULL;
     process_format_bind(process, bind);
-    (void)trp_text_format(
-        defaults, sizeof(defaults),
-        "{node.bind: '%s', security.insecure: true, admin.socket: none, log.level: info}", bind);
+    (void)trp_text_format(defaults, sizeof(defaults),
+                          "{node.bind: '%s', cluster.guest: true, security.insecure: true, "
+                          "admin.socket: none, log.level: info}",
+                          bind);
     TROUPE_TRY(troupe_join(TROUPE_WITH(join, .seeds = process_seeds(), .defaults = defaults,
                                        .log = process_log, .log_user = process),
                            &member));

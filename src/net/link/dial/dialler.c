@@ -13,6 +13,8 @@
 #include "base/text.h"
 #include "net/link/events.h"
 #include "net/link/peer/session.h"
+#include "net/link/relay/detour.h"
+#include "net/link/relay/route.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
@@ -38,6 +40,12 @@
 static bool dialler_warn_of_name(void *context, const char *address, const char *problem)
 {
     trp_link_t *link = context;
+    TRP_LIST_FOREACH (at, &link->conns) {
+        const trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
+        if (conn->is_session && !trp_way_dials(conn->way) && strcmp(conn->address, address) == 0) {
+            return false; /* The name is a private one, and its node has another way. */
+        }
+    }
     uint64_t suppressed = 0;
     bool may_log =
         trp_events_may_log(&link->log_limits, link->now, "node.name_unknown", address, &suppressed);
@@ -107,9 +115,16 @@ void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reas
 
 void trp_dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text)
 {
+    trp_peer_t *peer = dial_owner(dial);
+    if (peer != NULL && !trp_detour_on_failure(link, peer)) {
+        return;
+    }
     if (dial->last_failure != text) {
-        const bool is_closed = reason == TROUPE_EUNREACHABLE && dial->conn != NULL &&
-                               dial->conn->step == TRP_OUTBOUND_CONNECT;
+        /* A guest that does not answer a server may be hidden, and about to call. */
+        const bool is_closed =
+            reason == TROUPE_EUNREACHABLE && dial->conn != NULL &&
+            dial->conn->step == TRP_OUTBOUND_CONNECT &&
+            (peer == NULL || link->options.is_guest || !trp_detour_may_be_hidden(peer));
         dial->last_failure = text;
         trp_events_dial_failed(link, dial->address, is_closed ? dial->expect : 0, reason,
                                trp_view_from_string(text));
@@ -216,6 +231,10 @@ void trp_dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
         trp_dial_later(link, dial);
         return;
     }
+    if (dial->expect != 0 && !trp_detour_on_dial(link, dial_owner(dial))) {
+        trp_dial_later(link, dial);
+        return;
+    }
     trp_timer_cancel(link, &dial->retry);
     trp_outbound_t **place = dial->expect != 0 ? dial_find_slot(&link->dialler, link->now) : NULL;
     if (dial->expect != 0 && key == NULL && (place == NULL || trp_list_is_linked(&dial->link))) {
@@ -243,6 +262,13 @@ void trp_dial_start(trp_link_t *link, trp_dial_t *dial)
 
 void trp_dial_later(trp_link_t *link, trp_dial_t *dial)
 {
+    const trp_peer_t *peer = dial_owner(dial);
+    /* A session on a detour and a link on standby have timers of their own. */
+    if (peer != NULL &&
+        (peer->session.is_up ? peer->session.conn->way != TRP_WAY_PLAIN
+                             : trp_route_is_standby(link, peer) && !peer->route.is_demanded)) {
+        return;
+    }
     if (dial->is_wanted && dial->conn == NULL && !trp_timer_is_set(&dial->retry) &&
         !link->is_ending) {
         trp_timer_set(link, &dial->retry, trp_backoff_next(&dial->backoff, &link->random));
@@ -344,14 +370,16 @@ static trp_dial_t *dials_find(trp_dialler_t *dialler, const char *address)
 }
 
 /* A peer with a known uid uses its embedded dial. */
-static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid,
-                           const trp_link_key_t *key)
+void trp_dials_add_peer(trp_link_t *link, const trp_command_t *command)
 {
+    const char *address = command->address;
+    const trp_link_key_t *key = &command->key;
     trp_peer_t *peer = NULL;
-    if (trp_link_peer_table_want(&link->registry, link, uid, &peer) != TROUPE_OK) {
+    if (trp_link_peer_table_want(&link->registry, link, command->uid, &peer) != TROUPE_OK) {
         return;
     }
     trp_session_prepare(link, peer);
+    peer->is_guest |= command->is_guest;
     if (!peer->session.is_up) {
         trp_session_set_address(link, peer, trp_view_from_string(address));
         if (link->has_curve && peer->dial.key.text[0] == '\0' &&
@@ -366,12 +394,8 @@ static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid,
     trp_peer_unref(&peer);
 }
 
-void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid, const trp_link_key_t *key)
+void trp_dials_add(trp_link_t *link, const char *address)
 {
-    if (uid != 0) {
-        dials_add_peer(link, address, uid, key);
-        return;
-    }
     if (dials_find(&link->dialler, address) != NULL || strcmp(address, link->advertise) == 0) {
         return;
     }
@@ -433,7 +457,7 @@ void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck)
     trp_dial_t *dial = dials_find(&link->dialler, address);
     dials_hangup_peers(link, address);
     if (dial == NULL) {
-        trp_dials_add(link, address, 0, NULL);
+        trp_dials_add(link, address);
         return;
     }
     if (dial->conn != NULL && dial->conn->step == TRP_OUTBOUND_CONNECT) {

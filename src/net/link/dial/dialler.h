@@ -49,7 +49,8 @@ void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer);
 void trp_dials_release(trp_link_t *link, trp_peer_t *peer);
 
 /* Commands. */
-void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid, const trp_link_key_t *key);
+void trp_dials_add(trp_link_t *link, const char *address);
+void trp_dials_add_peer(trp_link_t *link, const trp_command_t *command);
 void trp_dials_remove(trp_link_t *link, const char *address);
 void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck);
 void trp_dials_close(trp_link_t *link);

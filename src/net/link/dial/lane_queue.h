@@ -39,7 +39,7 @@ bool trp_lane_queue_excuses(const trp_lane_queue_t *queue, const trp_socket_t *s
 
 static inline bool trp_lane_queue_is_waiting(const trp_socket_t *socket)
 {
-    return socket->dealer == NULL && trp_list_is_linked(&socket->queued);
+    return !socket->is_open && trp_list_is_linked(&socket->queued);
 }
 
 #endif

@@ -14,7 +14,8 @@
  * new one.
  *
  * A proved pair of connections is a session, identified by both nonces. If a peer has two pairs, the one with the
- * higher generation wins, then the one with the higher id. If the nodes still disagree, pings reveal it: a ping on
+ * higher generation wins, then the one on the better way (relay/detour.h), then the one with the higher id.
+ * If the nodes still disagree, pings reveal it: a ping on
  * a connection without a session is answered with a refusal.
  *
  * Thread rule: the link thread. */
@@ -35,6 +36,9 @@ void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, con
 /* Finds a new partner for the peer's connection with that nonce, if it still waits for one. */
 void trp_handshake_match_again(trp_link_t *link, uint64_t nonce);
 
+/* Answers the HELLO with that nonce on its own connection, if it still waits for a partner. */
+void trp_handshake_answer_in_reverse(trp_link_t *link, uint64_t nonce);
+
 /* Tells a peer, on its own connection, that its session has ended here or (EFULL) that its handshake was abandoned. */
 void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason);
 
@@ -43,6 +47,11 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
 void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_view_t body);
 void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
                               trp_view_t body);
+/* Checks the HELLO that a server has kept for `uid`, and describes the peer by it. If `*peer_p` is NULL, it gets a
+ * reference to a new or unverified peer. Returns the reason for a refusal. */
+troupe_err_t trp_handshake_introduce(trp_link_t *link, uint64_t uid, trp_view_t body,
+                                     trp_peer_t **peer_p);
+
 /* Refuses a frame with an unknown layout version. Every version can parse a REFUSE. */
 void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender);
 /* Handles a REFUSE that arrived on an outbound connection. */

@@ -30,6 +30,11 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
     trp_retransmit_init(&peer->ordinary);
     trp_retransmit_init(&peer->control);
     trp_list_init(&peer->services.kept);
+    for (uint32_t lane = 0; lane < TRP_LANE_LEN; lane++) {
+        trp_list_init(&peer->hop.queues[lane]);
+    }
+    trp_buf_init(&peer->hop.hello, TRP_LINK_SECTION_SIZE_MAX);
+    trp_map_init(&peer->hop.dropped);
     trp_bulk_queue_init(&peer->bulk_out);
     trp_bulk_set_init(&peer->bulk_in, seed ^ uid);
     return peer;
@@ -49,6 +54,7 @@ TRP_NOINLINE void trp_peer_unref(trp_peer_t **peer_p)
         TRP_EXPECT_ZERO(peer->usage.charged_size);
         TRP_EXPECT_ZERO(peer->held_size);
         TRP_EXPECT_ZERO(peer->blocked_bodies_size);
+        trp_buf_fini(&peer->hop.hello);
         trp_free(peer);
     }
 }

@@ -55,6 +55,18 @@ troupe_drop_t trp_link_peer_table_drop_reason(trp_link_peer_table_t *registry, u
     return reason;
 }
 
+bool trp_link_peer_table_has_exited(trp_link_peer_table_t *registry, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    const trp_peer_t *peer = registry_find(registry, uid);
+    bool has_exited = peer != NULL && atomic_load(&peer->has_exited);
+    for (uint32_t i = 0; i < registry->dead_len; i++) {
+        has_exited = has_exited || (registry->dead[i] == uid && registry->dead_exits[i]);
+    }
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return has_exited;
+}
+
 /* Unverified peers do not count against TRP_LINK_PEERS_MAX. */
 static troupe_err_t registry_add(trp_link_peer_table_t *registry, trp_link_t *link, uint64_t uid,
                                  trp_peer_t **ret_peer)
@@ -108,6 +120,14 @@ troupe_err_t trp_link_peer_table_want(trp_link_peer_table_t *registry, trp_link_
     }
     (void)pthread_mutex_unlock(&registry->mutex);
     return err;
+}
+
+bool trp_link_peer_table_is_wanted(trp_link_peer_table_t *registry, const trp_peer_t *peer)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    const bool is_wanted = peer->is_wanted;
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return is_wanted;
 }
 
 /* ---- unverified peers ------------------------------------------------------------------------------- */
@@ -168,13 +188,15 @@ bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer)
 
 /* ---- dead peers -------------------------------------------------------------------------------- */
 
-static void registry_ban(trp_link_peer_table_t *registry, uint64_t uid, uint32_t reason)
+static void registry_ban(trp_link_peer_table_t *registry, uint64_t uid, uint32_t reason,
+                         bool has_exited)
 {
     if (trp_array_has(registry->dead, registry->dead_len, uid)) {
         return;
     }
     registry->dead[registry->dead_at] = uid;
     registry->dead_reasons[registry->dead_at] = (uint8_t)reason;
+    registry->dead_exits[registry->dead_at] = has_exited;
     registry->dead_at = (registry->dead_at + 1) % TRP_LINK_DEAD_MAX;
     if (registry->dead_len < TRP_LINK_DEAD_MAX) {
         registry->dead_len++;
@@ -188,7 +210,7 @@ trp_peer_t *trp_link_peer_table_find_or_ban(trp_link_peer_table_t *registry, uin
     if (peer != NULL) {
         (void)trp_peer_ref(peer);
     } else {
-        registry_ban(registry, uid, TROUPE_DROP_NODE_UNREACHABLE);
+        registry_ban(registry, uid, TROUPE_DROP_NODE_UNREACHABLE, false);
     }
     (void)pthread_mutex_unlock(&registry->mutex);
     return peer;
@@ -200,7 +222,8 @@ void trp_link_peer_table_ban(trp_link_peer_table_t *registry, trp_peer_t *peer)
     TRP_ASSERT(registry_find(registry, peer->uid) == peer);
     registry_unlink_unverified_peer(registry, peer);
     trp_table_remove(&registry->peers, &peer->entry);
-    registry_ban(registry, peer->uid, atomic_load(&peer->drop_reason));
+    registry_ban(registry, peer->uid, atomic_load(&peer->drop_reason),
+                 atomic_load(&peer->has_exited));
     (void)pthread_mutex_unlock(&registry->mutex);
     trp_peer_unref(&peer);
 }
@@ -211,6 +234,17 @@ void trp_link_peer_table_visit(trp_link_peer_table_t *registry,
     (void)pthread_mutex_lock(&registry->mutex);
     TRP_TABLE_FOREACH (entry, &registry->peers) {
         fn(TRP_CONTAINER_OF(entry, trp_peer_t, entry), context);
+    }
+    (void)pthread_mutex_unlock(&registry->mutex);
+}
+
+void trp_link_peer_table_visit_one(trp_link_peer_table_t *registry, uint64_t uid,
+                                   void (*fn)(trp_peer_t *peer, void *context), void *context)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    trp_peer_t *peer = registry_find(registry, uid);
+    if (peer != NULL) {
+        fn(peer, context);
     }
     (void)pthread_mutex_unlock(&registry->mutex);
 }

@@ -25,6 +25,7 @@ typedef struct trp_link_peer_table {
     uint32_t unverified_len;
     uint64_t dead[TRP_LINK_DEAD_MAX];        /* Ring buffer of banned uids. */
     uint8_t dead_reasons[TRP_LINK_DEAD_MAX]; /* The troupe_drop_t for messages to each. */
+    bool dead_exits[TRP_LINK_DEAD_MAX];      /* It has left in order. */
     uint32_t dead_len;
     uint32_t dead_at;
 } trp_link_peer_table_t;
@@ -41,6 +42,8 @@ trp_peer_t *trp_link_peer_table_find(trp_link_peer_table_t *registry, uint64_t u
 troupe_err_t trp_link_peer_table_want(trp_link_peer_table_t *registry, trp_link_t *link,
                                       uint64_t uid, trp_peer_t **ret_peer);
 
+bool trp_link_peer_table_is_wanted(trp_link_peer_table_t *registry, const trp_peer_t *peer);
+
 /* Finds the sender of a HELLO, or adds it as an unverified peer. Errors as above. */
 troupe_err_t trp_link_peer_table_on_hello(trp_link_peer_table_t *registry, trp_link_t *link,
                                           uint64_t uid, uint64_t now, trp_peer_t **ret_peer);
@@ -56,6 +59,9 @@ bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer)
 /* Why a message for a node without a peer is dropped: TROUPE_DROP_UNKNOWN_NODE, unless the node is dead. */
 troupe_drop_t trp_link_peer_table_drop_reason(trp_link_peer_table_t *registry, uint64_t uid);
 
+/* See trp_link_note_exit. */
+bool trp_link_peer_table_has_exited(trp_link_peer_table_t *registry, uint64_t uid);
+
 /* Removes and unreferences the peer, and bans its uid. */
 void trp_link_peer_table_ban(trp_link_peer_table_t *registry, trp_peer_t *peer);
 
@@ -65,6 +71,10 @@ trp_peer_t *trp_link_peer_table_find_or_ban(trp_link_peer_table_t *registry, uin
 /* Calls fn with each peer and the mutex held; fn must not call back. */
 void trp_link_peer_table_visit(trp_link_peer_table_t *registry,
                                void (*fn)(trp_peer_t *peer, void *context), void *context);
+
+/* The same for the peer with that uid, if there is one. */
+void trp_link_peer_table_visit_one(trp_link_peer_table_t *registry, uint64_t uid,
+                                   void (*fn)(trp_peer_t *peer, void *context), void *context);
 
 /* Copies the peer's description from its HELLO, for display. */
 void trp_link_peer_table_describe(trp_link_peer_table_t *registry, trp_peer_t *peer,

@@ -16,8 +16,8 @@
 
 /* Numbers the message's frame, and takes the message over. */
 void trp_service_queue_add(trp_service_queue_t *queue, trp_service_out_t *out);
-/* Frees the messages up to that number. */
-void trp_service_queue_release(trp_service_queue_t *queue, uint64_t number);
+/* Frees the messages up to that number, and returns the size of their data. */
+uint64_t trp_service_queue_release(trp_service_queue_t *queue, uint64_t number);
 /* Call before the first ping of a session. */
 void trp_service_queue_repeat(trp_peer_t *peer);
 

@@ -16,6 +16,9 @@
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/service_queue.h"
+#include "net/link/relay/detour.h"
+#include "net/link/relay/forward.h"
+#include "net/link/relay/route.h"
 #include "net/link/send/bulk_lane.h"
 #include "net/link/send/outbox.h"
 #include "net/link/send/transmit.h"
@@ -40,6 +43,8 @@ void trp_session_prepare(trp_link_t *link, trp_peer_t *peer)
     peer->numbers.log = link->log;
     trp_dial_init(link, &peer->dial, "", peer->uid);
     trp_credit_prepare(peer);
+    trp_route_prepare(peer);
+    trp_detour_prepare(peer);
     trp_list_link_init(&peer->transmit);
 }
 
@@ -79,7 +84,7 @@ static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reas
     session_count(link, &unsent, trp_peer_drop_reason(peer, reason));
     trp_credit_dequeue(peer, TRP_PARK_FRAMES, sent.size + unsent.size);
     trp_bulk_lane_clear(link, peer);
-    trp_service_queue_release(&peer->services, peer->services.last);
+    (void)trp_service_queue_release(&peer->services, peer->services.last);
 }
 
 /* Posts a task to all dispatchers, which run it after their earlier sends. Returns false if there is no runtime or
@@ -146,6 +151,10 @@ static void session_install(trp_link_t *link, trp_peer_t *peer, const trp_sessio
     }
     trp_dial_settle(link, &peer->dial, peer);
     trp_counter_add(&peer->stats.sessions, 1);
+    trp_peer_set_way(peer, conn->way);
+    trp_hop_begin_session(link, peer);
+    trp_route_end(link, peer);
+    trp_detour_begin_session(link, peer);
 }
 
 static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session,
@@ -158,7 +167,8 @@ static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_
     trp_service_queue_repeat(peer);
     trp_credit_begin(link, peer);
     /* Raised even if no LOST preceded it, because control services must resend what the last session lost. */
-    trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK, NULL);
+    trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK,
+                    session->conn->way != TRP_WAY_PLAIN ? trp_way_name(session->conn->way) : NULL);
     peer->is_renewing = false;
     trp_credit_unpark(link, peer);
     trp_transmit_add(link, peer);
@@ -174,9 +184,9 @@ typedef struct session_search {
 static void session_find_previous(trp_peer_t *peer, void *context)
 {
     session_search_t *search = context;
-    /* An unverified peer may name any address. */
+    /* An unverified peer may name any address, and a hidden guest has its address in another network. */
     if (peer != search->peer && search->previous == NULL && peer->tables != 0 &&
-        !trp_list_is_linked(&peer->unverified_peer) &&
+        !trp_detour_may_be_hidden(peer) && !trp_list_is_linked(&peer->unverified_peer) &&
         strcmp(search->peer->dial.address, peer->dial.address) == 0) {
         search->previous = trp_peer_ref(peer);
     }
@@ -206,6 +216,17 @@ static void session_dismiss(trp_link_t *link, trp_peer_t *peer, troupe_err_t rea
     }
 }
 
+static void session_end_relaying(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_forward_end_session(link, peer);
+    trp_hop_end_session(link, peer);
+    trp_detour_end_session(link, peer);
+    if (trp_peer_relays(peer)) {
+        trp_route_end_session(link, peer);
+        trp_detour_end_tunnels(link, peer->uid, 0, false);
+    }
+}
+
 /* Closes the session and requeues unacknowledged data. */
 static void session_close(trp_link_t *link, trp_peer_t *peer)
 {
@@ -217,6 +238,7 @@ static void session_close(trp_link_t *link, trp_peer_t *peer)
     TRP_ASSERT(unreleased >= again);
     trp_credit_dequeue(peer, TRP_PARK_FRAMES, unreleased - again);
     trp_direct_end_session(link, peer);
+    session_end_relaying(link, peer);
     peer->generation = session->generation + 1;
     trp_inbound_drop_session(link, session->id);
     session->is_up = false;
@@ -274,6 +296,8 @@ static void session_tear_down(trp_link_t *link, trp_peer_t *peer, troupe_drop_t 
     trp_ids_in_fini(&peer->numbers);
     trp_transmit_remove(peer);
     trp_dial_stop(link, &peer->dial);
+    trp_route_end(link, peer);
+    trp_timer_cancel(link, &peer->detour.timer);
     trp_inbound_drop_peer(link, peer);
     trp_outbound_close_peer(link, peer);
     trp_credit_on_dead(link, peer);
@@ -295,13 +319,14 @@ void trp_session_mark_dead(trp_link_t *link, trp_peer_t *peer, troupe_drop_t rea
 bool trp_session_drop_peer(trp_link_t *link, trp_peer_t *peer)
 {
     (void)trp_peer_ref(peer);
+    const bool was_up = trp_peer_state(peer) != TRP_LINK_CONNECTING;
     bool is_dropped = trp_link_peer_table_drop(&link->registry, peer);
     if (is_dropped) {
         session_tear_down(link, peer, TROUPE_DROP_UNKNOWN_NODE);
         trp_dials_release(link, peer);
     }
-    /* A peer that never had a session was never announced. */
-    if (is_dropped && atomic_load_explicit(&peer->stats.sessions, memory_order_relaxed) > 0) {
+    /* A peer that was never up was never announced. */
+    if (is_dropped && was_up) {
         trp_events_peer(link, TRP_LINK_EVENT_GONE, peer, TROUPE_EUNREACHABLE,
                         "it can't be reached, and is no member");
         session_tell_watchers(link, peer);
@@ -311,6 +336,23 @@ bool trp_session_drop_peer(trp_link_t *link, trp_peer_t *peer)
 }
 
 /* ---- a pair is proved ------------------------------------------------------------------------ */
+
+/* Both ends rank a way alike. */
+static uint32_t session_rank_way(const trp_session_t *session)
+{
+    const trp_way_t way = session->conn->way;
+    return way == TRP_WAY_PLAIN ? 2 : way != TRP_WAY_TUNNEL;
+}
+
+static bool session_replaces(const trp_session_t *session, const trp_session_t *present)
+{
+    if (session->generation == present->generation &&
+        session_rank_way(session) != session_rank_way(present)) {
+        return session_rank_way(session) > session_rank_way(present);
+    }
+    return trp_session_is_better(session->generation, session->id, present->generation,
+                                 present->id);
+}
 
 void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in,
                        const trp_hello_pair_t *theirs)
@@ -333,8 +375,7 @@ void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in
     trp_inbound_join(link, in, session.id);
     in->is_proved = true;
     const trp_session_t *present = &peer->session;
-    if (present->is_up &&
-        !trp_session_is_better(session.generation, session.id, present->generation, present->id)) {
+    if (present->is_up && !session_replaces(&session, present)) {
         if (conn->dial != NULL) {
             trp_dial_settle(link, conn->dial, peer);
         }
@@ -349,7 +390,9 @@ void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in
     }
     (void)trp_text_copy(peer->user_id, sizeof(peer->user_id), in->user_id);
     trp_link_peer_table_admit(&link->registry, peer);
-    session_replace(link, peer);
+    if (trp_way_dials(conn->way)) {
+        session_replace(link, peer);
+    }
     session_begin(link, peer, &session, theirs);
     trp_peer_unref(&peer);
 }

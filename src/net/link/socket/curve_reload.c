@@ -8,6 +8,7 @@
 
 #include "net/link/dial/dialler.h"
 #include "net/link/peer/session.h"
+#include "net/link/relay/route.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
 #include "net/link/socket/outbound.h"
@@ -35,7 +36,8 @@ static void reload_close(trp_link_t *link, bool has_new_key)
 {
     TRP_LIST_FOREACH (at, &link->acceptor.inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
-        if (in->session != 0 && !trp_curve_is_allowed(link, in->user_id)) {
+        if (in->session != 0 && in->way == TRP_WAY_PLAIN &&
+            !trp_curve_is_allowed(link, in->user_id)) {
             trp_listener_refuse(&link->acceptor.listener, in->fd);
         }
     }
@@ -75,6 +77,7 @@ troupe_err_t trp_curve_reload(trp_link_t *link, trp_key_set_t **keys_p)
     *keys_p = NULL;
     reload_keep_addresses(link, old);
     trp_key_set_destroy(&old);
+    trp_route_check_keys(link);
     reload_close(link, has_new_key);
     if (!has_new_key) {
         return TROUPE_OK;

@@ -20,7 +20,7 @@ trp_inbound_t *trp_inbound_find(trp_acceptor_t *acceptor, trp_view_t routing_id)
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_inbound_t, entry) : NULL;
 }
 
-static trp_inbound_t *inbound_find_lane(trp_acceptor_t *acceptor, uint64_t nonce, uint8_t lane)
+trp_inbound_t *trp_inbound_find_lane(trp_acceptor_t *acceptor, uint64_t nonce, uint8_t lane)
 {
     TRP_LIST_FOREACH (at, &acceptor->inbounds_order) {
         trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
@@ -33,7 +33,7 @@ static trp_inbound_t *inbound_find_lane(trp_acceptor_t *acceptor, uint64_t nonce
 
 trp_inbound_t *trp_inbound_find_nonce(trp_acceptor_t *acceptor, uint64_t nonce)
 {
-    return inbound_find_lane(acceptor, nonce, TRP_LANE_CONTROL);
+    return trp_inbound_find_lane(acceptor, nonce, TRP_LANE_CONTROL);
 }
 
 bool trp_inbound_is_taken(trp_acceptor_t *acceptor, uint64_t session_id, uint64_t nonce)
@@ -85,7 +85,7 @@ static void inbounds_sweep(trp_link_t *link)
 troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
                              trp_peer_t *peer, uint64_t nonce, trp_inbound_t **ret_in)
 {
-    if (sender->routing_id.size > TRP_ROUTING_ID_SIZE_MAX) {
+    if (sender->way == TRP_WAY_PLAIN && sender->routing_id.size > TRP_ROUTING_ID_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
     }
     if (lane == TRP_LANE_CONTROL) {
@@ -101,6 +101,8 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
                         sender->user_id != NULL ? sender->user_id : "");
     in->lane = lane;
     in->fd = sender->fd;
+    in->way = sender->way;
+    in->via = sender->via;
     in->nonce = nonce;
     in->since_ns = link->now;
     troupe_err_t err =
@@ -117,7 +119,7 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
 
 void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 {
-    trp_inbound_t *in = inbound_find_lane(&link->acceptor, nonce, lane);
+    trp_inbound_t *in = trp_inbound_find_lane(&link->acceptor, nonce, lane);
     if (in != NULL) {
         inbound_drop(link, in);
     }

@@ -14,6 +14,8 @@
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
+#include "net/link/receive/receive.h"
+#include "net/link/relay/detour.h"
 #include "net/link/socket/names.h"
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
@@ -22,6 +24,7 @@
 /* A handshake step gets this multiple of the elapsed time as extra timeout, since it needs more round trips than the
  * earlier steps. */
 #define OUTBOUND_STEP_FACTOR 3u
+#define OUTBOUND_READ_BUDGET ((size_t)512 * 1024) /* Bytes from one DEALER in a round. */
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -49,6 +52,10 @@ static troupe_err_t outbound_connect(trp_link_t *link, trp_outbound_t *conn)
     conn->begun_ns = link->now;
     conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS);
     trp_timer_set(link, &conn->deadline, conn->due_ns - link->now);
+    if (!trp_way_dials(conn->way)) {
+        trp_outbound_advance(link, conn);
+    }
+    trp_detour_hurry(link, conn);
     return TROUPE_OK;
 }
 
@@ -58,6 +65,7 @@ static void outbound_begin_lookup(trp_link_t *link, trp_outbound_t *conn)
     conn->begun_ns = link->now;
     conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS);
     trp_timer_set(link, &conn->deadline, 0);
+    trp_detour_hurry(link, conn);
 }
 
 /* Whether the node is dialling itself. A handshake cannot reveal that unless the node allows its own key. */
@@ -120,12 +128,21 @@ void trp_outbound_time_out(trp_link_t *link, trp_outbound_t *conn)
 static void outbound_on_deadline(trp_link_t *link, void *owner)
 {
     trp_outbound_t *conn = owner;
+    if (conn->step == TRP_OUTBOUND_CONNECT) {
+        /* This thread may be the late one, and a detour would be needless. */
+        trp_outbound_on_monitor(link, &conn->lanes[TRP_LANE_CONTROL]);
+        if (conn->is_closed || conn->step != TRP_OUTBOUND_CONNECT) {
+            return;
+        }
+    }
     if (conn->step == TRP_OUTBOUND_LOOKUP) {
         outbound_resolve(link, conn);
     } else if (conn->step == TRP_OUTBOUND_HANDSHAKE && link->now < conn->due_ns) {
         outbound_check_intake(link, conn);
     } else if (conn->peer != NULL && conn->peer->session.is_up) {
-        outbound_give_up(link, conn);
+        if (!trp_detour_reverse(link, conn)) {
+            outbound_give_up(link, conn);
+        }
     } else {
         trp_outbound_time_out(link, conn);
     }
@@ -155,6 +172,8 @@ static trp_outbound_t *outbound_new(trp_link_t *link, const trp_outbound_plan_t 
         conn->lanes[lane].fd = -1;
     }
     conn->owner = link;
+    conn->way = plan->way;
+    conn->via = plan->via;
     (void)trp_text_copy(conn->address, sizeof(conn->address), plan->address);
     do {
         conn->nonce = trp_random_next(&link->random);
@@ -179,7 +198,8 @@ troupe_err_t trp_outbound_open(trp_link_t *link, const trp_outbound_plan_t *plan
     if (conn == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_link_names_numeric(conn->address, conn->target);
+    troupe_err_t err =
+        trp_way_dials(conn->way) ? trp_link_names_numeric(conn->address, conn->target) : TROUPE_OK;
     if (err == TROUPE_ENOENT) {
         outbound_begin_lookup(link, conn);
         err = TROUPE_OK;
@@ -252,7 +272,7 @@ void trp_outbound_free_closed(trp_link_t *link)
 /* If the TCP connect failed, continues the attempt with the name's next address. */
 static bool outbound_try_next_target(trp_link_t *link, trp_outbound_t *conn)
 {
-    if (conn->step == TRP_OUTBOUND_LOOKUP) {
+    if (conn->step == TRP_OUTBOUND_LOOKUP || !trp_way_dials(conn->way)) {
         return false;
     }
     trp_link_names_skip(&link->dialler.names, conn->address, conn->target);
@@ -274,7 +294,7 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
         trp_session_end(link, conn->peer, reason, text);
         return;
     }
-    if (outbound_try_next_target(link, conn)) {
+    if (outbound_try_next_target(link, conn) || trp_detour_reverse(link, conn)) {
         return;
     }
     trp_dial_t *dial = conn->dial;
@@ -315,8 +335,8 @@ trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
 {
     TRP_LIST_FOREACH (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
-        if (conn->partner == 0 && trp_outbound_leads_to(conn, address) &&
-            (conn->peer == NULL || conn->peer == peer) &&
+        if (conn->partner == 0 && conn->way == TRP_WAY_PLAIN &&
+            trp_outbound_leads_to(conn, address) && (conn->peer == NULL || conn->peer == peer) &&
             (conn->expect == 0 || conn->expect == peer->uid)) {
             return conn;
         }
@@ -349,8 +369,8 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
     TRP_LIST_FOREACH_SAFE (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
         trp_dial_t *dial = conn->dial;
-        if (dial == NULL || conn->is_session || !trp_outbound_leads_to(conn, address) ||
-            strcmp(conn->server_key.text, key) == 0) {
+        if (dial == NULL || conn->is_session || conn->way != TRP_WAY_PLAIN ||
+            !trp_outbound_leads_to(conn, address) || strcmp(conn->server_key.text, key) == 0) {
             continue;
         }
         if (conn->step == TRP_OUTBOUND_LOOKUP) {
@@ -368,10 +388,17 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
 bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
 {
     trp_outbound_t *conn = socket->conn;
-    const uint32_t before = socket->replies;
+    size_t taken = 0;
     zmq_msg_t message;
     (void)zmq_msg_init(&message);
-    while (socket->dealer != NULL && trp_zmq_receive(&message, socket->dealer)) {
+    while (taken < OUTBOUND_READ_BUDGET && socket->dealer != NULL &&
+           trp_zmq_receive(&message, socket->dealer)) {
+        const size_t cost =
+            link->options.is_guest ? trp_receive_reverse(link, socket, &message) : 0;
+        taken += trp_max(cost, 1);
+        if (cost > 0) {
+            continue;
+        }
         if (++socket->replies > TRP_LINK_REPLIES_MAX) {
             trp_outbound_fail(link, conn, TROUPE_EPROTOCOL, "the peer sends on this node's lane");
         } else {
@@ -380,16 +407,24 @@ bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
         }
     }
     (void)zmq_msg_close(&message);
-    return socket->replies != before;
+    if (taken >= OUTBOUND_READ_BUDGET && !conn->is_closed && !trp_list_is_linked(&conn->unread)) {
+        trp_list_push_back(&link->unread, &conn->unread);
+    }
+    return taken > 0;
 }
 
 bool trp_outbound_read_sent(trp_link_t *link)
 {
     bool has_done = false;
+    trp_list_t due; /* A connection that has more to read waits for the next round. */
+    trp_list_init(&due);
+    trp_list_append(&due, &link->unread);
     trp_node_link_t *at = NULL;
-    while ((at = trp_list_pop_front(&link->unread)) != NULL) {
+    while ((at = trp_list_pop_front(&due)) != NULL) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, unread);
-        has_done = trp_outbound_on_reply(link, &conn->lanes[TRP_LANE_CONTROL]) || has_done;
+        for (uint8_t lane = 0; lane < (conn->way == TRP_WAY_DUPLEX ? TRP_LANE_LEN : 1); lane++) {
+            has_done = trp_outbound_on_reply(link, &conn->lanes[lane]) || has_done;
+        }
     }
     return has_done;
 }

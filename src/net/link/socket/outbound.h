@@ -19,6 +19,8 @@ typedef struct trp_outbound_plan {
     uint64_t expect;
     uint64_t echo;
     const char *server_key; /* NULL: chosen by address. */
+    trp_way_t way;
+    uint64_t via; /* The server of a tunnel. */
 } trp_outbound_plan_t;
 
 troupe_err_t trp_outbound_open(trp_link_t *link, const trp_outbound_plan_t *plan,
@@ -60,9 +62,10 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
 void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn);
 
 void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket);
-/* Reads a DEALER, on which only refusals should arrive. Returns whether it read a message. */
+/* Reads a DEALER, on which refusals arrive, and on a guest the frames of a reverse session. Returns whether it read a
+ * message. */
 bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket);
-/* The same for all control lanes on which something was sent since they were last read. */
+/* The same for all connections on which something was sent since they were last read. */
 bool trp_outbound_read_sent(trp_link_t *link);
 
 #endif

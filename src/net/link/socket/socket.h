@@ -21,14 +21,26 @@ troupe_err_t trp_watch_add(trp_link_t *link, void *socket, trp_watch_t *watch);
 /* ---- sending sockets ------------------------------------------------------------------------- */
 
 /* Opens a lane's DEALER to the numeric target. It connects asynchronously, and queues messages meanwhile. EINVAL:
- * bad address; ESYSTEM: no descriptors left; ECONFIG: no key to try. */
+ * bad address; ESYSTEM: no descriptors left; ECONFIG: no key to try. A reverse lane takes the guest's connection
+ * instead, or returns EAGAIN if there is none. */
 troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket);
 /* Describes an error of trp_socket_open. The text is static. */
 const char *trp_socket_problem(troupe_err_t err);
 void trp_socket_close(trp_link_t *link, trp_socket_t *socket);
 
+/* Whether a session's data lane carries only this node's own frames, so that it can close when those are through. */
+static inline bool trp_socket_is_own(const trp_socket_t *socket)
+{
+    const trp_hop_lane_t *relayed = &socket->conn->peer->session.relayed[socket->lane];
+    return socket->conn->way == TRP_WAY_PLAIN && relayed->sent == relayed->acked;
+}
+
 /* Sends one message, copied. False when the socket has lost its connection. */
 bool trp_socket_send(trp_socket_t *socket, const void *data, size_t size);
+/* Sends one message without copying it. `release` gets the hint afterwards, on any thread, also after a failure. */
+bool trp_socket_send_owned(trp_socket_t *socket, void *data, size_t size, zmq_free_fn *release,
+                           void *hint);
+
 /* Sends a frame without copying it; ZeroMQ holds a reference meanwhile. */
 bool trp_socket_send_frame(trp_socket_t *socket, trp_frame_t *frame);
 /* Sends a chunk's header and bytes. ZeroMQ holds a reference to the body meanwhile. */
@@ -44,7 +56,7 @@ bool trp_socket_init_chunk(zmq_msg_t *bytes, const trp_bulk_out_t *out, size_t o
 troupe_err_t trp_router_open(trp_link_t *link);
 void trp_router_close(trp_link_t *link);
 
-/* Replies on an inbound connection, if it is still open. */
+/* Replies on an inbound connection, if it is still open, or through a tunnel. */
 void trp_router_reply(trp_link_t *link, trp_view_t routing_id, const void *data, size_t size);
 
 /* ---- monitors -------------------------------------------------------------------------------- */

@@ -193,6 +193,7 @@ static void cluster_link(trp_json_t *json, const trp_link_peer_info_t *info)
     trp_json_uid(json, "uid", info->uid);
     trp_json_text(json, "name", info->name);
     trp_json_text(json, "state", trp_link_state_name(info->state));
+    trp_json_text(json, "way", trp_way_name(info->way));
     trp_json_text(json, "lane", info->is_direct ? "direct" : "zeromq");
     trp_json_text(json, "large_bodies", info->shares_memory ? "shared-memory" : "chunks");
     trp_json_u64(json, "rtt_us", info->rtt_ns / TRP_NS_PER_US);

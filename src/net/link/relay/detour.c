@@ -1,0 +1,236 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Decides when a session takes a detour, and when it returns. */
+
+#include "net/link/relay/detour.h"
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "net/link/dial/dialler.h"
+#include "net/link/events.h"
+#include "net/link/peer/handshake.h"
+#include "net/link/relay/route.h"
+#include "net/link/socket/outbound.h"
+
+/* A session on a detour dials the peer after 1 s, 8 s, about a minute, 9 minutes, and then about each hour. */
+#define DETOUR_RETRY_FIRST_MS 1000u
+#define DETOUR_RETRY_FACTOR 8u
+#define DETOUR_RETRY_MAX_MS 4096000u
+/* A hidden guest whose connection was closed calls again within this time, unless it has ended. */
+#define DETOUR_CALL_MS 1000u
+
+static bool detour_has_own_address(const trp_link_t *link, const trp_peer_t *peer)
+{
+    return trp_detour_may_be_hidden(peer) && strcmp(peer->dial.address, link->advertise) == 0;
+}
+
+/* ---- tunnels --------------------------------------------------------------------------------- */
+
+void trp_detour_on_route(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_dial_t *dial = &peer->dial;
+    if (!peer->detour.wants_tunnel || peer->route.via == 0) {
+        return;
+    }
+    peer->detour.wants_tunnel = false;
+    /* A dial that has connected meanwhile gets its chance. */
+    if (link->is_ending || dial->is_hung_up ||
+        (dial->conn != NULL &&
+         (dial->conn->step == TRP_OUTBOUND_HANDSHAKE || dial->conn->partner != 0))) {
+        return;
+    }
+    if (dial->conn != NULL) {
+        trp_outbound_close(link, dial->conn);
+    }
+    trp_list_unlink(&dial->link);
+    trp_timer_cancel(link, &dial->retry);
+    const trp_outbound_plan_t plan = {.address = dial->address,
+                                      .dial = dial,
+                                      .peer = peer,
+                                      .expect = peer->uid,
+                                      .way = TRP_WAY_TUNNEL,
+                                      .via = peer->route.via};
+    if (trp_outbound_open(link, &plan, &dial->conn) != TROUPE_OK) {
+        trp_dial_later(link, dial);
+    }
+}
+
+/* Returns false if no server can relay. The tunnel opens later, because the caller may be ending an attempt. */
+static bool detour_want_tunnel(trp_link_t *link, trp_peer_t *peer)
+{
+    peer->detour.wants_tunnel = true;
+    if (peer->route.via != 0) {
+        trp_timer_set(link, &peer->detour.timer, 0);
+    }
+    return trp_route_search(link, peer);
+}
+
+void trp_detour_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool is_closed)
+{
+    TRP_LIST_FOREACH (at, &link->conns) {
+        trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
+        if (conn->via != via || (uid != 0 && conn->expect != uid) || conn->has_lost_route) {
+            continue;
+        }
+        conn->has_lost_route = true;
+        if (conn->is_session) {
+            /* Unless the peer itself has closed, its senders are held as for a peer that is cut off. */
+            conn->peer->session.was_silent = !is_closed;
+            trp_link_break_session(link, conn->peer);
+        } else {
+            conn->due_ns = link->now;
+            trp_timer_set(link, &conn->deadline, 0);
+        }
+    }
+}
+
+/* ---- dials ----------------------------------------------------------------------------------- */
+
+bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->session.is_up) {
+        return !detour_has_own_address(link, peer);
+    }
+    if (trp_route_is_standby(link, peer)) {
+        (void)trp_route_search(link, peer);
+        /* The search may have ended the standby, and begun the dial. */
+        if (!peer->route.is_demanded) {
+            return false;
+        }
+    }
+    if (!link->options.is_guest) {
+        return peer->detour.address != TRP_ADDRESS_HIDDEN && !detour_has_own_address(link, peer);
+    }
+    if (detour_has_own_address(link, peer)) {
+        (void)detour_want_tunnel(link, peer);
+        return false;
+    }
+    if (!trp_timer_is_set(&peer->detour.timer)) {
+        trp_timer_set(link, &peer->detour.timer, trp_clock_from_ms(TRP_LINK_DETOUR_MS));
+    }
+    return true;
+}
+
+bool trp_detour_on_failure(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->session.is_up) {
+        return peer->session.conn->way == TRP_WAY_PLAIN;
+    }
+    const bool was_tunnel = peer->dial.conn != NULL && peer->dial.conn->way == TRP_WAY_TUNNEL;
+    const bool may_relay = link->options.is_guest && !was_tunnel && detour_want_tunnel(link, peer);
+    return !may_relay || peer->route.is_missing || peer->detour.address == TRP_ADDRESS_PROVED;
+}
+
+static void detour_on_timer(trp_link_t *link, void *owner)
+{
+    trp_peer_t *peer = owner;
+    trp_detour_t *detour = &peer->detour;
+    if (peer->session.is_up) {
+        detour->retry_ms =
+            (uint32_t)trp_min(detour->retry_ms * DETOUR_RETRY_FACTOR, DETOUR_RETRY_MAX_MS);
+        trp_timer_set(link, &detour->timer, trp_clock_from_ms(detour->retry_ms));
+        trp_dial_start(link, &peer->dial);
+    } else if (link->options.is_guest) {
+        detour->wants_tunnel = true;
+        (void)trp_route_search(link, peer);
+        trp_detour_on_route(link, peer);
+    } else if (trp_outbound_count_dial_backs(link, peer) == 0) {
+        trp_events_dial_failed(link, peer->dial.address, peer->uid, TROUPE_EUNREACHABLE,
+                               trp_view_from_string("the guest has not called again"));
+    }
+}
+
+/* ---- answers to a HELLO ---------------------------------------------------------------------- */
+
+const trp_peer_t *trp_detour_find_obstacle(trp_link_t *link, trp_peer_t *guest)
+{
+    if (link->options.is_guest || trp_counter_get(&guest->stats.sessions) > 0 ||
+        trp_link_peer_table_is_wanted(&link->registry, guest)) {
+        return NULL;
+    }
+    TRP_LIST_FOREACH (at, &link->conns) {
+        const trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
+        if (conn->is_session && !trp_peer_can(conn->peer, TRP_LINK_CAP_RELAY)) {
+            return conn->peer;
+        }
+    }
+    return NULL;
+}
+
+/* Whoever claims the uid of a guest that is linked at its address must answer there too. */
+static bool detour_may_reverse(trp_link_t *link, trp_peer_t *peer)
+{
+    return trp_peer_is_relayed_guest(peer) &&
+           !(peer->session.is_up && peer->detour.address == TRP_ADDRESS_PROVED) &&
+           trp_detour_find_obstacle(link, peer) == NULL;
+}
+
+trp_way_t trp_detour_choose_answer(trp_link_t *link, trp_peer_t *peer)
+{
+    const bool is_hidden =
+        peer->detour.address == TRP_ADDRESS_HIDDEN || detour_has_own_address(link, peer);
+    return is_hidden && detour_may_reverse(link, peer) ? TRP_WAY_REVERSE : TRP_WAY_PLAIN;
+}
+
+void trp_detour_hurry(trp_link_t *link, trp_outbound_t *conn)
+{
+    if (conn->way != TRP_WAY_PLAIN || conn->step == TRP_OUTBOUND_HANDSHAKE || conn->partner == 0 ||
+        !detour_may_reverse(link, conn->peer)) {
+        return;
+    }
+    conn->due_ns = trp_min(conn->due_ns, link->now + trp_clock_from_ms(TRP_LINK_DETOUR_MS));
+    if (conn->step == TRP_OUTBOUND_CONNECT) { /* A lookup polls its own deadline. */
+        trp_timer_set(link, &conn->deadline, conn->due_ns - trp_min(link->now, conn->due_ns));
+    }
+}
+
+bool trp_detour_reverse(trp_link_t *link, trp_outbound_t *conn)
+{
+    const uint64_t partner = conn->partner;
+    trp_dial_t *dial = conn->dial;
+    if (conn->way != TRP_WAY_PLAIN || partner == 0 || !detour_may_reverse(link, conn->peer)) {
+        return false;
+    }
+    trp_outbound_close(link, conn);
+    trp_handshake_answer_in_reverse(link, partner);
+    if (dial != NULL) {
+        trp_dial_later(link, dial);
+    }
+    return true;
+}
+
+/* ---- sessions -------------------------------------------------------------------------------- */
+
+void trp_detour_prepare(trp_peer_t *peer)
+{
+    trp_timer_init(&peer->detour.timer, detour_on_timer, peer);
+}
+
+void trp_detour_begin_session(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_detour_t *detour = &peer->detour;
+    const trp_way_t way = peer->session.conn->way;
+    detour->wants_tunnel = false;
+    detour->retry_ms = DETOUR_RETRY_FIRST_MS;
+    trp_timer_cancel(link, &detour->timer);
+    if (trp_way_dials(way)) {
+        detour->address = TRP_ADDRESS_PROVED;
+        return;
+    }
+    /* A tunnel that the peer has opened says nothing about its address. */
+    detour->address = way == TRP_WAY_REVERSE ? TRP_ADDRESS_HIDDEN : TRP_ADDRESS_UNKNOWN;
+    if (way == TRP_WAY_REVERSE || link->options.is_guest) {
+        trp_timer_set(link, &detour->timer, trp_clock_from_ms(detour->retry_ms));
+    }
+}
+
+/* A server that cannot dial the guest has no other sign of its crash. */
+void trp_detour_end_session(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_timer_cancel(link, &peer->detour.timer);
+    if (!link->options.is_guest && trp_detour_may_be_hidden(peer) && !peer->session.was_silent) {
+        trp_timer_set(link, &peer->detour.timer, trp_clock_from_ms(DETOUR_CALL_MS));
+    }
+}
