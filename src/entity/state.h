@@ -25,7 +25,7 @@ typedef struct trp_link trp_link_t;
 typedef struct trp_entities trp_entities_t;
 typedef struct trp_durable trp_durable_t;
 
-#define TRP_ENTITIES_GONE_LEN 128u /* All guests of a large cluster may end at once. */
+#define TRP_ENTITIES_GONE_LEN 1024u /* All guests of a large cluster may end at once. */
 
 /* Hooks and settings of other modules, for the kinds that they offer. */
 typedef struct trp_kind_extension {
@@ -275,11 +275,13 @@ static inline trp_entities_t *trp_entities_of(const troupe_node_t *node)
 /* Whether the node is one of the last members that went down. */
 static inline bool trp_entities_is_gone(const trp_entities_t *entities, uint64_t node)
 {
-    bool is_gone = false;
-    for (size_t i = 0; i < TRP_ENTITIES_GONE_LEN && node != 0 && !is_gone; i++) {
-        is_gone = atomic_load(&entities->gone[i]) == node;
+    for (size_t i = 0; i < TRP_ENTITIES_GONE_LEN; i++) {
+        const uint64_t gone = atomic_load(&entities->gone[i]);
+        if (gone == 0 || gone == node) {
+            return gone != 0;
+        }
     }
-    return is_gone;
+    return false;
 }
 
 #define TRP_KINDS_FOREACH(kind, entities)                                                          \

@@ -198,6 +198,10 @@ static void cluster_check_descriptors(trp_node_cluster_t *own, const troupe_memb
 {
     enum { DESCRIPTORS_OF_NODE = 64, DESCRIPTORS_PER_MEMBER = 15 };
     struct rlimit limit;
+    if (own->node->settings.values.node.guest &&
+        troupe_member_has_role(&event->member, TROUPE_ROLE_GUEST)) {
+        return; /* A guest that it cannot dial is reached through a server. */
+    }
     if (event->kind == TROUPE_MEMBER_EVENT_REMOVED && own->members_len > 0) {
         own->members_len--;
     }

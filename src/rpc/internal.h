@@ -63,7 +63,7 @@ typedef struct trp_announce {
     _Atomic bool is_due;      /* Lets a burst of changes share one announcement. */
 } trp_announce_t;
 
-#define TRP_DRAINING_PEERS_MAX 64u /* Further stopping peers wait until their timeout. */
+#define TRP_DRAINING_PEERS_MAX 1024u /* Further stopping peers wait until their timeout. */
 
 /* A stopping peer that waits for our QUIET. */
 typedef struct trp_draining_peer {

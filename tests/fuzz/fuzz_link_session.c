@@ -192,7 +192,7 @@ static void fuzz_begin_session(trp_view_t said)
     trp_inbound_t *ins[TRP_LANE_LEN];
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         const uint64_t id = last_nonce << 8 | lane;
-        const trp_sender_t sender = {trp_view_make(&id, sizeof(id)), NULL, -1};
+        const trp_sender_t sender = {.routing_id = trp_view_make(&id, sizeof(id)), .fd = -1};
         must(trp_inbound_add(fuzzed, &sender, lane, peer, conn->partner, &ins[lane]) == TROUPE_OK);
         ins[lane]->session = conn->nonce ^ conn->partner;
     }
@@ -325,6 +325,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     trp_thread_lock_begin(&fuzzed->thread_lock);
     must(trp_link_peer_table_want(&fuzzed->registry, fuzzed, ++last_uid, &peer) == TROUPE_OK);
     trp_session_prepare(fuzzed, peer);
+    trp_peer_set_capabilities(peer, TRP_PEER_CAPS_ASSUMED | TRP_LINK_CAP_RELAY);
     fuzz_begin_session(trp_view_make(NULL, 0));
     while (size >= 3) {
         size_t len = trp_load_le16(data + 1);

@@ -379,11 +379,12 @@ static void cut_link(uint32_t one, uint32_t other)
     REQUIRE_OK(troupe_sim_cut(world.sim, other, one, true));
 }
 
-static void subscribe_at(uint32_t index, const char *name)
+static troupe_probe_t *subscribe_at(uint32_t index, const char *name)
 {
     troupe_probe_t *probe = NULL;
     REQUIRE_OK(troupe_sim_probe(world.sim, index, &probe));
     CHECK_OK(troupe_probe_subscribe(probe, name));
+    return probe;
 }
 
 static troupe_err_t confirm_at(uint32_t index, const char *name)
@@ -457,15 +458,16 @@ static void a_guest_without_a_link_fails_no_bystander(void)
     }
 }
 
-static void a_confirmed_publish_fails_if_it_misses_a_guests_subscriber(void)
+static void a_confirmed_publish_reaches_a_guest_that_is_cut_off_from_its_sender(void)
 {
     for (uint32_t publisher = 2; publisher <= 3; publisher++) {
         begin((world_t){.servers = 3, .guests = 2});
         subscribe_at(0, "orders");
-        subscribe_at(4, "orders");
+        troupe_probe_t *subscriber = subscribe_at(4, "orders");
         cut_link(publisher, 4);
         pass(20000);
-        CHECK_ERR(confirm_at(publisher, "orders"), TROUPE_EUNREACHABLE);
+        CHECK_OK(confirm_at(publisher, "orders"));
+        CHECK_OK(troupe_probe_expect(subscriber, 0, NULL));
         subscribe_at(publisher, "news");
         mend();
         pass(15000);
@@ -754,7 +756,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_operator_can_down_servers_through_a_guest),
     CHECK_CASE(a_missing_link_or_a_blackout_restarts_no_guest),
     CHECK_CASE(a_guest_without_a_link_fails_no_bystander),
-    CHECK_CASE(a_confirmed_publish_fails_if_it_misses_a_guests_subscriber),
+    CHECK_CASE(a_confirmed_publish_reaches_a_guest_that_is_cut_off_from_its_sender),
     CHECK_CASE(a_guest_waits_out_no_blackout_for_rebooted_servers),
     CHECK_CASE(guests_do_not_delay_their_only_servers_restart),
     CHECK_CASE(guests_come_back_after_all_servers_have_restarted),

@@ -14,7 +14,7 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define PRINT_COLUMNS_MAX 16
+#define PRINT_COLUMNS_MAX 20
 #define PRINT_CELL_MAX 100 /* Bytes of a cell in a table; more is cut off. */
 
 /* The number of printable bytes at the start. */

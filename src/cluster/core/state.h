@@ -41,6 +41,7 @@ typedef struct trp_time {
 typedef struct trp_totals {
     uint64_t ranges[TRP_RANGES]; /* The members' hashes, by range of the uid space. */
     uint64_t ending_len;         /* Exiting or down. */
+    uint64_t joining_guests_len; /* Admitted, and not yet up. */
     uint64_t servers_len;        /* Not guests. The following sums count only these. */
     uint64_t unreachable_hash; /* trp_mix64 of the uids of the live members that are unreachable. */
     uint64_t live_len;         /* Live, and not unreachable. */

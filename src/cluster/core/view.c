@@ -43,6 +43,8 @@ static void view_count(trp_totals_t *totals, const trp_member_t *member, int sig
     totals->ranges[member->uid / (UINT64_MAX / TRP_RANGES + 1)] += one * trp_view_hash(member);
     totals->ending_len += is_live ? 0 : one;
     if (trp_member_is_guest(member)) {
+        totals->joining_guests_len +=
+            member->state == TROUPE_MEMBER_JOINING && member->reach == TRP_REACHABLE ? one : 0;
         return;
     }
     totals->servers_len += one;

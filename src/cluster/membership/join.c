@@ -32,6 +32,7 @@
 /* The interval during form_wait for an alias that has led to this node. A balancer may do that many times in a row. */
 #define JOIN_RECHECK_SELF_MS 50
 #define JOIN_SEED_WATCHERS 2u
+#define JOIN_GUESTS_MAX 16u /* That join at a time. */
 #define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for this long. */
 
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
@@ -633,11 +634,19 @@ static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
     }
 }
 
+/* Each join makes work for all members, so a crowd of guests could starve the servers' probes. A guest that gets no
+ * welcome calls again. */
+static bool admit_must_wait(const trp_cluster_core_t *core, const trp_item_t *seeker)
+{
+    return trp_identity_is_guest(&seeker->identity) &&
+           core->totals.joining_guests_len >= JOIN_GUESTS_MAX;
+}
+
 /* Adds a seeker as a joining member, and welcomes it. An earlier member at its address is downed. */
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 {
     trp_member_t *member = trp_members_find(&core->members, seeker->uid);
-    if (member == NULL) {
+    if (member == NULL && !admit_must_wait(core, seeker)) {
         member = trp_view_add(core, &seeker->identity);
     }
     if (member == NULL || member->state >= TROUPE_MEMBER_DOWN) {

@@ -107,6 +107,8 @@ const trp_field_t trp_link_counters[] = {
     TRP_SUM(messages_out, "messages_out", "link_sent_messages_total", "Messages to the peer."),
     TRP_SUM(bytes_out, "bytes_out", "link_sent_bytes_total", "Bytes to the peer."),
     TRP_KEY(frames_out),
+    TRP_SUM(bytes_relayed, "bytes_relayed", "link_relayed_bytes_total",
+            "Bytes to the peer that are for a third node, or from one."),
     TRP_SUM(messages_in, "messages_in", "link_received_messages_total", "Messages from the peer."),
     TRP_SUM(bytes_in, "bytes_in", "link_received_bytes_total", "Bytes from the peer."),
     TRP_KEY(frames_in),

@@ -25,7 +25,7 @@
 #include "node/node_private.h"
 
 #define TRP_MONITOR_JOBS_MAX 256u
-#define TRP_MONITOR_PEERS_MAX 128u /* Members whose reports a cluster view has. */
+#define TRP_MONITOR_PEERS_MAX 1024u /* Members whose reports a cluster view has. */
 
 typedef struct trp_snapshot_part trp_snapshot_part_t;
 

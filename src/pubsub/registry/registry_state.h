@@ -20,7 +20,7 @@
 #include "pubsub/registry/node_entries.h"
 
 #define TRP_REGISTRY_NODES_MAX 8192u
-#define TRP_REGISTRY_GONE_MAX 256u /* Uids of removed nodes that are remembered. */
+#define TRP_REGISTRY_GONE_MAX 1024u /* Uids of removed nodes that are remembered. */
 
 typedef struct trp_registry_options {
     uint64_t self; /* Uid of this node. */

@@ -283,7 +283,7 @@ static void a_handover_leaves_another_connection_alone(void)
     REQUIRE(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends) == 0);
     trp_link_t *link = b.scene.end.link;
     trp_direct_session_t *own = &enter(&b.scene, &a)->session.direct;
-    const trp_sender_t gone = {trp_view_from_string("gone"), NULL, ends[0]};
+    const trp_sender_t gone = {.routing_id = trp_view_from_string("gone"), .fd = ends[0]};
     peer_of(&b.scene, UID_A)->session.offered = TRP_LANE_ORDINARY;
     own->offer_end_ns = TRP_CLOCK_NEVER;
     trp_wire_put_direct(frame, &(trp_direct_note_t){TRP_DIRECT_HANDOVER, 0, UID_A, key});

@@ -171,7 +171,7 @@ static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_
                     session->conn->way != TRP_WAY_PLAIN ? trp_way_name(session->conn->way) : NULL);
     peer->is_renewing = false;
     trp_credit_unpark(link, peer);
-    trp_transmit_add(link, peer);
+    trp_link_transmit_soon(link, peer);
 }
 
 /* ---- another incarnation --------------------------------------------------------------------- */

@@ -10,8 +10,6 @@
 
 #include "net/link/state.h"
 
-/* Schedules the peer for trp_transmit_run. */
-void trp_transmit_add(trp_link_t *link, trp_peer_t *peer);
 void trp_transmit_remove(trp_peer_t *peer);
 
 /* Sends for all scheduled peers, and opens lanes. Returns false if there was nothing to do. */

@@ -1,0 +1,373 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The ways of a guest's links: which one is taken, what it costs, and what happens when it ends. */
+
+#include <string.h>
+
+#include <troupe/troupe.h>
+
+#include "base/number.h"
+#include "net/link/link.h"
+#include "node/node_private.h"
+#include "support/check.h"
+
+#define SERVERS 3u
+#define MIB (UINT64_C(1024) * 1024)
+#define BODY_SIZE 1024u
+
+/* The first two guests. */
+enum { A = SERVERS, B };
+
+typedef enum place { OPEN, NAT, DROP, REJECT, APART, PLACES } place_t;
+
+static struct world {
+    troupe_sim_t *sim;
+    uint32_t guests;
+    uint32_t server_mib; /* limits.memory; 0: the default. */
+    uint32_t warnings;
+    uint32_t overflows;
+    uint64_t to_send;
+    uint32_t pause_ms; /* After each publish. */
+    uint64_t received[128];
+    uint64_t gaps;
+} world;
+
+static troupe_node_t *node_at(uint32_t index)
+{
+    return troupe_sim_node(world.sim, index);
+}
+
+static void pass(uint64_t ms)
+{
+    troupe_sim_sleep(world.sim, ms);
+}
+
+static void on_log(const troupe_log_record_t *record, void *user TRP_UNUSED)
+{
+    world.warnings += record->level >= TROUPE_LOG_WARN;
+    world.overflows += strcmp(record->event, "link.relay.full") == 0;
+}
+
+static void configure(uint32_t index, troupe_node_options_t *options, void *user TRP_UNUSED)
+{
+    options->guest = index >= SERVERS;
+    options->dispatchers = 1;
+    options->log = on_log;
+    options->memory_size_max = index < SERVERS ? world.server_mib * MIB : 0;
+}
+
+static void put(uint32_t index, place_t place)
+{
+    REQUIRE_OK(troupe_sim_nat(world.sim, index, place == NAT));
+    for (uint32_t from = place == APART ? SERVERS : 0;
+         place >= DROP && from < SERVERS + world.guests; from++) {
+        if (from != index) {
+            REQUIRE_OK(troupe_sim_firewall(world.sim, from, index,
+                                           place == REJECT ? TROUPE_SIM_REJECT : TROUPE_SIM_DROP));
+        }
+    }
+}
+
+static void create(struct world plan, place_t place)
+{
+    world = plan;
+    const troupe_sim_options_t options = {.size = sizeof(options),
+                                          .seed = check_seed(),
+                                          .nodes = SERVERS + world.guests,
+                                          .configure = configure};
+    REQUIRE_OK(troupe_sim_create(&options, &world.sim));
+    for (uint32_t i = 0; i < world.guests; i++) {
+        put(SERVERS + i, place);
+    }
+}
+
+static void begin(struct world plan, place_t place)
+{
+    create(plan, place);
+    REQUIRE_OK(troupe_sim_start_all(world.sim));
+    pass(3000);
+}
+
+static void end(void)
+{
+    troupe_sim_destroy(&world.sim);
+}
+
+static trp_link_peer_info_t link_of(uint32_t from, uint32_t to)
+{
+    trp_link_peer_info_t info = {0};
+    CHECK_OK(trp_link_peer(trp_node_of(node_at(from))->link, troupe_node_uid(node_at(to)), &info));
+    return info;
+}
+
+static const char *way_of(uint32_t from, uint32_t to)
+{
+    const trp_link_peer_info_t info = link_of(from, to);
+    return info.state == TRP_LINK_UP ? trp_way_name(info.way) : trp_link_state_name(info.state);
+}
+
+/* The server that has relayed the most to B. */
+static uint32_t busiest_server(void)
+{
+    uint32_t busiest = 0;
+    for (uint32_t i = 1; i < SERVERS; i++) {
+        busiest = link_of(i, B).bytes_relayed > link_of(busiest, B).bytes_relayed ? i : busiest;
+    }
+    return busiest;
+}
+
+static uint64_t connections(void)
+{
+    troupe_sim_stats_t stats = {.size = sizeof(stats)};
+    CHECK_OK(troupe_sim_stats(world.sim, &stats));
+    return stats.connections;
+}
+
+static uint32_t count_members(uint32_t index, bool (*matches)(const troupe_member_t *member))
+{
+    static troupe_member_t members[128];
+    size_t len = 0;
+    uint32_t count = 0;
+    CHECK_OK(troupe_cluster_members(node_at(index), members, TRP_ARRAY_LEN(members), &len));
+    for (size_t i = 0; i < len; i++) {
+        count += matches(&members[i]);
+    }
+    return count;
+}
+
+static bool is_joining(const troupe_member_t *member)
+{
+    return member->state == TROUPE_MEMBER_JOINING;
+}
+
+static bool is_well(const troupe_member_t *member)
+{
+    return member->state < TROUPE_MEMBER_LEAVING && !member->is_suspected &&
+           !member->is_unreachable;
+}
+
+/* ---- a numbered feed ------------------------------------------------------------------------- */
+
+static troupe_err_t reader_init(troupe_actor_t *self, void *state, const void *arg TRP_UNUSED)
+{
+    troupe_topic_t *topic = state;
+    TROUPE_TRY(troupe_topic_open(troupe_actor_node(self), "feed", 4, NULL, topic));
+    return troupe_subscribe(self, *topic, NULL);
+}
+
+static troupe_err_t reader_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message)
+{
+    uint32_t index = 0;
+    while (node_at(index) != troupe_actor_node(self)) {
+        index++;
+    }
+    if (message->size == BODY_SIZE) {
+        world.gaps += trp_load_le64(message->body) != world.received[index]++;
+    }
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t reader = {.size = sizeof(reader),
+                                         .name = "reader",
+                                         .state_size = sizeof(troupe_topic_t),
+                                         .init = reader_init,
+                                         .receive = reader_receive};
+
+static void read_at(uint32_t index)
+{
+    REQUIRE_OK(troupe_node_spawn(node_at(index), &reader, NULL, NULL));
+}
+
+static void write_feed(troupe_node_t *node, void *user TRP_UNUSED)
+{
+    uint8_t body[BODY_SIZE] = {0};
+    troupe_port_t *port = NULL;
+    troupe_err_t err = troupe_port_open(node, &port);
+    for (uint64_t i = 0; i < world.to_send && err == TROUPE_OK; i++) {
+        trp_store_le64(body, i);
+        err = troupe_port_publish(port, "feed", TROUPE_TYPE_BYTES, body, sizeof(body), 60000);
+        if (world.pause_ms > 0) {
+            pass(world.pause_ms);
+        }
+    }
+    CHECK_OK(err);
+    troupe_port_close(&port);
+}
+
+static void write_at(uint32_t index, uint64_t count, uint32_t pause_ms)
+{
+    world.to_send = count;
+    world.pause_ms = pause_ms;
+    REQUIRE_OK(troupe_sim_thread(world.sim, index, write_feed, NULL));
+}
+
+static void check_feed(uint32_t index)
+{
+    for (uint32_t i = 0; i < 1200 && world.received[index] < world.to_send; i++) {
+        pass(100);
+    }
+    CHECK_EQ_U64(world.received[index], world.to_send);
+    CHECK_EQ_U64(world.gaps, 0);
+}
+
+/* ---- cases ----------------------------------------------------------------------------------- */
+
+static void guests_dial_each_other_only_for_a_message(void)
+{
+    begin((struct world){.guests = 8}, OPEN);
+    read_at(B);
+    pass(60000);
+    /* Each pair with a server has a control lane in each direction. */
+    CHECK_EQ_U64(connections(), 2 * (SERVERS * world.guests + SERVERS));
+    CHECK_EQ_STR(way_of(A, B), "standby");
+    write_at(A, 10, 0);
+    check_feed(B);
+    CHECK_EQ_STR(way_of(A, B), "dialled");
+    CHECK_EQ_STR(way_of(A, B + 1), "standby");
+    CHECK_EQ_U64(world.warnings, 0);
+    end();
+}
+
+static void each_place_takes_its_way_without_a_warning(void)
+{
+    for (place_t place = NAT; place < PLACES; place++) {
+        begin((struct world){.guests = 2}, place);
+        read_at(B);
+        pass(100);
+        write_at(A, 2000, 0);
+        check_feed(B);
+        pass(120000);
+        CHECK_EQ_STR(way_of(0, A), place == APART ? "dialled" : "reverse");
+        CHECK_EQ_STR(way_of(A, B), "relayed");
+        CHECK_EQ_U64(world.warnings, 0);
+        end();
+    }
+}
+
+static void a_feed_returns_to_the_direct_way_in_order(void)
+{
+    begin((struct world){.guests = 2}, DROP);
+    read_at(B);
+    pass(100);
+    write_at(A, 3000, 5);
+    pass(3000);
+    CHECK_EQ_STR(way_of(A, B), "relayed");
+    REQUIRE_OK(troupe_sim_firewall(world.sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, TROUPE_SIM_ACCEPT));
+    check_feed(B);
+    CHECK_EQ_STR(way_of(A, B), "dialled");
+    pass(60000);
+    CHECK_EQ_STR(way_of(0, A), "dialled");
+    end();
+}
+
+static void a_feed_outlives_the_server_that_relays_it(void)
+{
+    troupe_err_t (*const ends[])(troupe_sim_t *, uint32_t) = {troupe_sim_stop, troupe_sim_crash,
+                                                              NULL};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(ends); i++) {
+        begin((struct world){.guests = 2}, NAT);
+        read_at(B);
+        pass(100);
+        write_at(A, 3000, 1);
+        pass(1500);
+        const uint32_t server = busiest_server();
+        REQUIRE_OK(ends[i] != NULL ? ends[i](world.sim, server)
+                                   : troupe_sim_pause(world.sim, server, true));
+        check_feed(B);
+        end();
+    }
+}
+
+static void a_subscription_outlives_the_server_that_relays_it(void)
+{
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        begin((struct world){.guests = 2}, OPEN);
+        REQUIRE_OK(troupe_sim_pause(world.sim, server, true));
+        read_at(B);
+        pass(200);
+        REQUIRE_OK(troupe_sim_crash(world.sim, server));
+        pass(500);
+        write_at(A, 10, 0);
+        check_feed(B);
+        end();
+    }
+}
+
+/* Ten writers' windows together are larger than the servers' memory. */
+static void a_slow_receiver_misses_nothing_and_delays_no_probe(void)
+{
+    begin((struct world){.guests = 11, .server_mib = 16}, NAT);
+    troupe_probe_t *probe = NULL;
+    REQUIRE_OK(troupe_sim_probe(world.sim, B, &probe));
+    REQUIRE_OK(troupe_probe_subscribe(probe, "feed"));
+    REQUIRE_OK(troupe_sim_bandwidth(world.sim, TROUPE_SIM_ALL, B, 1 * MIB));
+    for (uint32_t i = A; i < SERVERS + world.guests; i++) {
+        if (i != B) {
+            write_at(i, 3000, 0);
+        }
+    }
+    uint64_t received = 0;
+    for (uint32_t i = 0; i < 1200 && received < 10 * world.to_send; i++) {
+        pass(100);
+        for (uint32_t server = 0; server < SERVERS; server++) {
+            REQUIRE(count_members(server, is_well) == SERVERS + world.guests);
+        }
+        while (troupe_probe_expect(probe, 0, NULL) == TROUPE_OK) {
+            received++;
+        }
+    }
+    CHECK_EQ_U64(received, 10 * world.to_send);
+    CHECK(world.overflows > 0);
+    end();
+}
+
+static void a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one(void)
+{
+    uint64_t took_ms[2] = {0};
+    for (place_t place = OPEN; place <= NAT; place++) {
+        begin((struct world){.guests = 2}, place);
+        const uint64_t uid = troupe_node_uid(node_at(B));
+        troupe_member_t member;
+        REQUIRE_OK(troupe_sim_crash(world.sim, B));
+        while (troupe_cluster_member(node_at(A), uid, &member) == TROUPE_OK &&
+               member.state < TROUPE_MEMBER_DOWN && took_ms[place] < 60000) {
+            pass(100);
+            took_ms[place] += 100;
+        }
+        CHECK_EQ_U64(count_members(0, is_well), SERVERS + 1);
+        end();
+    }
+    CHECK_LE_U64(took_ms[NAT], took_ms[OPEN] + 1500);
+}
+
+static void servers_admit_a_crowd_a_few_at_a_time(void)
+{
+    create((struct world){.guests = 70}, OPEN);
+    for (uint32_t i = 0; i < SERVERS + world.guests; i++) {
+        REQUIRE_OK(troupe_sim_start(world.sim, i));
+    }
+    uint64_t most = 0;
+    for (uint32_t i = 0; i < 2000; i++) {
+        pass(5);
+        most = trp_max(most, count_members(0, is_joining));
+    }
+    CHECK_LE_U64(most, SERVERS * 16);
+    CHECK_EQ_U64(count_members(0, is_joining), 0);
+    CHECK_EQ_U64(count_members(A, is_well), SERVERS + world.guests);
+    end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(guests_dial_each_other_only_for_a_message),
+    CHECK_CASE(each_place_takes_its_way_without_a_warning),
+    CHECK_CASE(a_feed_returns_to_the_direct_way_in_order),
+    CHECK_CASE(a_feed_outlives_the_server_that_relays_it),
+    CHECK_CASE(a_subscription_outlives_the_server_that_relays_it),
+    CHECK_CASE(a_slow_receiver_misses_nothing_and_delays_no_probe),
+    CHECK_CASE(a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one),
+    CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
+};
+
+CHECK_MAIN("simulator.reach", cases)

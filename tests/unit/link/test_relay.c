@@ -1,0 +1,221 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Relay records, and whom a server lets in or relays for, with real sockets and keys. */
+
+#include <sys/resource.h>
+
+#include "net/link/wire/relay_record.h"
+#include "proxy.h"
+#include "puppeteer.h"
+#include "scene.h"
+
+/* Each has the key of its index. */
+enum { SERVER, A, B, ENDS };
+
+#define UID(index) (UINT64_C(0xa1a1a1a100) + (index))
+#define NOWHERE "127.0.0.1:1"
+
+static trp_link_key_t secrets[ENDS];
+static trp_link_allow_t keys[ENDS];
+static pair_end_t ends[ENDS];
+static char refusal[256];
+static _Atomic bool is_refused;
+
+static void on_refused(void *context TRP_UNUSED, trp_dispatcher_t *d TRP_UNUSED,
+                       const trp_link_event_t *event)
+{
+    if (event->kind == TRP_LINK_EVENT_REFUSED && !atomic_load(&is_refused)) {
+        (void)snprintf(refusal, sizeof(refusal), "%s", event->text);
+        atomic_store(&is_refused, true);
+    }
+}
+
+/* The end allows the first `allowed` keys, or has none. A hidden guest advertises an address where nobody listens. */
+static void open_end(uint32_t index, size_t allowed, bool is_hidden)
+{
+    pair_end_t *end = &ends[index];
+    pair_prepare(end, UID(index));
+    end->options.is_guest = end->options.links_on_demand = index != SERVER;
+    end->options.advertise = is_hidden ? NOWHERE : NULL;
+    end->options.public_key = allowed > 0 ? &keys[index].public_key : NULL;
+    end->options.secret_key = allowed > 0 ? &secrets[index] : NULL;
+    end->options.allow = keys;
+    end->options.allow_len = allowed;
+    atomic_store(&is_refused, false);
+    REQUIRE_OK(trp_link_create(&end->options, &end->link));
+    CHECK_OK(trp_link_listen(end->link, TRP_LINK_ON_LINK_THREAD, pair_on_event, end));
+    CHECK_OK(trp_link_listen(end->link, TRP_LINK_ON_LINK_THREAD, on_refused, NULL));
+    CHECK_OK(trp_link_service_register(end->link, TRP_SERVICE_TEST, TRP_LINK_ON_LINK_THREAD,
+                                       pair_on_service, end));
+    REQUIRE_OK(trp_link_start(end->link));
+}
+
+static void call_server(uint32_t index)
+{
+    CHECK_OK(trp_link_dial(ends[index].link, trp_link_address(ends[SERVER].link), 0));
+}
+
+static void close_all(void)
+{
+    for (uint32_t i = 0; i < ENDS; i++) {
+        trp_link_destroy(&ends[i].link);
+    }
+}
+
+/* Both guests are hidden. A allows B only if `allowed_by_a` is ENDS. B looks for A. */
+static void open_all(size_t allowed_by_a)
+{
+    for (uint32_t i = 0; i < ENDS; i++) {
+        REQUIRE_OK(trp_link_keygen(&keys[i].public_key, &secrets[i]));
+    }
+    open_end(SERVER, ENDS, false);
+    for (uint32_t i = A; i <= B; i++) {
+        open_end(i, i == A ? allowed_by_a : ENDS, true);
+        call_server(i);
+        CHECK_EVENTUALLY(pair_is_up(&ends[i], UID(SERVER)) && pair_is_up(&ends[SERVER], UID(i)),
+                         PAIR_WAIT_MS);
+    }
+    CHECK_OK(trp_link_dial_guest(ends[B].link, NOWHERE, UID(A), keys[A].public_key.text));
+    CHECK_EVENTUALLY(pair_is_up(&ends[B], UID(A)), PAIR_WAIT_MS);
+}
+
+/* A declines the standby, and then refuses the tunnel. */
+static void check_b_is_kept_out(uint64_t received)
+{
+    (void)pair_send(&ends[B], UID(A), 1);
+    CHECK_EVENTUALLY(atomic_load(&ends[B].last_reason) == TROUPE_EAUTH, PAIR_WAIT_MS);
+    CHECK_FALSE(pair_is_up(&ends[A], UID(B)));
+    CHECK_FALSE(pair_is_up(&ends[B], UID(A)));
+    CHECK_EQ_U64(atomic_load(&ends[A].received), received);
+}
+
+static void a_record_reads_as_written_and_not_when_cut_off(void)
+{
+    trp_relay_record_t record = {.kind = TRP_RELAY_FRAME,
+                                 .lane = TRP_LANE_BULK,
+                                 .flags = TRP_RELAY_HAS_KEY,
+                                 .uid = 1,
+                                 .tag = 2,
+                                 .taken = 3,
+                                 .data = trp_view_from_string("head"),
+                                 .bytes = trp_view_from_string("tail")};
+    static const uint8_t head[TRP_RELAY_HEAD_SIZE] = {
+        1, [8] = 2, [16] = 3, [24] = 8, [28] = 7, 2, 2};
+    uint8_t bytes[128];
+    trp_relay_record_t again;
+    memset(record.key.text, 'k', TRP_LINK_KEY_SIZE);
+    const size_t size = trp_relay_record_size(&record);
+    trp_relay_record_put(bytes, &record);
+    CHECK(memcmp(bytes, head, sizeof(head)) == 0);
+    for (size_t len = 0; len < size; len++) {
+        trp_view_t cut = trp_view_make(bytes, len);
+        CHECK_ERR(trp_relay_record_take(&cut, &again), TROUPE_EPROTOCOL);
+    }
+    trp_view_t view = trp_view_make(bytes, size);
+    REQUIRE_OK(trp_relay_record_take(&view, &again));
+    CHECK_EQ_U64(view.size, 0);
+    CHECK_EQ_STR(again.key.text, record.key.text);
+    CHECK(trp_view_equal_string(again.data, "headtail"));
+}
+
+static void a_server_relays_for_no_key_that_the_receiver_refuses(void)
+{
+    open_all(ENDS - 1);
+    check_b_is_kept_out(0);
+    close_all();
+}
+
+static void a_revoked_key_ends_a_link_on_standby(void)
+{
+    open_all(ENDS);
+    CHECK_OK(pair_send(&ends[B], UID(A), 7));
+    CHECK_EVENTUALLY(atomic_load(&ends[A].received_sum) == 7, PAIR_WAIT_MS);
+    CHECK_EQ_U64(atomic_load(&ends[A].received_uid), UID(B));
+    CHECK_OK(trp_link_set_keys(ends[A].link, &keys[A].public_key, &secrets[A], keys, ENDS - 1));
+    check_b_is_kept_out(1);
+    close_all();
+}
+
+static void relayed_bytes_count_as_memory_up_to_a_share(void)
+{
+    enum { CEILING = 16 << 20, SIZE = 60000 };
+    static scene_t server;
+    static proxy_t proxy;
+    static const uint8_t body[SIZE];
+    scene_prepare_below(&server, UID(SERVER), CEILING);
+    scene_start(&server);
+    const trp_depot_t *depot = server.stage.node.runtime->depot;
+    proxy_open(&proxy);
+    proxy_lead_to(&proxy, server.end.link);
+    for (uint32_t i = A; i <= B; i++) {
+        open_end(i, 0, true);
+        CHECK_OK(trp_link_dial(ends[i].link,
+                               i == A ? proxy.address : trp_link_address(server.end.link), 0));
+        CHECK_EVENTUALLY(pair_is_up(&ends[i], UID(SERVER)) && pair_is_up(&server.end, UID(i)),
+                         PAIR_WAIT_MS);
+    }
+    CHECK_OK(trp_link_dial_guest(ends[B].link, NOWHERE, UID(A), ""));
+    CHECK_EVENTUALLY(pair_is_up(&ends[B], UID(A)), PAIR_WAIT_MS);
+    const size_t before = trp_depot_used(depot);
+    atomic_store(&proxy.is_held, true);
+    uint64_t sent = 0;
+    while (sent * SIZE < CEILING &&
+           trp_link_control_send(ends[B].link, UID(A), TRP_SERVICE_TEST, body, SIZE) == TROUPE_OK) {
+        sent++;
+    }
+    CHECK_EVENTUALLY(trp_depot_used(depot) > before + CEILING / 16, PAIR_WAIT_MS);
+    CHECK_FALSE(CHECK_WAIT(trp_depot_used(depot) > before + CEILING / 4, 300));
+    atomic_store(&proxy.is_held, false);
+    CHECK_EVENTUALLY(atomic_load(&ends[A].received) == sent, PAIR_WAIT_MS);
+    CHECK_EVENTUALLY(trp_depot_used(depot) <= before, PAIR_WAIT_MS);
+    close_all();
+    proxy_end(&proxy);
+    scene_close(&server);
+}
+
+static void an_older_member_keeps_a_hidden_guest_out_and_is_named(void)
+{
+    puppet_t old;
+    open_end(SERVER, 0, false);
+    open_end(A, 0, true);
+    puppet_open(&old, UID(B));
+    uint64_t nonce = 0;
+    (void)puppet_meet(&old, &ends[SERVER], 1, &nonce);
+    call_server(A);
+    CHECK_EVENTUALLY(atomic_load(&is_refused), PAIR_WAIT_MS);
+    CHECK(strstr(refusal, old.address) != NULL);
+    CHECK(strstr(refusal, "upgrade") != NULL);
+    puppet_close(&old);
+    CHECK_EVENTUALLY(pair_is_up(&ends[A], UID(SERVER)), PAIR_WAIT_MS);
+    close_all();
+}
+
+static void a_server_without_spare_descriptors_refuses_a_new_guest(void)
+{
+    struct rlimit limit;
+    open_end(SERVER, 0, false);
+    open_end(A, 0, false);
+    REQUIRE(getrlimit(RLIMIT_NOFILE, &limit) == 0);
+    const int first_free = dup(0);
+    REQUIRE(first_free >= 0 && close(first_free) == 0);
+    const struct rlimit low = {(rlim_t)first_free + 24, limit.rlim_max};
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &low) == 0);
+    call_server(A);
+    CHECK_EVENTUALLY(atomic_load(&is_refused), PAIR_WAIT_MS);
+    CHECK(strstr(refusal, "ulimit -n") != NULL);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &limit) == 0);
+    CHECK_EVENTUALLY(pair_is_up(&ends[A], UID(SERVER)), PAIR_WAIT_MS);
+    close_all();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_record_reads_as_written_and_not_when_cut_off),
+    CHECK_CASE(a_server_relays_for_no_key_that_the_receiver_refuses),
+    CHECK_CASE(a_revoked_key_ends_a_link_on_standby),
+    CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
+    CHECK_CASE(an_older_member_keeps_a_hidden_guest_out_and_is_named),
+    CHECK_CASE(a_server_without_spare_descriptors_refuses_a_new_guest),
+};
+
+CHECK_MAIN("link.relay", cases)
