@@ -353,7 +353,7 @@ static void servers_admit_a_crowd_a_few_at_a_time(void)
         pass(5);
         most = trp_max(most, count_members(0, is_joining));
     }
-    CHECK_LE_U64(most, SERVERS * 16);
+    CHECK_LE_U64(most, SERVERS * 8);
     CHECK_EQ_U64(count_members(0, is_joining), 0);
     CHECK_EQ_U64(count_members(A, is_well), SERVERS + world.guests);
     end();

@@ -56,6 +56,7 @@ typedef struct trp_holders {
     trp_member_t *proposer; /* The settled member with the lowest address that isn't down. */
     trp_member_t *leader;
     trp_member_t *oldest;
+    trp_member_t *servers[TRP_PAIRED_MAX]; /* The first ones in the table. */
 } trp_holders_t;
 
 /* One member is probed at a time. */

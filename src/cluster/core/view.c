@@ -103,6 +103,9 @@ static void view_recount(trp_cluster_core_t *core)
             at++;
         }
         member->is_settled = at < settled->len && settled->items[at] == member->uid;
+        if (!trp_member_is_guest(member) && core->totals.servers_len < TRP_PAIRED_MAX) {
+            core->holders.servers[core->totals.servers_len] = member;
+        }
         view_count(&core->totals, member, 1);
         view_offer_roles(&core->holders, member);
     }
@@ -240,6 +243,9 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
     }
     member->is_settled = trp_uids_has(&core->settle.settled, member->uid);
     view_edit_end(core, member);
+    if (!trp_member_is_guest(member) && core->totals.servers_len <= TRP_PAIRED_MAX) {
+        view_recount(core);
+    }
     core->changed_at = core->time.now;
     if (view_may_tell_join(core)) {
         trp_view_gossip(core, TRP_RUMOR_MEMBER, member->uid, 0, 0);
@@ -420,14 +426,14 @@ void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
     trp_rumors_forget(&core->rumors, TRP_RUMOR_SUSPECT, uid);
     trp_rumors_forget(&core->rumors, TRP_RUMOR_MEMBER, uid);
     trp_view_gossip(core, TRP_RUMOR_STATUS, uid, 0, 0);
-    bool had_role = view_has_role(&core->holders, member);
+    const bool was_server = !trp_member_is_guest(member);
     view_count(&core->totals, member, -1);
     member->state = TROUPE_MEMBER_REMOVED;
     view_event(core, TROUPE_MEMBER_EVENT_REMOVED, member);
     trp_view_cut(core, member);
     trp_members_remove(&core->members, member);
     core->changed_at = core->time.now;
-    if (had_role) {
+    if (was_server) {
         view_recount(core);
     }
 }

@@ -13,7 +13,6 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/suspicion.h"
 
-#define DETECTOR_PAIRED_MAX 5 /* Up to this many members, probes are paired. */
 #define DETECTOR_CONNECT_NS (2 * TRP_NS_PER_S)
 #define DETECTOR_LATENESS_MAX (3 * TRP_NS_PER_S)
 #define DETECTOR_TROUBLE_NS (300 * TRP_NS_PER_S) /* This long without trouble ends an episode. */
@@ -137,7 +136,7 @@ static trp_member_t *detector_urgent(trp_cluster_core_t *core)
  * A round of a large cluster is too long for that: it relies on a new random order. */
 static bool detector_is_paired(const trp_cluster_core_t *core)
 {
-    return detector_members_len(core) <= DETECTOR_PAIRED_MAX &&
+    return detector_members_len(core) <= TRP_PAIRED_MAX &&
            core->totals.reachable_len == core->totals.servers_len && core->detector.health == 0 &&
            !core->detector.has_urgent;
 }
@@ -146,7 +145,7 @@ static bool detector_is_paired(const trp_cluster_core_t *core)
  * which member of a pair pings. */
 static void detector_postpone(trp_cluster_core_t *core, trp_member_t *member)
 {
-    size_t len = trp_min(detector_members_len(core), DETECTOR_PAIRED_MAX);
+    size_t len = trp_min(detector_members_len(core), TRP_PAIRED_MAX);
     uint64_t round = core->timings.probe_interval * (len - 1);
     member->probe_at =
         core->time.now + round / 10 * 8 + trp_random_below(&core->random, round / 4 + 1);
@@ -156,8 +155,8 @@ static void detector_postpone(trp_cluster_core_t *core, trp_member_t *member)
 static trp_member_t *detector_next_paired(const trp_cluster_core_t *core)
 {
     trp_member_t *next = NULL;
-    for (size_t i = 0; detector_is_paired(core) && i < core->members.len; i++) {
-        trp_member_t *member = core->members.items[i];
+    for (size_t i = 0; detector_is_paired(core) && i < core->totals.servers_len; i++) {
+        trp_member_t *member = core->holders.servers[i];
         if (detector_may_probe(core, member) &&
             (next == NULL || member->probe_at < next->probe_at)) {
             next = member;
@@ -166,10 +165,22 @@ static trp_member_t *detector_next_paired(const trp_cluster_core_t *core)
     return next;
 }
 
+/* While all is well, a guest that hears one server leaves the probes to the servers, and gets their news. */
+static uint64_t detector_rests_until(const trp_cluster_core_t *core)
+{
+    const bool may_rest = trp_member_is_guest(core->self) &&
+                          core->strategy != TRP_QUORUM_KEEP_ALL &&
+                          core->totals.reachable_len == core->totals.servers_len &&
+                          core->detector.health == 0 && !core->detector.has_urgent;
+    return may_rest ? core->detector.heard_at + TRP_REST_PROBES * core->timings.probe_interval
+                    : 0;
+}
+
 static uint64_t detector_next_probe_at(const trp_cluster_core_t *core)
 {
     const trp_member_t *member = detector_next_paired(core);
-    return member != NULL ? member->probe_at : core->detector.next_probe_at;
+    return trp_max(member != NULL ? member->probe_at : core->detector.next_probe_at,
+                   detector_rests_until(core));
 }
 
 /* The member to probe next, or NULL. */

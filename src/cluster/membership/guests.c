@@ -114,6 +114,15 @@ static bool guests_is_lost(const trp_cluster_core_t *core, const trp_member_t *g
     return guest->reach == TRP_UNREACHABLE && core->time.now >= guest->suspect_until + patience;
 }
 
+/* While all is well, one voter watches each guest. */
+static bool guests_has_other_watcher(const trp_cluster_core_t *core, const trp_member_t *guest)
+{
+    const trp_uids_t *voters = &core->settle.settled;
+    return voters->len > 0 && voters->items[guest->uid % voters->len] != core->self->uid &&
+           core->totals.reachable_len == core->totals.servers_len &&
+           guest->reach == TRP_REACHABLE && trp_view_is_connected(core, guest->uid);
+}
+
 static void guests_check(trp_cluster_core_t *core)
 {
     core->guests.check_at = core->time.now + core->timings.probe_interval;
@@ -125,6 +134,8 @@ static void guests_check(trp_cluster_core_t *core)
         if (guests_is_lost(core, member) && guests_may_judge(core, member)) {
             trp_gossip_send_verdict(core, member);
             guests_tell_all(core, member);
+        } else if (guests_has_other_watcher(core, member)) {
+            member->silent_checks = GUESTS_PING_CHECKS - 1;
         } else {
             guests_probe(core, member);
         }

@@ -32,7 +32,7 @@
 /* The interval during form_wait for an alias that has led to this node. A balancer may do that many times in a row. */
 #define JOIN_RECHECK_SELF_MS 50
 #define JOIN_SEED_WATCHERS 2u
-#define JOIN_GUESTS_MAX 16u /* That join at a time. */
+#define JOIN_GUESTS_MAX 8u /* That join at a time. */
 #define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for this long. */
 
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);

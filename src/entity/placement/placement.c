@@ -240,7 +240,8 @@ void trp_placement_on_link(void *context, trp_dispatcher_t *d, const trp_link_ev
     trp_link_peer_info_t info;
     bool is_gone = event->kind == TRP_LINK_EVENT_BYE || event->kind == TRP_LINK_EVENT_REPLACED ||
                    event->kind == TRP_LINK_EVENT_GONE;
-    trp_entity_peer_t *peer = event->kind == TRP_LINK_EVENT_UP
+    const bool is_needed = !event->is_guest || !entities->self.is_guest;
+    trp_entity_peer_t *peer = event->kind == TRP_LINK_EVENT_UP && is_needed
                                   ? trp_peers_add(entities, event->uid)
                                   : trp_peers_find(entities, event->uid);
     if (peer == NULL || peer == &entities->self) {
@@ -367,8 +368,11 @@ void trp_placement_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
         return;
     }
     bool is_gone = member->state >= TROUPE_MEMBER_DOWN && !member->is_self;
-    trp_entity_peer_t *peer =
-        is_gone ? trp_peers_find(entities, member->uid) : trp_peers_add(entities, member->uid);
+    /* Two guests have nothing to tell each other. One of release 0.6.0 becomes a peer through its link. */
+    const bool is_needed =
+        !entities->self.is_guest || !troupe_member_has_role(member, TROUPE_ROLE_GUEST);
+    trp_entity_peer_t *peer = is_gone || !is_needed ? trp_peers_find(entities, member->uid)
+                                                    : trp_peers_add(entities, member->uid);
     if (peer == NULL) {
         return;
     }

@@ -85,7 +85,7 @@ troupe_err_t trp_link_control_send_reliably(trp_link_t *link, uint64_t uid, uint
 
 void trp_control_send(trp_link_t *link, trp_service_out_t *out)
 {
-    const trp_session_t *session = &out->peer->session;
+    trp_session_t *session = &out->peer->session;
     const bool is_standby = trp_peer_way(out->peer) == TRP_WAY_STANDBY;
     const bool is_kept = (out->is_reliable || is_standby) &&
                          trp_peer_can(out->peer, TRP_LINK_CAP_RELIABLE) &&
@@ -94,8 +94,9 @@ void trp_control_send(trp_link_t *link, trp_service_out_t *out)
         trp_service_queue_add(&out->peer->services, out);
     }
     if (session->is_up) {
-        trp_hop_flush(out->peer,
-                      TRP_LANE_CONTROL); /* A server forwards nothing after a guest's goodbye. */
+        /* Relayed records go first, because a server forwards nothing after a guest's goodbye. */
+        trp_hop_flush(out->peer, TRP_LANE_CONTROL);
+        session->spoke_ns = link->now;
         (void)trp_socket_send(&session->conn->lanes[TRP_LANE_CONTROL], out->data, out->size);
     } else if (is_kept && trp_route_is_standby(link, out->peer)) {
         trp_route_send(link, out->peer, out);

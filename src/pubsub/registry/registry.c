@@ -19,6 +19,7 @@
 #define REGISTRY_TOMBSTONES_MAX 200000u
 #define REGISTRY_ENTRIES_MAX (1u << 22)
 #define REGISTRY_QUIET_ROUNDS 5u
+#define REGISTRY_DIGESTS_MAX 16u /* In one round, of all members together. */
 #define REGISTRY_GOSSIP_NS TRP_NS_PER_S
 #define REGISTRY_TOMBSTONE_NS (120 * TRP_NS_PER_S)
 
@@ -382,8 +383,10 @@ static bool registry_is_gossip_due(trp_registry_t *registry)
     uint64_t hash = vector_digest(registry);
     registry->quiet_rounds = hash == registry->gossiped_hash ? registry->quiet_rounds + 1 : 0;
     registry->gossiped_hash = hash;
-    return registry->quiet_rounds < REGISTRY_QUIET_ROUNDS ||
-           registry->quiet_rounds % REGISTRY_QUIET_ROUNDS == 0;
+    const uint64_t one_in = 1 + registry->peer_len / REGISTRY_DIGESTS_MAX;
+    return (registry->quiet_rounds < REGISTRY_QUIET_ROUNDS ||
+            registry->quiet_rounds % REGISTRY_QUIET_ROUNDS == 0) &&
+           (one_in == 1 || trp_random_below(&registry->random, one_in) == 0);
 }
 
 uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now)

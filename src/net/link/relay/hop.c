@@ -140,6 +140,7 @@ void trp_hop_flush(trp_peer_t *hop, trp_lane_t lane)
     while (!session->is_broken && (at = trp_list_pop_front(&hop->hop.queues[lane])) != NULL) {
         hop_frame_t *frame = TRP_CONTAINER_OF(at, hop_frame_t, link);
         session->relayed[lane].sent++;
+        session->spoke_ns = hop->link->now;
         session->conn->lanes[lane].used_ns = hop->link->now;
         trp_counter_add(&hop->stats.bytes_relayed, frame->size);
         if (!trp_socket_send_owned(&session->conn->lanes[lane], frame->data, frame->size,
