@@ -3,6 +3,7 @@
 
 #include "cluster/membership/guests.h"
 
+#include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/gossip/suspicion.h"
@@ -11,6 +12,8 @@
 #define GUESTS_PING_CHECKS 2u
 #define GUESTS_INDIRECT_CHECKS 3u
 #define GUESTS_SUSPECT_CHECKS 4u
+#define GUESTS_JOINING_MAX 8u
+#define GUESTS_CALL_MS 10u /* The guests that wait call about this often, all together. */
 
 /* Gossip would be slower, and would skip the states before a removal. */
 static void guests_tell_all(trp_cluster_core_t *core, const trp_member_t *guest)
@@ -69,6 +72,21 @@ void trp_guests_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
 }
 
 /* ---- on a server ------------------------------------------------------------------------------ */
+
+/* Each join makes work for all members. A server whose probes are late already takes one guest at a time. */
+bool trp_guests_put_off(trp_cluster_core_t *core, uint64_t uid)
+{
+    const uint64_t joining_max = core->detector.health == 0 ? GUESTS_JOINING_MAX : 1;
+    if (core->totals.joining_guests_len < joining_max ||
+        trp_members_find(&core->members, uid) != NULL) {
+        return false;
+    }
+    const uint64_t waiting = core->connected.len - trp_min(core->members.len, core->connected.len);
+    const trp_wire_t answer = {.type = TRP_WIRE_ANSWER,
+                               .to = (waiting + GUESTS_JOINING_MAX) * GUESTS_CALL_MS};
+    (void)trp_gossip_send(core, uid, &answer, NULL);
+    return true;
+}
 
 static void guests_probe(trp_cluster_core_t *core, trp_member_t *guest)
 {

@@ -21,6 +21,9 @@ uint64_t trp_guests_wakeup(const trp_cluster_core_t *core);
  * their messages to each other arrive. Any other node must stop at once. */
 bool trp_guests_defer_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
 
+/* On a server: if enough guests are joining, tells this seeker when to call again, and returns true. */
+bool trp_guests_put_off(trp_cluster_core_t *core, uint64_t uid);
+
 void trp_guests_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
 
 /* Another server has had an answer to an indirect probe, which may be that of a guest. */

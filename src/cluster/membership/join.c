@@ -16,6 +16,7 @@
 #include "cluster/gossip/merge.h"
 #include "cluster/membership/contacts.h"
 #include "cluster/membership/founding.h"
+#include "cluster/membership/guests.h"
 #include "cluster/membership/marks.h"
 #include "cluster/membership/split_brain.h"
 #include "cluster/membership/split_lease.h"
@@ -32,7 +33,7 @@
 /* The interval during form_wait for an alias that has led to this node. A balancer may do that many times in a row. */
 #define JOIN_RECHECK_SELF_MS 50
 #define JOIN_SEED_WATCHERS 2u
-#define JOIN_GUESTS_MAX 8u /* That join at a time. */
+#define JOIN_PUT_OFF_MAX_MS 10000u
 #define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for this long. */
 
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
@@ -475,7 +476,8 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
     if (core->phase == TRP_PHASE_MEMBER) {
         if (core->self->state < TROUPE_MEMBER_LEAVING && !trp_member_is_guest(core->self) &&
             (core->strategy == TRP_QUORUM_KEEP_ALL ||
-             (join_reaches_voter(core) && trp_split_brain_on_seeker(core, is_guest)))) {
+             (join_reaches_voter(core) && trp_split_brain_on_seeker(core, is_guest))) &&
+            !(is_guest && trp_guests_put_off(core, from))) {
             join_admit(core, &seeker);
         }
         return;
@@ -515,6 +517,11 @@ void trp_join_on_promise_saved(trp_cluster_core_t *core, uint64_t uid)
 void trp_join_on_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
     if (core->phase != TRP_PHASE_SEEKING || wire->seq > core->time.raw) {
+        return;
+    }
+    if (wire->to != 0 && trp_member_is_guest(core->self)) {
+        const uint64_t wait = trp_clock_from_ms(trp_min(wire->to, JOIN_PUT_OFF_MAX_MS));
+        core->join.seek_at = core->time.now + wait / 2 + trp_random_below(&core->random, wait);
         return;
     }
     /* One node may be several contacts, under different names. */
@@ -634,19 +641,11 @@ static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
     }
 }
 
-/* Each join makes work for all members, so a crowd of guests could starve the servers' probes. A guest that gets no
- * welcome calls again. */
-static bool admit_must_wait(const trp_cluster_core_t *core, const trp_item_t *seeker)
-{
-    return trp_identity_is_guest(&seeker->identity) &&
-           core->totals.joining_guests_len >= JOIN_GUESTS_MAX;
-}
-
 /* Adds a seeker as a joining member, and welcomes it. An earlier member at its address is downed. */
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 {
     trp_member_t *member = trp_members_find(&core->members, seeker->uid);
-    if (member == NULL && !admit_must_wait(core, seeker)) {
+    if (member == NULL) {
         member = trp_view_add(core, &seeker->identity);
     }
     if (member == NULL || member->state >= TROUPE_MEMBER_DOWN) {

@@ -47,7 +47,8 @@ typedef enum trp_wire_type {
         11, /* One MEMBER item: the seeker; UID items: marks. code: 1 when it asks for a promise,
                              to: 1 when last views do not count, from: 1 when no operator said so,
                              epoch: the size of the cluster that it remembers. */
-    TRP_WIRE_ANSWER = 12,   /* From a seeker. code: 1 when it promises not to form one. */
+    TRP_WIRE_ANSWER =
+        12, /* code: 1 promises not to form a cluster. to: a guest calls again in so many ms. */
     TRP_WIRE_ANNOUNCE = 13, /* One MEMBER item: the sender. There is a cluster here: seek again.
                                to: its strength, code: TRP_WIRE_ANNOUNCE_... UID items: marks. */
     TRP_WIRE_WELCOME = 14,  /* One MEMBER item: the welcomer. to: the members that it knows. */
