@@ -17,6 +17,8 @@ const bench_case_t bench_cluster_cases[] = {
      "mesh-delivered,mesh-unreachable,mesh-log-lines"},
     {"keys", "node processes with a key each start at once, and then rest", bench_cluster_keys,
      "keys-start,keys-start-cpu,keys-connections,keys-descriptors,keys-packets"},
+    {"guests", "three servers and their guests start at once with one key, and then rest",
+     bench_cluster_guests, "guests-start,guests-downed,guests-connections,guests-idle-cpu"},
     {"busy", "node processes with a key each start beside two busy loops", bench_cluster_busy,
      "busy-start,busy-downed"},
     {"idle", "context switches of each of three idle nodes", bench_cluster_idle,

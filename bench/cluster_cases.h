@@ -17,6 +17,7 @@ bool bench_cluster_pauses(bench_context_t *context);
 /* Nodes in processes of their own. */
 bool bench_cluster_mesh(bench_context_t *context);
 bool bench_cluster_keys(bench_context_t *context);
+bool bench_cluster_guests(bench_context_t *context);
 bool bench_cluster_busy(bench_context_t *context);
 bool bench_cluster_idle(bench_context_t *context);
 bool bench_cluster_detection(bench_context_t *context);

@@ -20,6 +20,7 @@
 
 #define FLEET_MESH_LEN 60
 #define FLEET_KEYS_LEN 100
+#define FLEET_GUESTS_LEN 300
 #define FLEET_BUSY_LEN 40
 #define FLEET_BUSY_LOOPS 2
 #define FLEET_SMALL_LEN 3
@@ -56,6 +57,7 @@ static bool fleet_found(fleet_t *fleet, const bench_context_t *context, size_t l
 {
     memset(fleet, 0, sizeof(*fleet));
     fleet->order.nodes = len;
+    fleet->order.keys = len;
     fleet->order.dispatchers = context->options->dispatchers;
     for (; fleet->len < len; fleet->len++) {
         if (!bench_worker_start(BENCH_CLUSTER_KIND, &fleet->workers[fleet->len])) {
@@ -187,11 +189,11 @@ static bool fleet_read_usage(const fleet_t *fleet, uint64_t after_ns, fleet_usag
     return true;
 }
 
-/* Reports the mean processor time that a process has used so far. */
-static bool fleet_report_processor_time(bench_context_t *context, const fleet_t *fleet)
+/* The mean processor time that a process from `first` on has used so far. */
+static bool fleet_read_processor_time(const fleet_t *fleet, size_t first, double *ret_seconds)
 {
     double seconds = 0;
-    for (size_t i = 0; i < fleet->len; i++) {
+    for (size_t i = first; i < fleet->len; i++) {
         clockid_t clock;
         struct timespec used;
         if (clock_getcpuclockid(fleet->workers[i].pid, &clock) != 0 ||
@@ -201,8 +203,8 @@ static bool fleet_report_processor_time(bench_context_t *context, const fleet_t 
         }
         seconds += (double)used.tv_sec + (double)used.tv_nsec / (double)BENCH_NS_PER_S;
     }
-    return fleet_report_one(context, "keys-start-cpu", "s", fleet->len,
-                            seconds / (double)fleet->len);
+    *ret_seconds = seconds / (double)(fleet->len - first);
+    return true;
 }
 
 bool bench_cluster_keys(bench_context_t *context)
@@ -212,12 +214,14 @@ bool bench_cluster_keys(bench_context_t *context)
     fleet_usage_t alone = {0};
     fleet_usage_t calm = {0};
     fleet_usage_t later = {0};
+    double seconds = 0;
     fleet_t fleet;
     bool ok = fleet_found(&fleet, context, len, true) && fleet_read_usage(&fleet, 0, &alone);
     const uint64_t begin = bench_clock_now();
     ok = ok && fleet_join(&fleet) &&
          fleet_report_one(context, "keys-start", "s", len, fleet_seconds_since(begin)) &&
-         fleet_report_processor_time(context, &fleet) &&
+         fleet_read_processor_time(&fleet, 0, &seconds) &&
+         fleet_report_one(context, "keys-start-cpu", "s", len, seconds) &&
          fleet_read_usage(&fleet, FLEET_IDLE_NS, &calm);
     const uint64_t calm_ns = bench_clock_now();
     ok = ok && fleet_read_usage(&fleet, FLEET_IDLE_NS, &later);
@@ -230,6 +234,55 @@ bool bench_cluster_keys(bench_context_t *context)
            fleet_report_one(context, "keys-descriptors", "per peer", len,
                             (later.descriptors - alone.descriptors) / peers) &&
            fleet_report_one(context, "keys-packets", "per s", len, packets / peers / (double)len);
+}
+
+/* ---- guests ----------------------------------------------------------------------------------- */
+
+/* The other nodes get the first one's key, and only that is allowed. */
+static void fleet_share_key(fleet_t *fleet)
+{
+    memmove(fleet->order.public_keys[0], fleet->order.public_keys[fleet->len / 2], TROUPE_KEY_SIZE);
+    fleet->order.keys = 1;
+    for (size_t i = 1; i < fleet->len; i++) {
+        memcpy(fleet->secret_keys[i], fleet->secret_keys[0], TROUPE_KEY_SIZE);
+    }
+}
+
+bool bench_cluster_guests(bench_context_t *context)
+{
+    const size_t len = fleet_len(context, FLEET_SMALL_LEN + FLEET_GUESTS_LEN);
+    fleet_usage_t alone = {0};
+    fleet_usage_t calm = {0};
+    double before_s = 0;
+    double after_s = 0;
+    double downed = 0;
+    fleet_t fleet;
+    if (len <= FLEET_SMALL_LEN) {
+        bench_complain("the first %d nodes are servers, so there is no guest", FLEET_SMALL_LEN);
+        return false;
+    }
+    bool ok = fleet_found(&fleet, context, len, true) && fleet_read_usage(&fleet, 0, &alone);
+    fleet_share_key(&fleet);
+    fleet.order.guests = len - FLEET_SMALL_LEN;
+    const uint64_t begin = bench_clock_now();
+    ok = ok && fleet_join(&fleet) &&
+         fleet_report_one(context, "guests-start", "s", len, fleet_seconds_since(begin)) &&
+         fleet_read_usage(&fleet, FLEET_SETTLE_NS, &calm) &&
+         fleet_read_processor_time(&fleet, FLEET_SMALL_LEN, &before_s);
+    const uint64_t calm_ns = bench_clock_now();
+    ok = ok && fleet_read_usage(&fleet, FLEET_IDLE_NS, &calm) &&
+         fleet_read_processor_time(&fleet, FLEET_SMALL_LEN, &after_s);
+    const double idle_ms = 1000 * (after_s - before_s) / fleet_seconds_since(calm_ns);
+    ok = ok && fleet_order(&fleet, BENCH_CLUSTER_READY, 0, len);
+    for (size_t i = 0; i < len; i++) {
+        downed += (double)fleet.statuses[i].downed;
+    }
+    fleet_kill(&fleet);
+    return ok && fleet_report_one(context, "guests-downed", "nodes", len, downed) &&
+           fleet_report_one(context, "guests-connections", "per guest", len,
+                            (calm.established - alone.established) / 2 /
+                                (double)fleet.order.guests) &&
+           fleet_report_one(context, "guests-idle-cpu", "ms per s", len, idle_ms);
 }
 
 /* ---- busy ------------------------------------------------------------------------------------- */

@@ -128,14 +128,15 @@ static bool member_start(member_t *member, const bench_cluster_order_t *order)
     const char *keys[BENCH_CLUSTER_NODES_MAX];
     member->setup = *order;
     if (order->secret_key[0] != '\0') {
-        for (size_t i = 0; i < order->nodes; i++) {
+        for (size_t i = 0; i < order->keys; i++) {
             keys[i] = order->public_keys[i];
         }
         options.secret_key = order->secret_key;
-        options.allowed_keys = (troupe_string_list_t){keys, order->nodes};
+        options.allowed_keys = (troupe_string_list_t){keys, order->keys};
     }
     options.cluster_name = "bench";
     options.bind = "127.0.0.1:0";
+    options.guest = order->index >= order->nodes - order->guests;
     options.seeds.items = seeds;
     options.seeds.len = order->seed[0] != '\0' ? 1 : 0;
     options.log = member_on_log;

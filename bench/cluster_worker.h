@@ -15,7 +15,7 @@
 #include <troupe/node.h>
 
 #define BENCH_CLUSTER_KIND "cluster"
-#define BENCH_CLUSTER_NODES_MAX 128
+#define BENCH_CLUSTER_NODES_MAX 303
 #define BENCH_CLUSTER_PATIENCE_MS 160000 /* Of a node that waits for something. */
 #define BENCH_CLUSTER_MESSAGES 20        /* That each node publishes, */
 #define BENCH_CLUSTER_PERIOD_MS 500      /* one in each period. */
@@ -33,6 +33,8 @@ typedef struct bench_cluster_order {
     uint64_t index;
     uint64_t nodes;
     uint64_t dispatchers;
+    uint64_t guests;                       /* So many of the last nodes. */
+    uint64_t keys;                         /* So many are allowed. */
     char seed[TROUPE_MEMBER_ADDRESS_SIZE]; /* Empty: found a cluster. */
     char secret_key[TROUPE_KEY_SIZE];      /* Empty: no keys. */
     char public_keys[BENCH_CLUSTER_NODES_MAX][TROUPE_KEY_SIZE];
