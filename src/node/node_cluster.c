@@ -611,12 +611,20 @@ trp_cluster_t *trp_node_cluster_driver(trp_node_cluster_t *own)
     return own->cluster;
 }
 
+/* Of several incarnations at one address, the liveliest is meant. */
+static uint32_t cluster_rank(const troupe_member_t *member)
+{
+    return member->state >= TROUPE_MEMBER_DOWN ? 1 : member->is_unreachable ? 2 : 3;
+}
+
 troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *address,
                                   uint64_t *ret_uid)
 {
     troupe_member_t *members = NULL;
     size_t len = 0;
     uint64_t found = 0;
+    uint32_t best = 0;
+    bool is_shared = false;
     if (node->cluster == NULL) {
         return TROUPE_ENODE;
     }
@@ -625,8 +633,10 @@ troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *ad
         trp_node_address_t own;
         bool is_same = trp_node_address_parse(members[i].address, &own) == TROUPE_OK &&
                        own.port == address->port && strcmp(own.host, address->host) == 0;
-        /* If two incarnations have the address, prefers the one that is not down. */
-        if (is_same && (found == 0 || members[i].state < TROUPE_MEMBER_DOWN)) {
+        const uint32_t rank = is_same ? cluster_rank(&members[i]) : 0;
+        if (rank > 0 && rank >= best) {
+            is_shared = rank == best && members[i].state < TROUPE_MEMBER_DOWN;
+            best = rank;
             found = members[i].uid;
         }
     }
@@ -635,7 +645,7 @@ troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *ad
         err = TROUPE_ENODE;
     }
     *ret_uid = found;
-    return err;
+    return is_shared ? TROUPE_EEXIST : err;
 }
 
 const char *troupe_node_address(const troupe_node_t *node)

@@ -123,7 +123,7 @@ troupe_err_t trp_node_wait_state(trp_node_t *node, uint32_t mask, uint64_t deadl
 /* Sleeps between two checks of something that a stop or leave waits for. ETIMEOUT; ECANCELED: a stop takes over. */
 troupe_err_t trp_node_rest(trp_node_t *node, uint64_t deadline_ns);
 
-/* The member at that address, this node itself included. ENODE. Any thread. */
+/* The member at that address, this node itself included. ENODE; EEXIST: hidden guests share it. Any thread. */
 troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *address,
                                   uint64_t *ret_uid);
 

@@ -117,11 +117,11 @@ static uint32_t busiest_server(void)
     return busiest;
 }
 
-static uint64_t connections(void)
+static troupe_sim_stats_t read_stats(void)
 {
     troupe_sim_stats_t stats = {.size = sizeof(stats)};
     CHECK_OK(troupe_sim_stats(world.sim, &stats));
-    return stats.connections;
+    return stats;
 }
 
 static uint32_t count_members(uint32_t index, bool (*matches)(const troupe_member_t *member))
@@ -139,6 +139,11 @@ static uint32_t count_members(uint32_t index, bool (*matches)(const troupe_membe
 static bool is_joining(const troupe_member_t *member)
 {
     return member->state == TROUPE_MEMBER_JOINING;
+}
+
+static bool is_reachable(const troupe_member_t *member)
+{
+    return !member->is_unreachable;
 }
 
 static bool is_well(const troupe_member_t *member)
@@ -220,7 +225,7 @@ static void guests_dial_each_other_only_for_a_message(void)
     read_at(B);
     pass(60000);
     /* Each pair with a server has a control lane in each direction. */
-    CHECK_EQ_U64(connections(), 2 * (SERVERS * world.guests + SERVERS));
+    CHECK_EQ_U64(read_stats().connections, 2 * (SERVERS * world.guests + SERVERS));
     CHECK_EQ_STR(way_of(A, B), "standby");
     write_at(A, 10, 0);
     check_feed(B);
@@ -342,6 +347,34 @@ static void a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one(void)
     CHECK_LE_U64(took_ms[NAT], took_ms[OPEN] + 1500);
 }
 
+static void an_address_that_two_guests_share_names_neither(void)
+{
+    begin((struct world){.guests = 2}, NAT);
+    trp_node_address_t address;
+    uint64_t uid = 0;
+    REQUIRE_OK(trp_node_address_parse(troupe_node_address(node_at(A)), &address));
+    CHECK_ERR(trp_node_find_member(trp_node_of(node_at(0)), &address, &uid), TROUPE_EEXIST);
+    REQUIRE_OK(troupe_sim_crash(world.sim, B));
+    pass(3000);
+    CHECK_OK(trp_node_find_member(trp_node_of(node_at(0)), &address, &uid));
+    CHECK_EQ_U64(uid, troupe_node_uid(node_at(A)));
+    end();
+}
+
+static void a_guest_at_rest_costs_a_few_bytes_and_is_still_watched(void)
+{
+    begin((struct world){.guests = 20}, OPEN);
+    pass(30000);
+    const uint64_t before = read_stats().bytes_sent;
+    pass(60000);
+    CHECK_LE_U64((read_stats().bytes_sent - before) / 60 / world.guests, 250);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, true));
+    pass(3500);
+    CHECK_EQ_U64(count_members(A, is_reachable), SERVERS + world.guests - 1);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, false));
+    end();
+}
+
 static void servers_admit_a_crowd_a_few_at_a_time(void)
 {
     create((struct world){.guests = 70}, OPEN);
@@ -367,6 +400,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_subscription_outlives_the_server_that_relays_it),
     CHECK_CASE(a_slow_receiver_misses_nothing_and_delays_no_probe),
     CHECK_CASE(a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one),
+    CHECK_CASE(an_address_that_two_guests_share_names_neither),
+    CHECK_CASE(a_guest_at_rest_costs_a_few_bytes_and_is_still_watched),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };
 

@@ -289,7 +289,8 @@ static bool core_begin(trp_cluster_core_t *core, uint64_t now)
     const uint64_t skipped = core->time.skipped;
     core_advance(core, now);
     /* After so long a pause, the servers have removed a guest, and its tombstone may be gone too. The pause may have begun in a rest. */
-    if (core->phase == TRP_PHASE_MEMBER && trp_member_is_guest(core->self) && core->time.skipped > skipped &&
+    if (core->phase == TRP_PHASE_MEMBER && trp_member_is_guest(core->self) &&
+        core->time.skipped > skipped &&
         core->time.skipped - skipped + TRP_REST_PROBES * core->timings.probe_interval >=
             trp_max(core->timings.blackout, CORE_BLACKOUT_FACTOR * core->timings.stable_after)) {
         trp_gossip_send_stop(core, TRP_STOP_DOWNED);

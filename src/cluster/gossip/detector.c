@@ -172,8 +172,7 @@ static uint64_t detector_rests_until(const trp_cluster_core_t *core)
                           core->strategy != TRP_QUORUM_KEEP_ALL &&
                           core->totals.reachable_len == core->totals.servers_len &&
                           core->detector.health == 0 && !core->detector.has_urgent;
-    return may_rest ? core->detector.heard_at + TRP_REST_PROBES * core->timings.probe_interval
-                    : 0;
+    return may_rest ? core->detector.heard_at + TRP_REST_PROBES * core->timings.probe_interval : 0;
 }
 
 static uint64_t detector_next_probe_at(const trp_cluster_core_t *core)

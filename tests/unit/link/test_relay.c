@@ -137,6 +137,27 @@ static void a_revoked_key_ends_a_link_on_standby(void)
     close_all();
 }
 
+static void a_hidden_guest_changes_its_key_and_no_other_takes_its_uid(void)
+{
+    open_all(ENDS);
+    CHECK_OK(trp_link_set_keys(ends[A].link, &keys[B].public_key, &secrets[B], keys, ENDS));
+    CHECK_EVENTUALLY(pair_events(&ends[A], TRP_LINK_EVENT_UP) >= 2 &&
+                         pair_is_up(&ends[A], UID(SERVER)),
+                     PAIR_WAIT_MS);
+    CHECK_OK(pair_send(&ends[A], UID(SERVER), 7));
+    CHECK_EVENTUALLY(atomic_load(&ends[SERVER].received_sum) == 7, PAIR_WAIT_MS);
+
+    static pair_end_t impostor;
+    pair_prepare(&impostor, UID(A));
+    impostor.options = ends[A].options; /* With the key that A had before. */
+    REQUIRE_OK(pair_start(&impostor));
+    const uint32_t sessions = pair_events(&ends[SERVER], TRP_LINK_EVENT_UP);
+    CHECK_OK(trp_link_dial(impostor.link, trp_link_address(ends[SERVER].link), 0));
+    CHECK_FALSE(CHECK_WAIT(pair_events(&ends[SERVER], TRP_LINK_EVENT_UP) > sessions, 500));
+    trp_link_destroy(&impostor.link);
+    close_all();
+}
+
 static void relayed_bytes_count_as_memory_up_to_a_share(void)
 {
     enum { CEILING = 16 << 20, SIZE = 60000 };
@@ -213,6 +234,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_record_reads_as_written_and_not_when_cut_off),
     CHECK_CASE(a_server_relays_for_no_key_that_the_receiver_refuses),
     CHECK_CASE(a_revoked_key_ends_a_link_on_standby),
+    CHECK_CASE(a_hidden_guest_changes_its_key_and_no_other_takes_its_uid),
     CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
     CHECK_CASE(an_older_member_keeps_a_hidden_guest_out_and_is_named),
     CHECK_CASE(a_server_without_spare_descriptors_refuses_a_new_guest),

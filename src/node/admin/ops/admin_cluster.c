@@ -103,7 +103,7 @@ troupe_err_t trp_admin_top(trp_admin_session_t *session, const trp_admin_request
                             : trp_admin_refuse(session, err, NULL);
 }
 
-/* Finds a member by its address, or by its uid in 16 hexadecimal digits. ENODE. */
+/* Finds a member by its address, or by its uid in 16 hexadecimal digits. ENODE, EEXIST. */
 static troupe_err_t cluster_find(trp_node_t *node, const char *text, uint64_t *ret_uid)
 {
     trp_node_address_t address;
@@ -120,6 +120,10 @@ static troupe_err_t cluster_finish(trp_admin_session_t *session, troupe_err_t er
 {
     if (err == TROUPE_EINVAL) {
         return trp_admin_refuse(session, err, "a member is an address (host:port) or a uid");
+    }
+    if (err == TROUPE_EEXIST) {
+        return trp_admin_refuse(
+            session, err, "several members have this address; give the uid from `troupe members`");
     }
     if (err == TROUPE_ENODE || err == TROUPE_ENOENT) {
         return trp_admin_refuse(session, TROUPE_ENODE, "no such member; see `troupe members`");
