@@ -12,7 +12,8 @@ TROUPE_BEGIN_DECLS
 
 #define TROUPE_ADDRESS_SIZE_MAX 2560 /* Bytes of an address with its path, and its zero. */
 
-/* Asks the member at that address for the actor at that path. The name before the @ is ignored.
+/* Asks the member at that address for the actor at that path. The name before the @ is ignored,
+ * unless it is a member's uid in 16 hexadecimal digits, which tells hidden guests of one address apart.
  * `on_reply` gets a troupe_ref_t as the body, or ENOENT (no such actor), ENODE (unknown member),
  * EUNREACHABLE or ETIMEOUT. Returns EINVAL for a malformed address, and the errors of
  * troupe_ask. */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include <troupe/async.h>
+#include <troupe/cluster.h>
 
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
@@ -298,6 +299,16 @@ static troupe_err_t lookup_ask_member(lookup_t *lookup, uint64_t uid, const char
     return err;
 }
 
+/* Hidden guests can share an address, so a member's uid before the "@" decides. */
+static bool lookup_names_uid(trp_node_t *node, const char *text, uint64_t *ret_uid)
+{
+    const char *begin = text + sizeof(LOOKUP_SCHEME) - 1;
+    troupe_member_t member;
+    return strcspn(begin, "@/") == 16 && begin[16] == '@' &&
+           trp_text_parse_hex(begin, 16, ret_uid) &&
+           troupe_cluster_member(&node->base, *ret_uid, &member) == TROUPE_OK;
+}
+
 static void lookup_begin(troupe_actor_t *self, lookup_t *lookup, const troupe_message_t *message)
 {
     char text[TROUPE_ADDRESS_SIZE_MAX];
@@ -311,7 +322,7 @@ static void lookup_begin(troupe_actor_t *self, lookup_t *lookup, const troupe_me
         text[message->size] = '\0';
         err = trp_lookup_parse(text, &address, &path);
     }
-    if (err == TROUPE_OK) {
+    if (err == TROUPE_OK && !lookup_names_uid(lookup->node, text, &uid)) {
         err = trp_node_find_member(lookup->node, &address, &uid);
         err = err == TROUPE_EEXIST ? TROUPE_ENODE : err;
     }

@@ -3,6 +3,7 @@
 
 /* The ways of a guest's links: which one is taken, what it costs, and what happens when it ends. */
 
+#include <stdio.h>
 #include <string.h>
 
 #include <troupe/troupe.h>
@@ -300,21 +301,27 @@ static void a_subscription_outlives_the_server_that_relays_it(void)
     }
 }
 
-/* Ten writers' windows together are larger than the servers' memory. */
-static void a_slow_receiver_misses_nothing_and_delays_no_probe(void)
+/* Ten guests send 3 MiB each to B, whose line carries 1 MiB a second. */
+static troupe_probe_t *begin_flood(uint32_t server_mib)
 {
-    begin((struct world){.guests = 11, .server_mib = 16}, NAT);
+    begin((struct world){.guests = 11, .server_mib = server_mib}, NAT);
     troupe_probe_t *probe = NULL;
     REQUIRE_OK(troupe_sim_probe(world.sim, B, &probe));
     REQUIRE_OK(troupe_probe_subscribe(probe, "feed"));
-    REQUIRE_OK(troupe_sim_bandwidth(world.sim, TROUPE_SIM_ALL, B, 1 * MIB));
+    REQUIRE_OK(troupe_sim_bandwidth(world.sim, TROUPE_SIM_ALL, B, MIB));
     for (uint32_t i = A; i < SERVERS + world.guests; i++) {
         if (i != B) {
             write_at(i, 3000, 0);
         }
     }
+    return probe;
+}
+
+/* Waits for so many messages, while no probe may fail. */
+static void check_flood(troupe_probe_t *probe, uint64_t count)
+{
     uint64_t received = 0;
-    for (uint32_t i = 0; i < 1200 && received < 10 * world.to_send; i++) {
+    for (uint32_t i = 0; i < 600 && received < count; i++) {
         pass(100);
         for (uint32_t server = 0; server < SERVERS; server++) {
             REQUIRE(count_members(server, is_well) == SERVERS + world.guests);
@@ -323,8 +330,45 @@ static void a_slow_receiver_misses_nothing_and_delays_no_probe(void)
             received++;
         }
     }
-    CHECK_EQ_U64(received, 10 * world.to_send);
+    CHECK_EQ_U64(received, count);
+}
+
+static void a_relayed_flood_on_a_slow_line_holds_up_no_other_message_for_long(void)
+{
+    troupe_probe_t *probe = begin_flood(0);
+    troupe_probe_t *bystander = NULL;
+    troupe_probe_t *senders[SERVERS];
+    REQUIRE_OK(troupe_sim_probe(world.sim, B, &bystander));
+    pass(1000);
+    for (uint32_t i = 0; i < SERVERS; i++) {
+        REQUIRE_OK(troupe_sim_probe(world.sim, i, &senders[i]));
+        CHECK_OK(
+            troupe_probe_tell(senders[i], troupe_probe_ref(bystander), TROUPE_TYPE_TEXT, "!", 1));
+        CHECK_OK(troupe_probe_expect(bystander, 4500, NULL));
+    }
+    /* On a slower line, a server's own message waits for longer than a lane may be silent. */
+    REQUIRE_OK(troupe_sim_bandwidth(world.sim, TROUPE_SIM_ALL, B, MIB / 4));
+    pass(5000);
+    const uint32_t server = busiest_server();
+    CHECK_OK(
+        troupe_probe_tell(senders[server], troupe_probe_ref(bystander), TROUPE_TYPE_TEXT, "!", 1));
+    CHECK_OK(troupe_probe_expect(bystander, 15000, NULL));
+    CHECK_EQ_U64(link_of(server, B).sessions, 1);
+    REQUIRE_OK(troupe_sim_bandwidth(world.sim, TROUPE_SIM_ALL, B, MIB));
+    check_flood(probe, 10 * world.to_send);
+    end();
+}
+
+static void a_relay_that_overflows_loses_nothing_and_sends_nothing_twice(void)
+{
+    troupe_probe_t *probe = begin_flood(2);
+    check_flood(probe, 10 * world.to_send);
+    uint64_t relayed = 0;
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        relayed += link_of(server, B).bytes_relayed;
+    }
     CHECK(world.overflows > 0);
+    CHECK_LE_U64(relayed, 10 * world.to_send * BODY_SIZE * 11 / 10);
     end();
 }
 
@@ -347,17 +391,36 @@ static void a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one(void)
     CHECK_LE_U64(took_ms[NAT], took_ms[OPEN] + 1500);
 }
 
+/* The node that a server finds at A's address, or 0. */
+static uint64_t look_up(const char *name)
+{
+    char path[128];
+    troupe_ref_t actor = {0};
+    (void)snprintf(path, sizeof(path), "troupe://%s%s/user", name, troupe_node_address(node_at(A)));
+    troupe_inbox_t *inbox = NULL;
+    troupe_letter_t *letter = NULL;
+    REQUIRE_OK(troupe_inbox_open(node_at(0), NULL, &inbox));
+    REQUIRE_OK(troupe_inbox_lookup_begin(inbox, path, NULL));
+    REQUIRE_OK(troupe_inbox_receive(inbox, 1000, &letter));
+    const troupe_message_t *answer = troupe_letter_message(letter);
+    if (answer->size == sizeof(actor)) {
+        memcpy(&actor, answer->body, sizeof(actor));
+    }
+    troupe_letter_free(&letter);
+    troupe_inbox_close(&inbox);
+    return actor.node;
+}
+
 static void an_address_that_two_guests_share_names_neither(void)
 {
     begin((struct world){.guests = 2}, NAT);
-    trp_node_address_t address;
-    uint64_t uid = 0;
-    REQUIRE_OK(trp_node_address_parse(troupe_node_address(node_at(A)), &address));
-    CHECK_ERR(trp_node_find_member(trp_node_of(node_at(0)), &address, &uid), TROUPE_EEXIST);
+    CHECK_EQ_U64(look_up(""), 0);
+    char name[20];
+    (void)snprintf(name, sizeof(name), "%016llx@", (unsigned long long)troupe_node_uid(node_at(B)));
+    CHECK_EQ_U64(look_up(name), troupe_node_uid(node_at(B)));
     REQUIRE_OK(troupe_sim_crash(world.sim, B));
     pass(3000);
-    CHECK_OK(trp_node_find_member(trp_node_of(node_at(0)), &address, &uid));
-    CHECK_EQ_U64(uid, troupe_node_uid(node_at(A)));
+    CHECK_EQ_U64(look_up(""), troupe_node_uid(node_at(A)));
     end();
 }
 
@@ -398,7 +461,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_feed_returns_to_the_direct_way_in_order),
     CHECK_CASE(a_feed_outlives_the_server_that_relays_it),
     CHECK_CASE(a_subscription_outlives_the_server_that_relays_it),
-    CHECK_CASE(a_slow_receiver_misses_nothing_and_delays_no_probe),
+    CHECK_CASE(a_relayed_flood_on_a_slow_line_holds_up_no_other_message_for_long),
+    CHECK_CASE(a_relay_that_overflows_loses_nothing_and_sends_nothing_twice),
     CHECK_CASE(a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one),
     CHECK_CASE(an_address_that_two_guests_share_names_neither),
     CHECK_CASE(a_guest_at_rest_costs_a_few_bytes_and_is_still_watched),

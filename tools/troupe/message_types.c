@@ -49,14 +49,16 @@ static bool types_ask(const tool_args_t *args, const cJSON *member, cJSON *rows)
 {
     const char *address = types_text(member, "address");
     const char *node = types_text(member, "name")[0] != '\0' ? types_text(member, "name") : address;
-    char target[TROUPE_ADDRESS_SIZE_MAX];
+    char target[TROUPE_ADDRESS_SIZE_MAX] = "/system/lookup";
     tool_client_t client;
     cJSON *answer = NULL;
     if (tool_client_open(&client, args) != TOOL_OK) {
         return false;
     }
-    (void)trp_text_format(target, sizeof(target), "%s%s/system/lookup",
-                          address[0] != '\0' ? "troupe://" : "", address);
+    if (address[0] != '\0') {
+        (void)trp_text_format(target, sizeof(target), "troupe://%s@%s/system/lookup",
+                              types_text(member, "uid"), address);
+    }
     cJSON *request = tool_request("ask");
     cJSON_AddStringToObject(request, "target", target);
     cJSON_AddStringToObject(request, "type", TRP_LOOKUP_TYPE_NAME);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Collects a server's news for its guests, and sends them. */
+/* Sends the news that the view has collected. */
 
 #include "cluster/core/guest_news.h"
 
@@ -22,24 +22,6 @@ static void guest_news_send(trp_cluster_core_t *core)
     }
     trp_items_clear(&core->guests.news);
     core->guests.news_at = core->time.now + trp_clock_from_ms(GUEST_NEWS_INTERVAL_MS);
-}
-
-void trp_guest_news_add(trp_cluster_core_t *core, troupe_member_event_kind_t kind,
-                        const trp_member_t *member)
-{
-    const bool is_reach =
-        kind == TROUPE_MEMBER_EVENT_UNREACHABLE || kind == TROUPE_MEMBER_EVENT_REACHABLE;
-    if (trp_member_is_guest(core->self) || core->totals.servers_len == core->members.len ||
-        (trp_member_is_guest(member) && !is_reach) || kind == TROUPE_MEMBER_EVENT_SELF_REMOVED) {
-        return;
-    }
-    trp_item_t item;
-    if (kind == TROUPE_MEMBER_EVENT_JOINED) {
-        trp_gossip_member_item(member, &item);
-    } else {
-        trp_gossip_status_item(member, &item);
-    }
-    (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
 }
 
 void trp_guest_news_tick(trp_cluster_core_t *core)

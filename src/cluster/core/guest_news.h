@@ -11,10 +11,6 @@
 
 #include "cluster/core/state.h"
 
-/* Call for each event. News that finds no room is left to anti-entropy. */
-void trp_guest_news_add(trp_cluster_core_t *core, troupe_member_event_kind_t kind,
-                        const trp_member_t *member);
-
 /* Sends the news. Changes in quick succession share a message. */
 void trp_guest_news_tick(trp_cluster_core_t *core);
 uint64_t trp_guest_news_wakeup(const trp_cluster_core_t *core);

@@ -108,31 +108,6 @@ void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
 
 /* ---- items ------------------------------------------------------------------------------------ */
 
-void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item)
-{
-    memset(ret_item, 0, sizeof(*ret_item));
-    ret_item->kind = TRP_ITEM_STATUS;
-    ret_item->uid = member->uid;
-    ret_item->state = (uint32_t)member->state;
-    ret_item->incarnation = member->incarnation;
-    ret_item->up_number = member->up_number;
-    ret_item->flags = member->flags;
-    if (member->reported_state != 0) {
-        ret_item->state = (uint32_t)member->reported_state;
-        ret_item->flags &= ~TRP_FLAG_GONE;
-    }
-    if (member->reach == TRP_UNREACHABLE) {
-        ret_item->flags |= TRP_FLAG_UNREACHABLE;
-    }
-}
-
-void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item)
-{
-    trp_gossip_status_item(member, ret_item);
-    ret_item->kind = TRP_ITEM_MEMBER;
-    trp_identity_view(member->identity, &ret_item->identity);
-}
-
 void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item)
 {
     memset(ret_item, 0, sizeof(*ret_item));

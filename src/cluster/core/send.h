@@ -6,7 +6,7 @@
 #ifndef TROUPE_CLUSTER_CORE_SEND_H
 #define TROUPE_CLUSTER_CORE_SEND_H
 
-#include "cluster/core/state.h"
+#include "cluster/core/view.h"
 
 /* Sends a message if there is a connection to `to`; else asks for one if `to` is a member. True when
  * it was sent. The cluster's id is filled in; `items` may be NULL. */
@@ -36,9 +36,6 @@ void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
 /* Sends rumors to a few random members, if a round is due. */
 void trp_gossip_tick(trp_cluster_core_t *core);
 
-/* Items about a member. */
-void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item);
-void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item);
 /* An item that says that `uid` is removed. */
 void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item);
 

@@ -7,7 +7,6 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
-#include "cluster/core/guest_news.h"
 
 #define VIEW_RUMOR_FACTOR 4       /* Transmissions per decimal digit of the member count. */
 #define VIEW_JOIN_RUMORS_MAX 32   /* With this many rumors queued, joins add no more. */
@@ -180,10 +179,54 @@ void trp_view_note(trp_cluster_core_t *core, trp_cluster_note_t note, uint64_t u
     trp_outputs_push(&core->outputs, &output);
 }
 
+void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item)
+{
+    memset(ret_item, 0, sizeof(*ret_item));
+    ret_item->kind = TRP_ITEM_STATUS;
+    ret_item->uid = member->uid;
+    ret_item->state = (uint32_t)member->state;
+    ret_item->incarnation = member->incarnation;
+    ret_item->up_number = member->up_number;
+    ret_item->flags = member->flags;
+    if (member->reported_state != 0) {
+        ret_item->state = (uint32_t)member->reported_state;
+        ret_item->flags &= ~TRP_FLAG_GONE;
+    }
+    if (member->reach == TRP_UNREACHABLE) {
+        ret_item->flags |= TRP_FLAG_UNREACHABLE;
+    }
+}
+
+void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item)
+{
+    trp_gossip_status_item(member, ret_item);
+    ret_item->kind = TRP_ITEM_MEMBER;
+    trp_identity_view(member->identity, &ret_item->identity);
+}
+
+/* News that finds no room is left to anti-entropy. See guest_news.h. */
+static void view_add_guest_news(trp_cluster_core_t *core, troupe_member_event_kind_t kind,
+                                const trp_member_t *member)
+{
+    const bool is_reach =
+        kind == TROUPE_MEMBER_EVENT_UNREACHABLE || kind == TROUPE_MEMBER_EVENT_REACHABLE;
+    if (trp_member_is_guest(core->self) || core->totals.servers_len == core->members.len ||
+        (trp_member_is_guest(member) && !is_reach) || kind == TROUPE_MEMBER_EVENT_SELF_REMOVED) {
+        return;
+    }
+    trp_item_t item;
+    if (kind == TROUPE_MEMBER_EVENT_JOINED) {
+        trp_gossip_member_item(member, &item);
+    } else {
+        trp_gossip_status_item(member, &item);
+    }
+    (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
+}
+
 static void view_event(trp_cluster_core_t *core, troupe_member_event_kind_t kind,
                        const trp_member_t *member)
 {
-    trp_guest_news_add(core, kind, member);
+    view_add_guest_news(core, kind, member);
     trp_output_t output = {
         .kind = TRP_OUTPUT_EVENT,
         .event = kind,

@@ -68,4 +68,8 @@ uint64_t trp_view_digest(const trp_cluster_core_t *core);
 /* A member's version in anti-entropy vectors. */
 uint64_t trp_view_hash(const trp_member_t *member);
 
+/* Items about a member. */
+void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item);
+void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item);
+
 #endif

@@ -47,10 +47,12 @@ bool trp_guests_defer_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
         return false;
     }
     core->guests.stop_reason = core->split.expects_leave ? TRP_STOP_LEFT : reason;
-    /* Nothing reaches a guest on standby any more, so the leave must not wait for it. */
-    for (size_t i = 0; i < core->standby.len; i++) {
-        trp_member_t *other = trp_members_find(&core->members, core->standby.items[i]);
-        if (other != NULL && trp_member_is_live(other)) {
+    /* Nothing reaches a guest that a server has relayed to, so the leave must not wait for it. */
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_member_t *other = core->members.items[i];
+        if (other != core->self && trp_member_is_guest(other) && trp_member_is_live(other) &&
+            (trp_uids_has(&core->standby, other->uid) ||
+             !trp_view_is_connected(core, other->uid))) {
             trp_view_set_reach(core, other, TRP_UNREACHABLE);
         }
     }

@@ -95,10 +95,10 @@ void trp_control_send(trp_link_t *link, trp_service_out_t *out)
     }
     if (session->is_up) {
         /* Relayed records go first, because a server forwards nothing after a guest's goodbye. */
-        trp_hop_flush(out->peer, TRP_LANE_CONTROL);
+        trp_socket_send_relayed(out->peer, TRP_LANE_CONTROL);
         session->spoke_ns = link->now;
         (void)trp_socket_send(&session->conn->lanes[TRP_LANE_CONTROL], out->data, out->size);
-    } else if (is_kept && trp_route_is_standby(link, out->peer)) {
+    } else if (is_kept && trp_peer_is_standby(link, out->peer)) {
         trp_route_send(link, out->peer, out);
     }
     trp_peer_unref(&out->peer);

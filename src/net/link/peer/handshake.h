@@ -36,8 +36,8 @@ void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, con
 /* Finds a new partner for the peer's connection with that nonce, if it still waits for one. */
 void trp_handshake_match_again(trp_link_t *link, uint64_t nonce);
 
-/* Answers the HELLO with that nonce on its own connection, if it still waits for a partner. */
-void trp_handshake_answer_in_reverse(trp_link_t *link, uint64_t nonce);
+/* Replaces a failed answer to a guest by one on the guest's own connection. False: that is not possible. */
+bool trp_handshake_reverse(trp_link_t *link, trp_outbound_t *conn);
 
 /* Tells a peer, on its own connection, that its session has ended here or (EFULL) that its handshake was abandoned. */
 void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason);

@@ -16,9 +16,7 @@
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/service_queue.h"
-#include "net/link/relay/detour.h"
-#include "net/link/relay/forward.h"
-#include "net/link/relay/route.h"
+#include "net/link/relay/way.h"
 #include "net/link/send/bulk_lane.h"
 #include "net/link/send/outbox.h"
 #include "net/link/send/transmit.h"
@@ -43,8 +41,7 @@ void trp_session_prepare(trp_link_t *link, trp_peer_t *peer)
     peer->numbers.log = link->log;
     trp_dial_init(link, &peer->dial, "", peer->uid);
     trp_credit_prepare(peer);
-    trp_route_prepare(peer);
-    trp_detour_prepare(peer);
+    link->relay->prepare(peer);
     trp_list_link_init(&peer->transmit);
 }
 
@@ -152,9 +149,7 @@ static void session_install(trp_link_t *link, trp_peer_t *peer, const trp_sessio
     trp_dial_settle(link, &peer->dial, peer);
     trp_counter_add(&peer->stats.sessions, 1);
     trp_peer_set_way(peer, conn->way);
-    trp_hop_begin_session(link, peer);
-    trp_route_end(link, peer);
-    trp_detour_begin_session(link, peer);
+    link->relay->begin_session(link, peer);
 }
 
 static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session,
@@ -186,7 +181,7 @@ static void session_find_previous(trp_peer_t *peer, void *context)
     session_search_t *search = context;
     /* An unverified peer may name any address, and a hidden guest has its address in another network. */
     if (peer != search->peer && search->previous == NULL && peer->tables != 0 &&
-        !trp_detour_may_be_hidden(peer) && !trp_list_is_linked(&peer->unverified_peer) &&
+        !trp_peer_may_be_hidden(peer) && !trp_list_is_linked(&peer->unverified_peer) &&
         strcmp(search->peer->dial.address, peer->dial.address) == 0) {
         search->previous = trp_peer_ref(peer);
     }
@@ -216,17 +211,6 @@ static void session_dismiss(trp_link_t *link, trp_peer_t *peer, troupe_err_t rea
     }
 }
 
-static void session_end_relaying(trp_link_t *link, trp_peer_t *peer)
-{
-    trp_forward_end_session(link, peer);
-    trp_hop_end_session(link, peer);
-    trp_detour_end_session(link, peer);
-    if (trp_peer_relays(peer)) {
-        trp_route_end_session(link, peer);
-        trp_detour_end_tunnels(link, peer->uid, 0, false);
-    }
-}
-
 /* Closes the session and requeues unacknowledged data. */
 static void session_close(trp_link_t *link, trp_peer_t *peer)
 {
@@ -238,7 +222,7 @@ static void session_close(trp_link_t *link, trp_peer_t *peer)
     TRP_ASSERT(unreleased >= again);
     trp_credit_dequeue(peer, TRP_PARK_FRAMES, unreleased - again);
     trp_direct_end_session(link, peer);
-    session_end_relaying(link, peer);
+    link->relay->end_session(link, peer);
     peer->generation = session->generation + 1;
     trp_inbound_drop_session(link, session->id);
     session->is_up = false;
@@ -296,7 +280,7 @@ static void session_tear_down(trp_link_t *link, trp_peer_t *peer, troupe_drop_t 
     trp_ids_in_fini(&peer->numbers);
     trp_transmit_remove(peer);
     trp_dial_stop(link, &peer->dial);
-    trp_route_end(link, peer);
+    link->relay->end_peer(link, peer);
     trp_timer_cancel(link, &peer->detour.timer);
     trp_inbound_drop_peer(link, peer);
     trp_outbound_close_peer(link, peer);

@@ -10,7 +10,6 @@
 #include "base/clock.h"
 #include "net/link/dial/dialler.h"
 #include "net/link/events.h"
-#include "net/link/peer/handshake.h"
 #include "net/link/relay/route.h"
 #include "net/link/socket/outbound.h"
 
@@ -21,14 +20,9 @@
 /* A hidden guest whose connection was closed calls again within this time, unless it has ended. */
 #define DETOUR_CALL_MS 1000u
 
-static bool detour_has_own_address(const trp_link_t *link, const trp_peer_t *peer)
-{
-    return trp_detour_may_be_hidden(peer) && strcmp(peer->dial.address, link->advertise) == 0;
-}
-
 /* ---- tunnels --------------------------------------------------------------------------------- */
 
-void trp_detour_on_route(trp_link_t *link, trp_peer_t *peer)
+static void detour_open_tunnel(trp_link_t *link, trp_peer_t *peer)
 {
     trp_dial_t *dial = &peer->dial;
     if (!peer->detour.wants_tunnel || peer->route.via == 0) {
@@ -91,9 +85,9 @@ void trp_detour_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool i
 bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up) {
-        return !detour_has_own_address(link, peer);
+        return !trp_peer_has_own_address(link, peer);
     }
-    if (trp_route_is_standby(link, peer)) {
+    if (trp_peer_is_standby(link, peer)) {
         (void)trp_route_search(link, peer);
         /* The search may have ended the standby, and begun the dial. */
         if (!peer->route.is_demanded) {
@@ -101,9 +95,9 @@ bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer)
         }
     }
     if (!link->options.is_guest) {
-        return peer->detour.address != TRP_ADDRESS_HIDDEN && !detour_has_own_address(link, peer);
+        return peer->detour.address != TRP_ADDRESS_HIDDEN && !trp_peer_has_own_address(link, peer);
     }
-    if (detour_has_own_address(link, peer)) {
+    if (trp_peer_has_own_address(link, peer)) {
         (void)detour_want_tunnel(link, peer);
         return false;
     }
@@ -135,70 +129,11 @@ static void detour_on_timer(trp_link_t *link, void *owner)
     } else if (link->options.is_guest) {
         detour->wants_tunnel = true;
         (void)trp_route_search(link, peer);
-        trp_detour_on_route(link, peer);
+        detour_open_tunnel(link, peer);
     } else if (trp_outbound_count_dial_backs(link, peer) == 0) {
         trp_events_dial_failed(link, peer->dial.address, peer->uid, TROUPE_EUNREACHABLE,
                                trp_view_from_string("the guest has not called again"));
     }
-}
-
-/* ---- answers to a HELLO ---------------------------------------------------------------------- */
-
-const trp_peer_t *trp_detour_find_obstacle(trp_link_t *link, trp_peer_t *guest)
-{
-    if (link->options.is_guest || trp_counter_get(&guest->stats.sessions) > 0 ||
-        trp_link_peer_table_is_wanted(&link->registry, guest)) {
-        return NULL;
-    }
-    TRP_LIST_FOREACH (at, &link->conns) {
-        const trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
-        if (conn->is_session && !trp_peer_can(conn->peer, TRP_LINK_CAP_RELAY)) {
-            return conn->peer;
-        }
-    }
-    return NULL;
-}
-
-/* Whoever claims the uid of a guest that is linked at its address must answer there too. */
-static bool detour_may_reverse(trp_link_t *link, trp_peer_t *peer)
-{
-    return trp_peer_is_relayed_guest(peer) &&
-           !(peer->session.is_up && peer->detour.address == TRP_ADDRESS_PROVED) &&
-           trp_detour_find_obstacle(link, peer) == NULL;
-}
-
-trp_way_t trp_detour_choose_answer(trp_link_t *link, trp_peer_t *peer)
-{
-    const bool is_hidden =
-        peer->detour.address == TRP_ADDRESS_HIDDEN || detour_has_own_address(link, peer);
-    return is_hidden && detour_may_reverse(link, peer) ? TRP_WAY_REVERSE : TRP_WAY_PLAIN;
-}
-
-void trp_detour_hurry(trp_link_t *link, trp_outbound_t *conn)
-{
-    if (conn->way != TRP_WAY_PLAIN || conn->step == TRP_OUTBOUND_HANDSHAKE || conn->partner == 0 ||
-        !detour_may_reverse(link, conn->peer)) {
-        return;
-    }
-    conn->due_ns = trp_min(conn->due_ns, link->now + trp_clock_from_ms(TRP_LINK_DETOUR_MS));
-    if (conn->step == TRP_OUTBOUND_CONNECT) { /* A lookup polls its own deadline. */
-        trp_timer_set(link, &conn->deadline, conn->due_ns - trp_min(link->now, conn->due_ns));
-    }
-}
-
-bool trp_detour_reverse(trp_link_t *link, trp_outbound_t *conn)
-{
-    const uint64_t partner = conn->partner;
-    trp_dial_t *dial = conn->dial;
-    if (conn->way != TRP_WAY_PLAIN || partner == 0 || !detour_may_reverse(link, conn->peer)) {
-        return false;
-    }
-    trp_outbound_close(link, conn);
-    trp_handshake_answer_in_reverse(link, partner);
-    if (dial != NULL) {
-        trp_dial_later(link, dial);
-    }
-    return true;
 }
 
 /* ---- sessions -------------------------------------------------------------------------------- */
@@ -230,7 +165,7 @@ void trp_detour_begin_session(trp_link_t *link, trp_peer_t *peer)
 void trp_detour_end_session(trp_link_t *link, trp_peer_t *peer)
 {
     trp_timer_cancel(link, &peer->detour.timer);
-    if (!link->options.is_guest && trp_detour_may_be_hidden(peer) && !peer->session.was_silent) {
+    if (!link->options.is_guest && trp_peer_may_be_hidden(peer) && !peer->session.was_silent) {
         trp_timer_set(link, &peer->detour.timer, trp_clock_from_ms(DETOUR_CALL_MS));
     }
 }

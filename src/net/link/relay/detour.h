@@ -21,30 +21,10 @@
 
 void trp_detour_prepare(trp_peer_t *peer);
 
-/* Whether the peer is a guest whose address may be private. Another node, or none, may then answer there. */
-static inline bool trp_detour_may_be_hidden(const trp_peer_t *peer)
-{
-    return peer->is_guest && peer->detour.address != TRP_ADDRESS_PROVED;
-}
+/* ---- dials: see trp_relay_hooks_t ---- */
 
-/* ---- dials ---- */
-
-/* Call when the peer's own dial is about to begin or to wait for its turn. False: its address is not to be dialled. */
 bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer);
-/* That dial has failed. Returns whether the failure is worth a report. */
 bool trp_detour_on_failure(trp_link_t *link, trp_peer_t *peer);
-void trp_detour_on_route(trp_link_t *link, trp_peer_t *peer);
-
-/* ---- answers to a HELLO ---- */
-
-/* A member of an earlier release that keeps the new guest out, because it could not reach a hidden one. Or NULL. */
-const trp_peer_t *trp_detour_find_obstacle(trp_link_t *link, trp_peer_t *guest);
-/* The way for a dial-back to a HELLO that has come to the ROUTER. */
-trp_way_t trp_detour_choose_answer(trp_link_t *link, trp_peer_t *peer);
-/* If the attempt answers a guest, shortens the time for its lookup or its TCP connection. */
-void trp_detour_hurry(trp_link_t *link, trp_outbound_t *conn);
-/* Replaces a failed answer to a guest by one on the guest's own connection. False: that is not possible. */
-bool trp_detour_reverse(trp_link_t *link, trp_outbound_t *conn);
 
 /* ---- sessions ---- */
 

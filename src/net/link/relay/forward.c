@@ -71,18 +71,26 @@ static troupe_err_t forward_find(trp_link_t *link, trp_peer_t *from, uint64_t ui
     return err;
 }
 
-/* The sender repeats the record. No later frame of its tunnel may pass, because a connection has no gaps. */
-static troupe_err_t forward_overflow(trp_link_t *link, trp_peer_t *from, const trp_peer_t *to,
+/* No later frame of the tunnel may pass, because a lane has no gaps. Its next session repeats them. That session would
+ * overtake the queued data and void it, so the receiver ends this one only when it has read that data. */
+static troupe_err_t forward_overflow(trp_link_t *link, trp_peer_t *from, trp_peer_t *to,
                                      const trp_relay_record_t *record)
 {
+    const uint8_t lane = record->kind == TRP_RELAY_FRAME ? record->lane : TRP_LANE_CONTROL;
     TRP_LINK_WARN(link, "link.relay.full", to->address, "to=%s text=%s", to->address,
                   "the receiver is slow, and senders repeat what has no room in limits.memory");
     if (record->kind == TRP_RELAY_FRAME) {
-        TROUPE_TRY(from->hop.dropped.len < FORWARD_DROPPED_MAX
-                       ? trp_map_put(&from->hop.dropped, record->tag, 0)
-                       : TROUPE_EFULL);
+        TROUPE_TRY(
+            from->hop.dropped.len < FORWARD_DROPPED_MAX
+                ? trp_map_put(&from->hop.dropped, record->tag, trp_min(lane, TRP_LANE_ORDINARY))
+                : TROUPE_EFULL);
     }
-    return forward_say_missing(link, from, to->uid);
+    if (lane == TRP_LANE_CONTROL) {
+        return forward_say_missing(link, from, to->uid);
+    }
+    trp_hop_put(link, to,
+                &(trp_relay_record_t){.kind = TRP_RELAY_MISSING, .lane = lane, .uid = from->uid});
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_forward_record(trp_link_t *link, trp_peer_t *from,
@@ -94,7 +102,8 @@ troupe_err_t trp_forward_record(trp_link_t *link, trp_peer_t *from,
     if (record->kind == TRP_RELAY_FRAME && record->tag == 0) {
         return TROUPE_EPROTOCOL;
     }
-    if (record->kind == TRP_RELAY_FRAME && trp_map_find(&from->hop.dropped, record->tag) != NULL) {
+    const uint64_t *shut = trp_map_find(&from->hop.dropped, record->tag);
+    if (record->kind == TRP_RELAY_FRAME && shut != NULL && record->lane >= *shut) {
         return TROUPE_OK;
     }
     trp_peer_t *to = trp_hop_find(link, record->uid);

@@ -4,7 +4,7 @@
 /* A server's part of relaying: it says which nodes it reaches, and forwards records to them.
  *
  * The server keeps nothing for a node without a session, and repeats nothing. Whenever records may have been lost, it
- * says MISSING, and their senders repeat them on a new route (route.h).
+ * says MISSING, and their senders repeat them on a new route (route.h) or in a new session.
  *
  * Thread rule: the link thread. */
 

@@ -8,20 +8,10 @@
 #include "base/fair_share.h"
 #include "base/memory.h"
 #include "base/tsan.h"
-#include "net/link/socket/socket.h"
 
 /* A round's records share frames, each of which is twice as large as the one before. */
 #define HOP_FRAME_SIZE_MIN 1024u
 #define HOP_FRAME_SIZE_MAX (32u * 1024u)
-
-typedef struct hop_frame {
-    trp_node_link_t link;
-    trp_peer_t *hop; /* Reference. */
-    uint32_t size, capacity;
-    bool is_data;
-    bool is_charged;
-    uint8_t data[];
-} hop_frame_t;
 
 trp_peer_t *trp_hop_find(trp_link_t *link, uint64_t uid)
 {
@@ -42,7 +32,8 @@ void trp_hop_begin_session(trp_link_t *link, trp_peer_t *peer)
 
 static uint8_t hop_lane(const trp_relay_record_t *record)
 {
-    return record->kind == TRP_RELAY_FRAME ? record->lane : TRP_LANE_CONTROL;
+    return record->kind == TRP_RELAY_FRAME || record->kind == TRP_RELAY_MISSING ? record->lane
+                                                                                : TRP_LANE_CONTROL;
 }
 
 bool trp_hop_has_space(const trp_link_t *link, trp_peer_t *hop, const trp_relay_record_t *record)
@@ -54,16 +45,17 @@ bool trp_hop_has_space(const trp_link_t *link, trp_peer_t *hop, const trp_relay_
         link->queued_max / TRP_LINK_RELAY_SHARE, trp_relay_record_size(record));
 }
 
-static hop_frame_t *hop_frame_new(trp_link_t *link, trp_peer_t *hop, uint8_t lane, size_t capacity)
+static trp_hop_frame_t *hop_frame_new(trp_link_t *link, trp_peer_t *hop, uint8_t lane,
+                                      size_t capacity)
 {
-    hop_frame_t *frame = trp_alloc(sizeof(*frame) + capacity);
+    trp_hop_frame_t *frame = trp_alloc(sizeof(*frame) + capacity);
     if (frame == NULL) {
         return NULL;
     }
-    *frame = (hop_frame_t){.hop = trp_peer_ref(hop),
-                           .size = TRP_WIRE_FRAME_SIZE,
-                           .capacity = (uint32_t)capacity,
-                           .is_data = lane != TRP_LANE_CONTROL};
+    *frame = (trp_hop_frame_t){.hop = trp_peer_ref(hop),
+                               .size = TRP_WIRE_FRAME_SIZE,
+                               .capacity = (uint32_t)capacity,
+                               .is_data = lane != TRP_LANE_CONTROL};
     /* A node at its ceiling goes on relaying, within the share that trp_hop_has_space allows. */
     frame->is_charged =
         link->budget.depot != NULL && trp_depot_charge(link->budget.depot, capacity, true);
@@ -73,11 +65,10 @@ static hop_frame_t *hop_frame_new(trp_link_t *link, trp_peer_t *hop, uint8_t lan
     return frame;
 }
 
-/* ZeroMQ calls this on any thread. */
-static void hop_frame_free(void *data TRP_UNUSED, void *hint)
+void trp_hop_frame_free(void *data TRP_UNUSED, void *hint)
 {
     TRP_TSAN_TAKE(hint);
-    hop_frame_t *frame = hint;
+    trp_hop_frame_t *frame = hint;
     trp_link_t *link = frame->hop->link;
     if (frame->is_charged) {
         trp_depot_discharge(link->budget.depot, frame->capacity);
@@ -91,16 +82,16 @@ static void hop_frame_free(void *data TRP_UNUSED, void *hint)
 /* ---- queueing -------------------------------------------------------------------------------- */
 
 /* Returns the lane's last frame if it has room for `size` bytes, or else a new one. NULL without memory. */
-static hop_frame_t *hop_open_frame(trp_link_t *link, trp_peer_t *hop, uint8_t lane, size_t size)
+static trp_hop_frame_t *hop_open_frame(trp_link_t *link, trp_peer_t *hop, uint8_t lane, size_t size)
 {
     trp_node_link_t *at = trp_list_last(&hop->hop.queues[lane]);
-    hop_frame_t *last = at != NULL ? TRP_CONTAINER_OF(at, hop_frame_t, link) : NULL;
+    trp_hop_frame_t *last = at != NULL ? TRP_CONTAINER_OF(at, trp_hop_frame_t, link) : NULL;
     if (last != NULL && last->size + size <= last->capacity) {
         return last;
     }
     const size_t capacity =
         last != NULL ? trp_min(2 * (size_t)last->capacity, HOP_FRAME_SIZE_MAX) : HOP_FRAME_SIZE_MIN;
-    hop_frame_t *frame =
+    trp_hop_frame_t *frame =
         hop_frame_new(link, hop, lane, trp_max(capacity, TRP_WIRE_FRAME_SIZE + size));
     if (frame != NULL) {
         trp_list_push_back(&hop->hop.queues[lane], &frame->link);
@@ -111,7 +102,7 @@ static hop_frame_t *hop_open_frame(trp_link_t *link, trp_peer_t *hop, uint8_t la
 void trp_hop_put(trp_link_t *link, trp_peer_t *hop, const trp_relay_record_t *record)
 {
     const size_t size = trp_relay_record_size(record);
-    hop_frame_t *frame =
+    trp_hop_frame_t *frame =
         hop->session.is_broken ? NULL : hop_open_frame(link, hop, hop_lane(record), size);
     if (frame != NULL) {
         trp_relay_record_put(frame->data + frame->size, record);
@@ -133,21 +124,17 @@ bool trp_hop_send(trp_link_t *link, uint64_t via, const trp_relay_record_t *reco
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-void trp_hop_flush(trp_peer_t *hop, trp_lane_t lane)
+trp_hop_frame_t *trp_hop_take_frame(trp_peer_t *hop, trp_lane_t lane)
 {
-    trp_session_t *session = &hop->session;
-    trp_node_link_t *at = NULL;
-    while (!session->is_broken && (at = trp_list_pop_front(&hop->hop.queues[lane])) != NULL) {
-        hop_frame_t *frame = TRP_CONTAINER_OF(at, hop_frame_t, link);
-        session->relayed[lane].sent++;
-        session->spoke_ns = hop->link->now;
-        session->conn->lanes[lane].used_ns = hop->link->now;
-        trp_counter_add(&hop->stats.bytes_relayed, frame->size);
-        if (!trp_socket_send_owned(&session->conn->lanes[lane], frame->data, frame->size,
-                                   hop_frame_free, frame)) {
-            trp_link_break_session(hop->link, hop);
-        }
+    trp_node_link_t *at = trp_list_pop_front(&hop->hop.queues[lane]);
+    if (at == NULL) {
+        return NULL;
     }
+    trp_hop_frame_t *frame = TRP_CONTAINER_OF(at, trp_hop_frame_t, link);
+    hop->session.relayed[lane].sent++;
+    hop->session.spoke_ns = hop->link->now;
+    trp_counter_add(&hop->stats.bytes_relayed, frame->size);
+    return frame;
 }
 
 void trp_hop_ack(trp_link_t *link, trp_peer_t *hop)
@@ -187,7 +174,7 @@ void trp_hop_end_session(trp_link_t *link, trp_peer_t *hop)
     for (uint32_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         trp_node_link_t *at = NULL;
         while ((at = trp_list_pop_front(&hop->hop.queues[lane])) != NULL) {
-            hop_frame_free(NULL, TRP_CONTAINER_OF(at, hop_frame_t, link));
+            trp_hop_frame_free(NULL, TRP_CONTAINER_OF(at, trp_hop_frame_t, link));
         }
     }
 }

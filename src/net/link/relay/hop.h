@@ -13,8 +13,17 @@
 #ifndef TROUPE_LINK_RELAY_HOP_H
 #define TROUPE_LINK_RELAY_HOP_H
 
-#include "net/link/state.h"
+#include "net/link/relay/way.h"
 #include "net/link/wire/relay_record.h"
+
+typedef struct trp_hop_frame {
+    trp_node_link_t link;
+    trp_peer_t *hop; /* Reference. */
+    uint32_t size, capacity;
+    bool is_data;
+    bool is_charged;
+    uint8_t data[];
+} trp_hop_frame_t;
 
 /* The peer with that uid if it has a session and knows RELAY frames, or NULL. The session keeps the peer alive. */
 trp_peer_t *trp_hop_find(trp_link_t *link, uint64_t uid);
@@ -27,8 +36,10 @@ bool trp_hop_send(trp_link_t *link, uint64_t via, const trp_relay_record_t *reco
 /* Whether the record fits into the hop's fair share of the memory for relaying. */
 bool trp_hop_has_space(const trp_link_t *link, trp_peer_t *hop, const trp_relay_record_t *record);
 
-/* Sends what is queued for an open lane. */
-void trp_hop_flush(trp_peer_t *hop, trp_lane_t lane);
+/* Takes the lane's next frame, and counts it as sent. NULL: there is none. */
+trp_hop_frame_t *trp_hop_take_frame(trp_peer_t *hop, trp_lane_t lane);
+/* `hint` is the frame. ZeroMQ calls this on any thread. */
+void trp_hop_frame_free(void *data, void *hint);
 
 /* Acknowledges the RELAY frames of the data lanes, so that the peer notices a silent lane. */
 void trp_hop_ack(trp_link_t *link, trp_peer_t *hop);

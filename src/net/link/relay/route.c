@@ -13,7 +13,6 @@
 #include "net/link/peer/service_queue.h"
 #include "net/link/peer/session.h"
 #include "net/link/receive/receive.h"
-#include "net/link/relay/detour.h"
 #include "net/link/socket/curve.h"
 
 #define ROUTE_JITTER 0.5
@@ -80,7 +79,7 @@ static void route_lose_standby(trp_link_t *link, trp_peer_t *peer, const char *t
 /* The handshake of a direct dial then tells both nodes what is wrong, if anything is. */
 static void route_leave_standby(trp_link_t *link, trp_peer_t *peer)
 {
-    const bool was_standby = trp_route_is_standby(link, peer);
+    const bool was_standby = trp_peer_is_standby(link, peer);
     route_lose_standby(link, peer, "no server may relay to it");
     trp_route_end(link, peer);
     if (was_standby) {
@@ -95,7 +94,7 @@ static void route_decline(trp_link_t *link, uint64_t via, uint64_t uid)
 
 void trp_route_demand(trp_link_t *link, trp_peer_t *peer)
 {
-    if (trp_route_is_standby(link, peer) && !peer->route.is_demanded) {
+    if (trp_peer_is_standby(link, peer) && !peer->route.is_demanded) {
         peer->route.is_demanded = true;
         if (trp_peer_state(peer) == TRP_LINK_UP) {
             trp_credit_stand_by(link, peer);
@@ -128,7 +127,7 @@ static bool route_ask(trp_link_t *link, trp_peer_t *peer)
     route_enlist(link, peer);
     route_search_later(link, peer, TRP_LINK_DETOUR_MS);
     if (servers.next == NULL) {
-        if (servers.has_old_peer && trp_route_is_standby(link, peer)) {
+        if (servers.has_old_peer && trp_peer_is_standby(link, peer)) {
             route_leave_standby(link, peer);
         }
         return false;
@@ -152,7 +151,7 @@ bool trp_route_search(trp_link_t *link, trp_peer_t *peer)
 static void route_on_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
-    if (trp_route_is_standby(link, peer) || peer->detour.wants_tunnel) {
+    if (trp_peer_is_standby(link, peer) || peer->detour.wants_tunnel) {
         (void)route_ask(link, peer);
     }
 }
@@ -186,7 +185,7 @@ static void route_on_missing(trp_link_t *link, trp_peer_t *peer, uint64_t server
     route->is_missing = true;
     route_search_later(link, peer, 0);
     route_lose_standby(link, peer, "no server has a session with it");
-    if (trp_route_is_standby(link, peer)) {
+    if (trp_peer_is_standby(link, peer)) {
         (void)trp_session_drop_peer(link, peer); /* Unless it is a member. */
     }
 }
@@ -206,10 +205,12 @@ static void route_take(trp_link_t *link, trp_peer_t *peer, uint64_t server,
     if (route->must_introduce) {
         link->last_route = server;
     }
-    if (trp_route_is_standby(link, peer)) {
+    if (trp_peer_is_standby(link, peer)) {
         route_stand_by(link, peer);
     }
-    trp_detour_on_route(link, peer);
+    if (peer->detour.wants_tunnel) {
+        trp_timer_set(link, &peer->detour.timer, 0);
+    }
 }
 
 /* The peer must pass the checks of a handshake, so a server lets in nobody whom this node would refuse. */
@@ -276,7 +277,7 @@ static troupe_err_t route_on_service(trp_link_t *link, trp_peer_t *peer,
                                      const trp_relay_record_t *record)
 {
     const uint64_t number = record->tag >> TRP_SERVICE_BITS;
-    if (!trp_route_is_standby(link, peer)) {
+    if (!trp_peer_is_standby(link, peer)) {
         return TROUPE_OK; /* The first session repeats it. */
     }
     route_release(peer, record->taken);

@@ -20,12 +20,6 @@
 
 void trp_route_prepare(trp_peer_t *peer);
 
-/* Whether the peer's link is on standby, or will be once it has a route. */
-static inline bool trp_route_is_standby(const trp_link_t *link, const trp_peer_t *peer)
-{
-    return link->options.links_on_demand && peer->is_guest && !peer->route.has_left_standby;
-}
-
 /* Asks the servers in turn until one reaches the peer. Returns false if no server can relay. */
 bool trp_route_search(trp_link_t *link, trp_peer_t *peer);
 /* The peer has a session or is dead, so it needs no route. */

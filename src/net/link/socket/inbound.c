@@ -20,20 +20,9 @@ trp_inbound_t *trp_inbound_find(trp_acceptor_t *acceptor, trp_view_t routing_id)
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_inbound_t, entry) : NULL;
 }
 
-trp_inbound_t *trp_inbound_find_lane(trp_acceptor_t *acceptor, uint64_t nonce, uint8_t lane)
-{
-    TRP_LIST_FOREACH (at, &acceptor->inbounds_order) {
-        trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
-        if (in->nonce == nonce && in->lane == lane) {
-            return in;
-        }
-    }
-    return NULL;
-}
-
 trp_inbound_t *trp_inbound_find_nonce(trp_acceptor_t *acceptor, uint64_t nonce)
 {
-    return trp_inbound_find_lane(acceptor, nonce, TRP_LANE_CONTROL);
+    return trp_acceptor_find_lane(acceptor, nonce, TRP_LANE_CONTROL);
 }
 
 bool trp_inbound_is_taken(trp_acceptor_t *acceptor, uint64_t session_id, uint64_t nonce)
@@ -119,7 +108,7 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
 
 void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 {
-    trp_inbound_t *in = trp_inbound_find_lane(&link->acceptor, nonce, lane);
+    trp_inbound_t *in = trp_acceptor_find_lane(&link->acceptor, nonce, lane);
     if (in != NULL) {
         inbound_drop(link, in);
     }

@@ -19,8 +19,6 @@ trp_inbound_t *trp_inbound_find(trp_acceptor_t *acceptor, trp_view_t routing_id)
 /* Drops a lane of the control connection with that nonce. Only one connection per lane is kept, so that a peer
  * cannot take all slots. */
 void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane);
-/* That lane of the control connection with that nonce. */
-trp_inbound_t *trp_inbound_find_lane(trp_acceptor_t *acceptor, uint64_t nonce, uint8_t lane);
 
 /* The control connection with that nonce. */
 trp_inbound_t *trp_inbound_find_nonce(trp_acceptor_t *acceptor, uint64_t nonce);

@@ -14,8 +14,7 @@
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
-#include "net/link/receive/receive.h"
-#include "net/link/relay/detour.h"
+#include "net/link/relay/way.h"
 #include "net/link/socket/names.h"
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
@@ -55,7 +54,7 @@ static troupe_err_t outbound_connect(trp_link_t *link, trp_outbound_t *conn)
     if (!trp_way_dials(conn->way)) {
         trp_outbound_advance(link, conn);
     }
-    trp_detour_hurry(link, conn);
+    trp_way_hurry(link, conn);
     return TROUPE_OK;
 }
 
@@ -65,7 +64,7 @@ static void outbound_begin_lookup(trp_link_t *link, trp_outbound_t *conn)
     conn->begun_ns = link->now;
     conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS);
     trp_timer_set(link, &conn->deadline, 0);
-    trp_detour_hurry(link, conn);
+    trp_way_hurry(link, conn);
 }
 
 /* Whether the node is dialling itself. A handshake cannot reveal that unless the node allows its own key. */
@@ -140,7 +139,7 @@ static void outbound_on_deadline(trp_link_t *link, void *owner)
     } else if (conn->step == TRP_OUTBOUND_HANDSHAKE && link->now < conn->due_ns) {
         outbound_check_intake(link, conn);
     } else if (conn->peer != NULL && conn->peer->session.is_up) {
-        if (!trp_detour_reverse(link, conn)) {
+        if (!trp_handshake_reverse(link, conn)) {
             outbound_give_up(link, conn);
         }
     } else {
@@ -294,7 +293,7 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
         trp_session_end(link, conn->peer, reason, text);
         return;
     }
-    if (outbound_try_next_target(link, conn) || trp_detour_reverse(link, conn)) {
+    if (outbound_try_next_target(link, conn) || trp_handshake_reverse(link, conn)) {
         return;
     }
     trp_dial_t *dial = conn->dial;
@@ -394,7 +393,7 @@ bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
     while (taken < OUTBOUND_READ_BUDGET && socket->dealer != NULL &&
            trp_zmq_receive(&message, socket->dealer)) {
         const size_t cost =
-            link->options.is_guest ? trp_receive_reverse(link, socket, &message) : 0;
+            link->options.is_guest ? link->relay->take_reverse(link, socket, &message) : 0;
         taken += trp_max(cost, 1);
         if (cost > 0) {
             continue;

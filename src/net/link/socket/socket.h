@@ -37,9 +37,8 @@ static inline bool trp_socket_is_own(const trp_socket_t *socket)
 
 /* Sends one message, copied. False when the socket has lost its connection. */
 bool trp_socket_send(trp_socket_t *socket, const void *data, size_t size);
-/* Sends one message without copying it. `release` gets the hint afterwards, on any thread, also after a failure. */
-bool trp_socket_send_owned(trp_socket_t *socket, void *data, size_t size, zmq_free_fn *release,
-                           void *hint);
+/* Sends the RELAY frames that are queued for an open lane of the peer's session. */
+void trp_socket_send_relayed(trp_peer_t *hop, trp_lane_t lane);
 
 /* Sends a frame without copying it; ZeroMQ holds a reference meanwhile. */
 bool trp_socket_send_frame(trp_socket_t *socket, trp_frame_t *frame);

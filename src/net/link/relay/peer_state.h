@@ -1,0 +1,66 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The parts of a peer that belong to relaying.
+ *
+ * Thread rule: the link thread, except for atomics. */
+
+#ifndef TROUPE_LINK_RELAY_PEER_STATE_H
+#define TROUPE_LINK_RELAY_PEER_STATE_H
+
+#include "base/backoff.h"
+#include "base/buf.h"
+#include "base/list.h"
+#include "base/map.h"
+#include "net/link/peer/silence.h"
+#include "net/link/peer/timer_type.h"
+#include "net/link/socket/key.h"
+
+/* Counts of the RELAY frames on one lane of a session (relay/hop.h). */
+typedef struct trp_hop_lane {
+    uint64_t sent, acked;
+    uint64_t taken, taken_acked;
+} trp_hop_lane_t;
+
+/* For a peer whose session carries records of third nodes (relay/hop.h, relay/forward.h). */
+typedef struct trp_hop {
+    trp_list_t queues[TRP_LANE_LEN]; /* RELAY frames that ZeroMQ has not got yet. */
+    /* Their memory until it has sent them: the control lane's, and the rest. */
+    _Atomic uint64_t size[2];
+    trp_silence_t silence;
+    trp_buf_t hello; /* On a server: the body of the peer's HELLO. */
+    /* On a server, by nonce: the first lane that is shut for each of the peer's tunnels that has overflowed. */
+    trp_map_t dropped;
+} trp_hop_t;
+
+/* A guest's route to a peer without a session (relay/route.h). */
+typedef struct trp_peer_route {
+    trp_node_link_t link; /* In the link's `routes`, from the first search on. */
+    uint64_t via;         /* The server, or 0. */
+    uint64_t asked;       /* The server that was asked last, or 0. */
+    uint32_t misses;      /* The servers in a row that have said MISSING. */
+    trp_backoff_t backoff;
+    trp_timer_t timer;
+    trp_link_key_t key;    /* The peer's, as the server knows it. */
+    uint64_t unacked_size; /* The memory that the peer keeps for want of an acknowledgement. */
+    bool must_introduce;   /* The peer may not know this node yet. */
+    bool is_missing;       /* The last search has found no route. */
+    bool is_demanded;      /* An actor's message waits for a session. */
+    bool has_left_standby;
+} trp_peer_route_t;
+
+typedef enum trp_address_proof {
+    TRP_ADDRESS_UNKNOWN,
+    TRP_ADDRESS_PROVED,
+    TRP_ADDRESS_HIDDEN,
+} trp_address_proof_t;
+
+/* See relay/detour.h. */
+typedef struct trp_detour {
+    trp_address_proof_t address; /* By the last session. */
+    bool wants_tunnel;
+    uint32_t retry_ms;
+    trp_timer_t timer;
+} trp_detour_t;
+
+#endif
