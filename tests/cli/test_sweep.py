@@ -4,6 +4,8 @@
 
 """The sweep tells cliffs from noise, and the comparison counts leads correctly. No real speed is judged."""
 
+import contextlib
+import io
 import itertools
 import json
 import os
@@ -84,8 +86,10 @@ def rounds_alternate_and_the_manual_shows_their_spread():
         rows = list(compare.json_rows("asks", compare.measure("", compare.CASES["asks"], 3)))
     listed = report.figures.read_figures(os.path.join(SOURCE, "bench", "figures.tsv"))
     figure = next(figure for figure in listed if figure["select"].startswith("case=asks "))
-    table = report.table([figure], {figure["command"]: rows})
-    assert table.endswith("| ≥ 0.95 | 0.8, missed | 0.7 to 1.2 | 14 and 20 |"), table
+    line, = report.lines_of([figure], {figure["command"]: rows})
+    table = report.tables([line._replace(name=f"asks, over {peer}") for peer in ("Zenoh", "NATS")])
+    assert table.endswith("|\n| asks | 14 | 20 (×0.8, 0.7–1.2) | 20 (×0.8, 0.7–1.2) |"), table
+    assert report.own_results([line]).endswith("| one node, asks | 14 |"), "the manual names no earlier release"
     worst = {figure["name"]: {"median": 1234, "ratio": 1.01} for figure in listed}
     assert "| 1,200 | 1.0 | 1.0 | 1.0 |" in report.keys_headlines(worst)
 
@@ -99,13 +103,15 @@ def a_shortfall_within_the_noise_is_no_miss():
         with mock.patch.multiple(compare, run_program=lambda _, system, *__: {"msg/s": rates[system]},
                                  is_installed=lambda _, system, __: system in rates):
             rows = list(compare.json_rows(case, compare.measure("", compare.CASES[case], 1, with_noise=True)))
-        return report.result(figure, {figure["command"]: rows})
+        with contextlib.redirect_stdout(io.StringIO()) as output:
+            report.figures.show(figure, *report.figures.judge(figure, rows))
+        return output.getvalue()
 
     for again in 80, 125:
-        for own, text in (96, "0.96"), (81, "0.81, within noise of 1.25"), (79, "0.79, missed"):
-            assert result("asks", {"troupe": own, last: 100, f"{last}:again": again}) == text
-    for again, text in (100, "1.3, within noise of 1.30"), (129, "1.3, missed"):
-        assert result("tls-mix-actors", {"troupe": 130, "zenoh": 100, "troupe:again": again}) == text
+        for own, text in (96, "holds"), (81, "within the noise of 1.25"), (79, "FALLS SHORT"):
+            assert text in result("asks", {"troupe": own, last: 100, f"{last}:again": again})
+    for again, text in (100, "within the noise of 1.30"), (129, "FALLS SHORT"):
+        assert text in result("tls-mix-actors", {"troupe": 130, "zenoh": 100, "troupe:again": again})
 
 
 CASES = [
