@@ -58,9 +58,10 @@ INTRODUCTION = """\
 - A function that can fail returns `troupe_err_t`. Errors below 100 are *conditions*, which the function lists (without
   their `TROUPE_`) and its caller handles. Errors from 100 on are *faults*, which the caller passes on.
 - Outputs come last, and are named `ret_...`. Unless a function says otherwise, they are written only on success.
-- Options are structs whose first field is their size. Zero means the default. Write them in place with `TROUPE_WITH`,
-  or start from their `_INIT` macro.
-- Names that begin with `troupe_detail` or `TROUPE_DETAIL` are internal.
+- Options are structs whose first field is their `sizeof`. Zero means the default. Write them in place with
+  `TROUPE_WITH`, or start from their `_INIT` macro, which sets only the sizes.
+- Names that begin with `troupe_detail` or `TROUPE_DETAIL` are internal. These pages leave out padding, and show `...`
+  for an internal definition.
 - A `T **` argument gives the object away. The pointer is set to NULL once the function has taken or freed the object.
 - Call a function that takes `troupe_actor_t *self` only in that actor's callbacks. Unless it says otherwise, a function
   that takes a `troupe_node_t *` may be called on any thread."""
@@ -79,6 +80,18 @@ ENTRY = re.compile(r"^(?:/\*((?s:.*?))\*/\n)?((?:(?!/\*).+\n|\n(?= ))*)", re.M)
 FUNCTION = re.compile(r"^(?:TROUPE_API|static inline)\b[^;{]*?\b(troupe_\w+)\(", re.M)
 TYPE = re.compile(r"^(?:\} |typedef [^;{(]*?(?:\(\s*\*)?)(troupe_\w+)[;)]", re.M)
 MACRO = re.compile(r"^#define (\w+)", re.M)
+
+# These replacements remove what only the compiler needs from the C declarations.
+REDUCTIONS = [
+    (r"\n\{\n(?s:.*?)\n\}", ";"),  # The body of an inline function.
+    (r"^    static inline \w+ troupe_detail_.*\n(?:.*\\\n)*?    \} *\\\n", ""),  # A macro's internal function.
+    (r"\) *\\\n    \{ *\\\n(?:.*\\\n)*?    \} *\\$", r"); \\"),  # The body of a macro's other functions.
+    (r"^(#define \w+_INIT)\s*\\\n(?:.*\\\n)*.*", r"\1 ..."),  # Only sizes and zeros.
+    (r"^(#define (?!TROUPE_TRY)\w+\(.*?\))\s(?=(?:.*\\\n)*.*(?i:troupe_detail))(?:.*\\\n)*.*", r"\1 ..."),
+    (r"(size_t size;) +/\* sizeof\(\w+\) \*/", r"\1"),
+    (r"^ +unsigned :.*\n", ""),  # Padding.
+]
+EXPORTED = re.compile(r"^TROUPE_API\s[^;]*;", re.M)
 
 # The C++ headers are reduced to their public declarations by these replacements, which rely on clang-format's layout.
 CPP_REDUCTIONS = [
@@ -121,8 +134,10 @@ def prose(comment: str) -> Iterator[str]:
 
 
 def declarations(code: str) -> str:
-    """Without the bodies of inline functions."""
-    return "```c\n" + re.sub(r"\n\{\n.*?\n\}", ";", code.strip("\n"), flags=re.S) + "\n```"
+    for pattern, replacement in REDUCTIONS:
+        code = re.sub(pattern, replacement, code, flags=re.M)
+    code = EXPORTED.sub(lambda function: re.sub(r"^TROUPE_API\s|(?<=\n) {11}", "", function[0]), code)
+    return "```c\n" + code.strip("\n") + "\n```"
 
 
 def section(header: str, functions: dict[str, str]) -> Iterator[str]:
@@ -135,7 +150,7 @@ def section(header: str, functions: dict[str, str]) -> Iterator[str]:
         if code.strip():
             names = FUNCTION.findall(code) or TYPE.findall(code) or MACRO.findall(code)[:1]
             functions.update(dict.fromkeys(FUNCTION.findall(code), "-".join(names)))
-            if names:
+            if names and (comment or not names[0].endswith("_INIT")):  # An initializer stays with its struct.
                 yield "### " + ", ".join(names)
             yield declarations(code)
         yield from prose(comment)
@@ -178,7 +193,7 @@ def generate() -> dict[str, str]:
             links.update({function: f"\n[{function}]({name}#{anchor})" for function, anchor in functions.items()})
             usual = [links[function] for function in functions if function not in SPECIAL]
             index.append(f"**[`{header}.h`]({name}#{header}h)**" + ",".join(usual))
-        pages[name] = "\n\n".join(blocks) + "\n"
+        pages[name] = "\n\n".join(blocks).replace("```\n\n```c\n", "\n") + "\n"
     index.append("## For speed and special cases")
     for call, variants in VARIANTS.items():
         index.append(f"**Instead of `{call}`:**" + ",".join(links[f"troupe_{each}"] for each in variants.split()))
