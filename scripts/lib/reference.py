@@ -91,6 +91,8 @@ REDUCTIONS = [
     (r"(size_t size;) +/\* sizeof\(\w+\) \*/", r"\1"),
     (r"^ +unsigned :.*\n", ""),  # Padding.
 ]
+# Definitions that only the headers themselves use.
+LINKAGE = re.compile(r"#define TROUPE_(API|BEGIN_DECLS)\b|\A#if defined\(__cplusplus\).*\n\Z")
 EXPORTED = re.compile(r"^TROUPE_API\s[^;]*;", re.M)
 
 # The C++ headers are reduced to their public declarations by these replacements, which rely on clang-format's layout.
@@ -146,6 +148,8 @@ def section(header: str, functions: dict[str, str]) -> Iterator[str]:
     yield f"## {header}.h"
     for comment, code in ENTRY.findall(text):
         if "".join(FUNCTION.findall(code) or MACRO.findall(code)).lower().startswith("troupe_detail"):
+            continue
+        if LINKAGE.search(code):
             continue
         if code.strip():
             names = FUNCTION.findall(code) or TYPE.findall(code) or MACRO.findall(code)[:1]
