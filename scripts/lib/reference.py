@@ -87,12 +87,13 @@ REDUCTIONS = [
     (r"^    static inline \w+ troupe_detail_.*\n(?:.*\\\n)*?    \} *\\\n", ""),  # A macro's internal function.
     (r"\) *\\\n    \{ *\\\n(?:.*\\\n)*?    \} *\\$", r"); \\"),  # The body of a macro's other functions.
     (r"^(#define \w+_INIT)\s*\\\n(?:.*\\\n)*.*", r"\1 ..."),  # Only sizes and zeros.
-    (r"^(#define (?!TROUPE_TRY)\w+\(.*?\))\s(?=(?:.*\\\n)*.*(?i:troupe_detail))(?:.*\\\n)*.*", r"\1 ..."),
+    (r"^(#define \w+\(.*?\))\s(?=(?:.*\\\n)*.*(?i:troupe_detail))(?:.*\\\n)*.*", r"\1 ..."),  # Internal names.
     (r"(size_t size;) +/\* sizeof\(\w+\) \*/", r"\1"),
     (r"^ +unsigned :.*\n", ""),  # Padding.
 ]
 # Definitions that only the headers themselves use.
 LINKAGE = re.compile(r"#define TROUPE_(API|BEGIN_DECLS)\b|\A#if defined\(__cplusplus\).*\n\Z")
+BOTH_LANGUAGES = re.compile(r"^#ifdef __cplusplus\n.*?^#else\n(.*?)^#endif\n", re.M | re.S)
 EXPORTED = re.compile(r"^TROUPE_API\s[^;]*;", re.M)
 
 # The C++ headers are reduced to their public declarations by these replacements, which rely on clang-format's layout.
@@ -145,6 +146,7 @@ def declarations(code: str) -> str:
 def section(header: str, functions: dict[str, str]) -> Iterator[str]:
     """The blocks of one header. Adds the anchor of each function to `functions`."""
     text = FRAME.sub("", (HEADERS / f"{header}.h").read_text().partition("*/\n")[2].partition("/* ---- internal ")[0])
+    text = BOTH_LANGUAGES.sub(r"\1", text)  # Both define the same names.
     yield f"## {header}.h"
     for comment, code in ENTRY.findall(text):
         if "".join(FUNCTION.findall(code) or MACRO.findall(code)).lower().startswith("troupe_detail"):
