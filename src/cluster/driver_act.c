@@ -262,6 +262,9 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
     case TRP_OUTPUT_RECHECK:
         trp_link_recheck(cluster->link, output->address);
         break;
+    case TRP_OUTPUT_DOUBT:
+        trp_link_doubt(cluster->link, output->uid);
+        break;
     case TRP_OUTPUT_LINK:
         act_link(cluster, output);
         break;

@@ -411,11 +411,7 @@ troupe_err_t trp_cluster_leave(trp_cluster_t *cluster)
 
 void trp_cluster_expect_leave(trp_cluster_t *cluster)
 {
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core != NULL) {
-        trp_cluster_core_expect_leave(core);
-        driver_leave(cluster);
-    }
+    (void)!driver_command(cluster, trp_cluster_core_expect_leave);
 }
 
 troupe_err_t trp_cluster_ready(trp_cluster_t *cluster)

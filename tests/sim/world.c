@@ -271,6 +271,7 @@ static bool world_act(world_t *world, size_t index, const trp_output_t *output)
         break;
     case TRP_OUTPUT_RECHECK: /* This world has no aliases, no guests and no topics. */
     case TRP_OUTPUT_SERVERS_LOST:
+    case TRP_OUTPUT_DOUBT:
     case TRP_OUTPUT_LINK:
         break;
     case TRP_OUTPUT_PROMISE:

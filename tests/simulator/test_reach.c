@@ -26,7 +26,9 @@ static struct world {
     troupe_sim_t *sim;
     uint32_t guests;
     uint32_t server_mib; /* limits.memory; 0: the default. */
+    troupe_split_policy_t policy;
     uint32_t warnings;
+    uint32_t stops_cut_short;
     uint32_t overflows;
     uint64_t to_send;
     uint32_t pause_ms; /* After each publish. */
@@ -46,6 +48,7 @@ static void pass(uint64_t ms)
 
 static void on_log(const troupe_log_record_t *record, void *user TRP_UNUSED)
 {
+    world.stops_cut_short += strcmp(record->event, "node.stop_cut_short") == 0;
     world.warnings += record->level >= TROUPE_LOG_WARN;
     world.overflows += strcmp(record->event, "link.relay.full") == 0;
 }
@@ -54,6 +57,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 {
     options->guest = index >= SERVERS;
     options->dispatchers = 1;
+    options->split_policy = world.policy;
     options->log = on_log;
     options->memory_size_max = index < SERVERS ? world.server_mib * MIB : 0;
 }
@@ -135,6 +139,11 @@ static uint32_t count_members(uint32_t index, bool (*matches)(const troupe_membe
         count += matches(&members[i]);
     }
     return count;
+}
+
+static bool is_down(uint32_t index)
+{
+    return troupe_node_state(node_at(index)) == TROUPE_NODE_DOWN;
 }
 
 static bool is_joining(const troupe_member_t *member)
@@ -301,6 +310,38 @@ static void a_subscription_outlives_the_server_that_relays_it(void)
     }
 }
 
+static void a_paused_server_delays_a_subscription_only_until_it_is_unreachable(void)
+{
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        begin((struct world){.guests = 6}, OPEN);
+        troupe_probe_t *probe = NULL;
+        REQUIRE_OK(troupe_sim_probe(world.sim, A, &probe));
+        REQUIRE_OK(troupe_sim_pause(world.sim, server, true));
+        const uint64_t since_ms = troupe_sim_now_ms(world.sim);
+        CHECK_OK(troupe_probe_subscribe(probe, "feed"));
+        CHECK_LE_U64(troupe_sim_now_ms(world.sim) - since_ms, 2900);
+        REQUIRE_OK(troupe_sim_pause(world.sim, server, false));
+        end();
+    }
+}
+
+static void a_paused_server_fails_no_leave_and_loses_no_last_publish(void)
+{
+    for (uint32_t round = 0; round < 2 * SERVERS; round++) {
+        begin((struct world){.guests = 4}, round < SERVERS ? OPEN : NAT);
+        read_at(A);
+        read_at(B);
+        pass(3000);
+        REQUIRE_OK(troupe_sim_pause(world.sim, round % SERVERS, true));
+        write_at(A, 1, 0);
+        pass(1);
+        CHECK_OK(troupe_node_stop(node_at(A), 10000));
+        check_feed(B);
+        REQUIRE_OK(troupe_sim_pause(world.sim, round % SERVERS, false));
+        end();
+    }
+}
+
 /* Ten guests send 3 MiB each to B, whose line carries 1 MiB a second. */
 static troupe_probe_t *begin_flood(uint32_t server_mib)
 {
@@ -424,6 +465,34 @@ static void an_address_that_two_guests_share_names_neither(void)
     end();
 }
 
+static void with_keep_all_no_guest_replaces_another_at_its_private_address(void)
+{
+    begin((struct world){.guests = 2, .policy = TROUPE_SPLIT_KEEP_ALL}, NAT);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, true));
+    pass(7000);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, false));
+    pass(10000);
+    CHECK_EQ_U64(count_members(0, is_well), SERVERS + world.guests);
+    end();
+}
+
+static void guests_that_lose_their_only_relay_wait_for_no_other_guest(void)
+{
+    begin((struct world){.guests = 2}, NAT);
+    read_at(A);
+    read_at(B);
+    pass(100);
+    write_at(A, 10, 0);
+    check_feed(B);
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        REQUIRE_OK(troupe_sim_crash(world.sim, server));
+    }
+    pass(10000);
+    CHECK_EQ_U64(world.stops_cut_short, 0);
+    CHECK(is_down(A) && is_down(B));
+    end();
+}
+
 static void a_guest_at_rest_costs_a_few_bytes_and_is_still_watched(void)
 {
     begin((struct world){.guests = 20}, OPEN);
@@ -461,10 +530,14 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_feed_returns_to_the_direct_way_in_order),
     CHECK_CASE(a_feed_outlives_the_server_that_relays_it),
     CHECK_CASE(a_subscription_outlives_the_server_that_relays_it),
+    CHECK_CASE(a_paused_server_delays_a_subscription_only_until_it_is_unreachable),
+    CHECK_CASE(a_paused_server_fails_no_leave_and_loses_no_last_publish),
     CHECK_CASE(a_relayed_flood_on_a_slow_line_holds_up_no_other_message_for_long),
     CHECK_CASE(a_relay_that_overflows_loses_nothing_and_sends_nothing_twice),
     CHECK_CASE(a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one),
     CHECK_CASE(an_address_that_two_guests_share_names_neither),
+    CHECK_CASE(with_keep_all_no_guest_replaces_another_at_its_private_address),
+    CHECK_CASE(guests_that_lose_their_only_relay_wait_for_no_other_guest),
     CHECK_CASE(a_guest_at_rest_costs_a_few_bytes_and_is_still_watched),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };

@@ -180,7 +180,7 @@ void trp_cluster_core_peer_is_guest(trp_cluster_core_t *core, uint64_t uid);
  * joins a cluster that it finds. EEXIST: it is a member. EPERM: it is a guest. */
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now);
 /* The node leaves once it has finished its work. A guest then stays although its servers have left. */
-void trp_cluster_core_expect_leave(trp_cluster_core_t *core);
+void trp_cluster_core_expect_leave(trp_cluster_core_t *core, uint64_t now);
 /* A last view with a promise to `uid` is saved, or cannot be. The candidate now gets its answer. */
 void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 /* Only with TRP_QUORUM_LEASE. Call it also after the node has left, so that it can free the lease. */

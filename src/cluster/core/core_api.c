@@ -513,9 +513,12 @@ troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now)
     return TROUPE_OK;
 }
 
-void trp_cluster_core_expect_leave(trp_cluster_core_t *core)
+void trp_cluster_core_expect_leave(trp_cluster_core_t *core, uint64_t now)
 {
     core->split.expects_leave = true;
+    if (trp_member_is_guest(core->self) && core_begin(core, now)) {
+        core_end(core); /* It ends its rest. */
+    }
 }
 
 void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid)

@@ -152,9 +152,11 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
     case TRP_WIRE_YIELD:
         trp_cluster_merge_on_yield(core, from);
         break;
-    case TRP_WIRE_GOSSIP: /* Their items are merged already. */
-    case TRP_WIRE_CHANGE:
-    case TRP_WIRE_SEEK: /* Handled by dispatch_stranger. */
+    case TRP_WIRE_GOSSIP:
+        trp_guests_on_doubt(core, from, wire->uid);
+        break;
+    case TRP_WIRE_CHANGE: /* Its items are merged already. */
+    case TRP_WIRE_SEEK:   /* Handled by dispatch_stranger. */
     case TRP_WIRE_ANSWER:
     case TRP_WIRE_ANNOUNCE:
     case TRP_WIRE_WELCOME:

@@ -16,11 +16,14 @@ static void guest_news_send(trp_cluster_core_t *core)
         const trp_member_t *member = core->members.items[i];
         if (trp_member_is_guest(member) && trp_member_is_live(member) &&
             trp_view_is_connected(core, member->uid)) {
-            (void)trp_gossip_send(core, member->uid, &(trp_wire_t){.type = TRP_WIRE_GOSSIP},
-                                  &core->guests.news);
+            (void)trp_gossip_send(
+                core, member->uid,
+                &(trp_wire_t){.type = TRP_WIRE_GOSSIP, .uid = core->guests.doubted},
+                &core->guests.news);
         }
     }
     trp_items_clear(&core->guests.news);
+    core->guests.doubted = 0;
     core->guests.news_at = core->time.now + trp_clock_from_ms(GUEST_NEWS_INTERVAL_MS);
 }
 
@@ -34,5 +37,6 @@ void trp_guest_news_tick(trp_cluster_core_t *core)
 
 uint64_t trp_guest_news_wakeup(const trp_cluster_core_t *core)
 {
-    return core->guests.news.len > 0 ? core->guests.news_at : TRP_CLOCK_NEVER;
+    return core->guests.news.len > 0 || core->guests.doubted != 0 ? core->guests.news_at
+                                                                  : TRP_CLOCK_NEVER;
 }

@@ -31,6 +31,7 @@ typedef enum trp_output_kind {
     TRP_OUTPUT_LOST,       /* Events were lost for lack of memory. */
     TRP_OUTPUT_PROMISE,    /* The promise has changed: save the last view, and then call
                               trp_cluster_core_promise_saved. Only with `saves_promise`. */
+    TRP_OUTPUT_DOUBT, /* The server `uid` is suspected, so this guest should not relay through it. */
     TRP_OUTPUT_SERVERS_LOST, /* This guest must finish its work, and then leave. */
 } trp_output_kind_t;
 

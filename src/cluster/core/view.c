@@ -346,6 +346,15 @@ void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member, troupe_m
     view_event(core, view_state_event(state), member);
 }
 
+void trp_view_doubt(trp_cluster_core_t *core, uint64_t uid)
+{
+    if (trp_member_is_guest(core->self)) {
+        trp_outputs_push(&core->outputs, &(trp_output_t){.kind = TRP_OUTPUT_DOUBT, .uid = uid});
+    } else if (core->totals.servers_len < core->members.len) {
+        core->guests.doubted = uid;
+    }
+}
+
 void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_member_reach_t reach)
 {
     TRP_ASSERT(member != core->self || reach == TRP_REACHABLE);
@@ -359,6 +368,9 @@ void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_memb
     if (reach == TRP_REACHABLE) {
         member->confirmed_len = 0;
         trp_rumors_forget(&core->rumors, TRP_RUMOR_SUSPECT, member->uid);
+    }
+    if (before == TRP_REACHABLE && !trp_member_is_guest(member)) {
+        trp_view_doubt(core, member->uid);
     }
     if (before != TRP_UNREACHABLE && reach != TRP_UNREACHABLE) {
         return;

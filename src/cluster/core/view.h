@@ -68,6 +68,9 @@ uint64_t trp_view_digest(const trp_cluster_core_t *core);
 /* A member's version in anti-entropy vectors. */
 uint64_t trp_view_hash(const trp_member_t *member);
 
+/* That server is suspected. A server tells its guests, and a guest tells its link. */
+void trp_view_doubt(trp_cluster_core_t *core, uint64_t uid);
+
 /* Items about a member. */
 void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item);
 void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item);

@@ -165,13 +165,13 @@ static trp_member_t *detector_next_paired(const trp_cluster_core_t *core)
     return next;
 }
 
-/* While all is well, a guest that hears one server leaves the probes to the servers, and gets their news. */
+/* While all is well, a guest that hears one server leaves the probes to the servers, and gets their news. Its leave waits for all servers, and must soon know of a silent one. */
 static uint64_t detector_rests_until(const trp_cluster_core_t *core)
 {
-    const bool may_rest = trp_member_is_guest(core->self) &&
-                          core->strategy != TRP_QUORUM_KEEP_ALL &&
-                          core->totals.reachable_len == core->totals.servers_len &&
-                          core->detector.health == 0 && !core->detector.has_urgent;
+    const bool may_rest =
+        trp_member_is_guest(core->self) && core->strategy != TRP_QUORUM_KEEP_ALL &&
+        core->totals.reachable_len == core->totals.servers_len && core->detector.health == 0 &&
+        !core->detector.has_urgent && !core->split.expects_leave;
     return may_rest ? core->detector.heard_at + TRP_REST_PROBES * core->timings.probe_interval : 0;
 }
 

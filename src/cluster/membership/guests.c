@@ -73,6 +73,19 @@ void trp_guests_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
     }
 }
 
+/* A resting guest does not join in the suspicion, so that a slow server gets no questions from a crowd. */
+void trp_guests_on_doubt(trp_cluster_core_t *core, uint64_t from, uint64_t uid)
+{
+    trp_member_t *server = trp_members_find(&core->members, uid);
+    if (!trp_member_is_guest(core->self) || server == NULL || server == core->self) {
+        return;
+    }
+    trp_view_doubt(core, uid);
+    if (core->split.expects_leave) {
+        trp_suspicion_confirm(core, server, server->incarnation, from, false);
+    }
+}
+
 /* ---- on a server ------------------------------------------------------------------------------ */
 
 /* Each join makes work for all members. A server whose probes are late already takes one guest at a time. */

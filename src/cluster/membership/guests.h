@@ -24,6 +24,9 @@ bool trp_guests_defer_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
 /* On a server: if enough guests are joining, tells this seeker when to call again, and returns true. */
 bool trp_guests_put_off(trp_cluster_core_t *core, uint64_t uid);
 
+/* The news from a server names another server as suspected, or 0. */
+void trp_guests_on_doubt(trp_cluster_core_t *core, uint64_t from, uint64_t uid);
+
 void trp_guests_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
 
 /* Another server has had an answer to an indirect probe, which may be that of a guest. */

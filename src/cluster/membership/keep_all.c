@@ -58,7 +58,9 @@ static bool keep_all_is_replaced(const trp_cluster_core_t *core, const trp_membe
 {
     const trp_member_t *other =
         trp_members_find_address(&core->members, member->identity->address, member->uid);
-    return other != NULL && (other == core->self || trp_view_is_connected(core, other->uid));
+    return other != NULL && !trp_uids_has(&core->hidden, member->uid) &&
+           !trp_uids_has(&core->hidden, other->uid) &&
+           (other == core->self || trp_view_is_connected(core, other->uid));
 }
 
 /* Returns when to check the member again. Only long-lost members enter `larger_side`. One that is removed sooner has

@@ -38,7 +38,7 @@ typedef enum trp_wire_type {
     TRP_WIRE_PING_REQ = 3, /* seq, uid: the target, incarnation: suspected, or 0. */
     TRP_WIRE_RELAYED = 4,  /* seq, incarnation: the target's, which has answered. */
     TRP_WIRE_NACK = 5,     /* seq: the target has not answered the helper. */
-    TRP_WIRE_GOSSIP = 6,   /* Rumors. */
+    TRP_WIRE_GOSSIP = 6,   /* Rumors. To a guest, uid: a server that is suspected, or 0. */
     TRP_WIRE_SYNC = 7,     /* RANGE items: hashes of the sender's table. */
     TRP_WIRE_VECTOR = 8, /* from, to: first and last uid; VERSION items: all there is in between. */
     TRP_WIRE_RECORDS = 9, /* MEMBER and STATUS items that the other lacks, UID items: wanted. */

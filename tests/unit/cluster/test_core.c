@@ -70,6 +70,7 @@ static void drain(trp_cluster_core_t *core, wanted_t *wanted)
         case TRP_OUTPUT_LINK:
         case TRP_OUTPUT_PROMISE:
         case TRP_OUTPUT_SERVERS_LOST:
+        case TRP_OUTPUT_DOUBT:
             break;
         }
         trp_output_fini(&output);

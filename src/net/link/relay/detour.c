@@ -80,6 +80,15 @@ void trp_detour_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool i
     }
 }
 
+void trp_detour_doubt(trp_link_t *link, uint64_t uid)
+{
+    const trp_peer_t *server = trp_hop_find(link, uid);
+    if (server != NULL &&
+        link->now - server->session.heard_ns > trp_clock_from_ms(TRP_LINK_DETOUR_MS)) {
+        trp_detour_end_tunnels(link, uid, 0, false);
+    }
+}
+
 /* ---- dials ----------------------------------------------------------------------------------- */
 
 bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer)

@@ -30,6 +30,8 @@ bool trp_detour_on_failure(trp_link_t *link, trp_peer_t *peer);
 
 void trp_detour_begin_session(trp_link_t *link, trp_peer_t *peer);
 void trp_detour_end_session(trp_link_t *link, trp_peer_t *peer);
+/* See trp_link_doubt. Ends the tunnels through that server, unless they move. */
+void trp_detour_doubt(trp_link_t *link, uint64_t uid);
 /* Ends the tunnels through that server, in this round: those to `uid`, or all if it is 0. */
 void trp_detour_end_tunnels(trp_link_t *link, uint64_t via, uint64_t uid, bool is_closed);
 

@@ -28,7 +28,8 @@ typedef struct trp_hop {
     /* Their memory until it has sent them: the control lane's, and the rest. */
     _Atomic uint64_t size[2];
     trp_silence_t silence;
-    trp_buf_t hello; /* On a server: the body of the peer's HELLO. */
+    uint64_t doubted_ns; /* See trp_link_doubt. */
+    trp_buf_t hello;     /* On a server: the body of the peer's HELLO. */
     /* On a server, by nonce: the first lane that is shut for each of the peer's tunnels that has overflowed. */
     trp_map_t dropped;
 } trp_hop_t;
@@ -38,6 +39,7 @@ typedef struct trp_peer_route {
     trp_node_link_t link; /* In the link's `routes`, from the first search on. */
     uint64_t via;         /* The server, or 0. */
     uint64_t asked;       /* The server that was asked last, or 0. */
+    uint64_t sent_ns;     /* When the last message left. */
     uint32_t misses;      /* The servers in a row that have said MISSING. */
     trp_backoff_t backoff;
     trp_timer_t timer;

@@ -18,6 +18,8 @@
 #define ROUTE_JITTER 0.5
 #define ROUTE_MESSAGE_COST 128u /* The memory of a kept message, besides its data. */
 
+static void route_put_message(trp_link_t *link, trp_peer_t *peer, const trp_service_out_t *out);
+
 /* ---- servers --------------------------------------------------------------------------------- */
 
 typedef struct route_servers {
@@ -56,7 +58,7 @@ static void route_stand_by(trp_link_t *link, trp_peer_t *peer)
         queue->last = queue->released = link->now / TRP_NS_PER_US;
     }
     TRP_LIST_FOREACH (at, &queue->kept) {
-        trp_route_send(link, peer, TRP_CONTAINER_OF(at, trp_service_out_t, link));
+        route_put_message(link, peer, TRP_CONTAINER_OF(at, trp_service_out_t, link));
     }
     if (trp_peer_state(peer) != TRP_LINK_UP) {
         trp_link_peer_table_admit(&link->registry, peer);
@@ -138,9 +140,28 @@ static bool route_ask(trp_link_t *link, trp_peer_t *peer)
     return true;
 }
 
+/* Asks the next server. The new route repeats what is unacknowledged. */
+static void route_move(trp_link_t *link, trp_peer_t *peer)
+{
+    peer->route.asked = peer->route.via;
+    peer->route.via = 0;
+    (void)route_ask(link, peer);
+}
+
+/* Returns whether the route has led through a suspected server. */
+static bool route_avoid_doubt(trp_link_t *link, trp_peer_t *peer)
+{
+    const trp_peer_t *server = peer->route.via != 0 ? trp_hop_find(link, peer->route.via) : NULL;
+    const bool is_doubted = server != NULL && server->hop.doubted_ns > server->session.heard_ns;
+    if (is_doubted) {
+        route_move(link, peer);
+    }
+    return is_doubted;
+}
+
 bool trp_route_search(trp_link_t *link, trp_peer_t *peer)
 {
-    if (peer->route.via != 0) {
+    if (route_avoid_doubt(link, peer) || peer->route.via != 0) {
         return true;
     }
     return trp_timer_is_set(&peer->route.timer) ? route_count_servers(link, peer, 0).len > 0
@@ -254,14 +275,22 @@ static void route_put(trp_link_t *link, trp_peer_t *peer, trp_relay_record_t rec
     }
 }
 
-void trp_route_send(trp_link_t *link, trp_peer_t *peer, const trp_service_out_t *out)
+static void route_put_message(trp_link_t *link, trp_peer_t *peer, const trp_service_out_t *out)
 {
+    peer->route.sent_ns = link->now;
     const bool is_oldest = trp_list_first(&peer->services.kept) == &out->link;
     route_put(link, peer,
               (trp_relay_record_t){.flags = is_oldest ? TRP_RELAY_OLDEST : 0,
                                    .tag = out->sequence,
                                    .data = trp_view_make(out->data + TRP_WIRE_FRAME_SIZE,
                                                          out->size - TRP_WIRE_FRAME_SIZE)});
+}
+
+void trp_route_send(trp_link_t *link, trp_peer_t *peer, const trp_service_out_t *out)
+{
+    if (!route_avoid_doubt(link, peer)) {
+        route_put_message(link, peer, out);
+    }
 }
 
 static void route_release(trp_peer_t *peer, uint64_t taken)
@@ -315,6 +344,21 @@ troupe_err_t trp_route_on_record(trp_link_t *link, trp_peer_t *server,
     }
     trp_peer_unref(&peer);
     return err;
+}
+
+void trp_route_doubt(trp_link_t *link, uint64_t uid)
+{
+    trp_peer_t *server = trp_hop_find(link, uid);
+    if (server == NULL) {
+        return;
+    }
+    server->hop.doubted_ns = link->now;
+    TRP_LIST_FOREACH_SAFE (at, &link->routes) {
+        trp_peer_t *peer = TRP_CONTAINER_OF(at, trp_peer_t, route.link);
+        if (peer->route.via == uid && peer->route.sent_ns >= server->session.heard_ns) {
+            route_move(link, peer);
+        }
+    }
 }
 
 void trp_route_end_session(trp_link_t *link, const trp_peer_t *server)
