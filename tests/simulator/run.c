@@ -162,31 +162,13 @@ static void run_allow_down(uint32_t from, uint32_t to, excuse_t excuse)
     record_allow_down(excuse_if((from & servers) != 0 && (to & servers) != 0, excuse));
 }
 
-static bool is_hidden(uint32_t index)
-{
-    uint32_t rest = record.plan->reach;
-    for (uint32_t i = record.plan->nodes - 1; i > index; i--) {
-        rest /= 10;
-    }
-    return rest % 10 != PLAN_REACH_OPEN;
-}
-
-/* Whether the link between two guests runs through a server, and both are cut off from all servers. */
-static bool lacks_relay(uint32_t cut_off, uint32_t from, uint32_t a, uint32_t b)
-{
-    const uint32_t servers = (1u << plan_servers(record.plan)) - 1;
-    return (from & servers) == servers && has(cut_off, a) && has(cut_off, b) &&
-           (is_hidden(a) || is_hidden(b));
-}
-
 /* Hinders the links between two sets of hosts. */
 static void run_hinder(uint32_t from, uint32_t to, uint64_t until_ms)
 {
     for (uint32_t a = 0; a < record.plan->nodes; a++) {
         for (uint32_t b = 0; b < record.plan->nodes; b++) {
             uint64_t *until = &record.hosts[a].hindered_until_ms[b];
-            if ((has(from, a) && has(to, b)) || (has(from, b) && has(to, a)) ||
-                lacks_relay(from, to, a, b) || lacks_relay(to, from, a, b)) {
+            if ((has(from, a) && has(to, b)) || (has(from, b) && has(to, a))) {
                 *until = trp_max(*until, until_ms);
             }
         }

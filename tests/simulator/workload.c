@@ -333,11 +333,40 @@ static bool are_well(const life_t *a, const life_t *b)
     return !a->has_ended && !a->is_given_up && !b->has_ended && !b->is_given_up;
 }
 
+static bool is_hidden(uint32_t host)
+{
+    uint32_t rest = record.plan->reach;
+    for (uint32_t i = record.plan->nodes - 1; i > host; i--) {
+        rest /= 10;
+    }
+    return rest % 10 != PLAN_REACH_OPEN;
+}
+
+/* A link between a hidden guest and another guest needs one server that runs, and whose links to both work. */
+static uint64_t relay_hindered_until_ms(const life_t *a, const life_t *b)
+{
+    if (!a->is_guest || !b->is_guest || !(is_hidden(a->host) || is_hidden(b->host))) {
+        return 0;
+    }
+    uint64_t until_ms = UINT64_MAX;
+    for (uint32_t i = 0; i < plan_servers(record.plan); i++) {
+        const host_t *server = &record.hosts[i];
+        if (server->life != NULL && !server->life->has_ended) {
+            const uint64_t linked_ms =
+                trp_max(server->hindered_until_ms[a->host], server->hindered_until_ms[b->host]);
+            const bool is_new = server->life->began_ms > trp_max(a->began_ms, b->began_ms);
+            const uint64_t started_ms = is_new ? server->life->began_ms + RECORD_RECOVERY_MS : 0;
+            until_ms = trp_min(until_ms, trp_max(started_ms, linked_ms));
+        }
+    }
+    return until_ms;
+}
+
 /* The time counts from when no fault hinders the link between the two nodes. */
 static void check_delivery_time(const life_t *sender, const life_t *receiver, uint64_t sent_ms)
 {
-    const uint64_t since_ms =
-        trp_max(sent_ms, record.hosts[sender->host].hindered_until_ms[receiver->host]);
+    const uint64_t since_ms = trp_max(trp_max(sent_ms, relay_hindered_until_ms(sender, receiver)),
+                                      record.hosts[sender->host].hindered_until_ms[receiver->host]);
     if (are_well(sender, receiver) && record_now() >= since_ms &&
         record_check("delivery-time", record_now() > since_ms + WORKLOAD_DELIVERY_MS,
                      EXCUSE_NONE)) {
