@@ -212,22 +212,36 @@ static void an_older_member_keeps_a_hidden_guest_out_and_is_named(void)
     close_all();
 }
 
-static void a_server_without_spare_descriptors_refuses_a_new_guest(void)
+/* The process has `used` descriptors open, or as few as it needs. */
+static void check_refusal_at(rlim_t files, int used)
 {
     struct rlimit limit;
     open_end(SERVER, 0, false);
     open_end(A, 0, false);
     REQUIRE(getrlimit(RLIMIT_NOFILE, &limit) == 0);
-    const int first_free = dup(0);
-    REQUIRE(first_free >= 0 && close(first_free) == 0);
-    const struct rlimit low = {(rlim_t)first_free + 24, limit.rlim_max};
+    int fillers[256];
+    int len = 0;
+    do {
+        fillers[len] = dup(STDERR_FILENO);
+        REQUIRE(fillers[len] >= 0);
+    } while (fillers[len++] < used);
+    const struct rlimit low = {files, limit.rlim_max};
     REQUIRE(setrlimit(RLIMIT_NOFILE, &low) == 0);
     call_server(A);
     CHECK_EVENTUALLY(atomic_load(&is_refused), PAIR_WAIT_MS);
     CHECK(strstr(refusal, "ulimit -n") != NULL);
     REQUIRE(setrlimit(RLIMIT_NOFILE, &limit) == 0);
     CHECK_EVENTUALLY(pair_is_up(&ends[A], UID(SERVER)), PAIR_WAIT_MS);
+    while (len > 0) {
+        (void)close(fillers[--len]);
+    }
     close_all();
+}
+
+static void a_server_without_spare_descriptors_refuses_a_new_guest(void)
+{
+    check_refusal_at(200, 176);
+    check_refusal_at(72, 0);
 }
 
 static const check_case_t cases[] = {

@@ -12,6 +12,7 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -23,6 +24,13 @@
 #define SYSTEM_DESCRIPTORS_MAX 32u
 #define SYSTEM_THREADS_MAX 16u
 #define SYSTEM_EXIT_MS 100u /* The longest wait for the kernel to release a thread. */
+
+uint64_t trp_system_descriptors_max(void)
+{
+    struct rlimit limit = {0, 0};
+    const bool is_known = getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
+    return is_known ? limit.rlim_cur : 1024;
+}
 
 bool trp_system_has_descriptors(int fd, uint32_t len)
 {

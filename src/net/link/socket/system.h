@@ -17,6 +17,8 @@
 #define TRP_SYSTEM_NO_DESCRIPTORS                                                                  \
     "this process has no file descriptors left; raise its limit of open files (ulimit -n)"
 
+/* The limit of open files. */
+uint64_t trp_system_descriptors_max(void);
 /* Whether `len` descriptors, 32 at most, could be opened now. `fd` is any open descriptor. */
 bool trp_system_has_descriptors(int fd, uint32_t len);
 
