@@ -414,6 +414,9 @@ bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
 
 bool trp_outbound_read_sent(trp_link_t *link)
 {
+    if (trp_list_is_empty(&link->unread)) {
+        return false;
+    }
     bool has_done = false;
     trp_list_t due; /* A connection that has more to read waits for the next round. */
     trp_list_init(&due);
