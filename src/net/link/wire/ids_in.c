@@ -56,12 +56,14 @@ void trp_ids_in_fini(trp_ids_in_t *numbers)
         numbers->turns[i].ids = NULL;
         numbers->turns[i].capacity = 0;
     }
-    for (uint32_t i = 0; i < TRP_ARRAY_LEN(numbers->pages); i++) {
+    for (uint32_t i = 0; i < numbers->names_max / TRP_IDS_IN_PAGE; i++) {
         if (numbers->pages[i] != NULL) {
             ids_in_forget_page(numbers, numbers->pages[i]);
-            numbers->pages[i] = NULL;
         }
     }
+    trp_free(numbers->pages);
+    numbers->pages = NULL;
+    numbers->names_max = 0;
     for (uint32_t i = 0; numbers->type_unknown != NULL && i < TRP_LINK_TYPES_MAX; i++) {
         trp_free(numbers->type_unknown[i]);
     }
@@ -252,6 +254,13 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
 
 static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
 {
+    if (numbers->pages == NULL) {
+        numbers->pages = trp_calloc(TRP_LINK_NAMES_MAX / TRP_IDS_IN_PAGE, sizeof(*numbers->pages));
+        if (numbers->pages == NULL) {
+            return NULL;
+        }
+        numbers->names_max = TRP_LINK_NAMES_MAX;
+    }
     uint32_t **page = &numbers->pages[number / TRP_IDS_IN_PAGE];
     if (*page == NULL) {
         *page = trp_calloc(TRP_IDS_IN_PAGE, sizeof(**page));

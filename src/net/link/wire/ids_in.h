@@ -52,7 +52,8 @@ typedef struct trp_ids_in {
     trp_unknown_type_t **type_unknown;
     size_t described_size; /* Bytes of descriptions: TRP_LINK_DESCRIPTIONS_MAX at most. */
     size_t compared_size;  /* Bytes compared: TRP_LINK_COMPARED_MAX at most. */
-    uint32_t *pages[TRP_LINK_NAMES_MAX / TRP_IDS_IN_PAGE]; /* Ids of names; made when used. */
+    uint32_t **pages;      /* Ids of names. The table and each page are made when used. */
+    uint32_t names_max;    /* TRP_LINK_NAMES_MAX, or 0 without the table. */
     trp_ids_in_turn_t turns[2];
     uint8_t turn; /* Index of the current turn. */
 } trp_ids_in_t;
@@ -95,7 +96,7 @@ static inline uint16_t trp_ids_in_type(trp_ids_in_t *numbers, uint16_t number)
 /* This node's id of a name; 0: not defined. */
 static inline uint32_t trp_ids_in_name(const trp_ids_in_t *numbers, uint32_t number)
 {
-    if (number >= TRP_LINK_NAMES_MAX || numbers->pages[number / TRP_IDS_IN_PAGE] == NULL) {
+    if (number >= numbers->names_max || numbers->pages[number / TRP_IDS_IN_PAGE] == NULL) {
         return 0;
     }
     return numbers->pages[number / TRP_IDS_IN_PAGE][number % TRP_IDS_IN_PAGE];
