@@ -10,6 +10,7 @@
 #include "net/link/relay/forward.h"
 #include "net/link/relay/records.h"
 #include "net/link/relay/route.h"
+#include "net/link/socket/outbound.h"
 
 static void hooks_prepare(trp_peer_t *peer)
 {
@@ -44,5 +45,6 @@ const trp_relay_hooks_t trp_relay_hooks = {
     .end_session = hooks_end_session,
     .end_peer = trp_route_end,
     .take_records = trp_records_receive,
+    .take_events = trp_outbound_on_monitor,
     .take_reverse = trp_receive_reverse,
 };

@@ -28,6 +28,8 @@ struct trp_relay_hooks {
     /* A RELAY frame has come on that lane of the peer's session. An error must end the session. */
     troupe_err_t (*take_records)(trp_link_t *link, trp_peer_t *from, trp_lane_t lane,
                                  trp_view_t frame);
+    /* Takes the socket's pending events, before a dial is given up for a detour. */
+    void (*take_events)(trp_link_t *link, trp_socket_t *socket);
     /* See trp_receive_reverse. */
     size_t (*take_reverse)(trp_link_t *link, trp_socket_t *socket, zmq_msg_t *frame);
 };

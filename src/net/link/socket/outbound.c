@@ -129,7 +129,7 @@ static void outbound_on_deadline(trp_link_t *link, void *owner)
     trp_outbound_t *conn = owner;
     if (conn->step == TRP_OUTBOUND_CONNECT) {
         /* This thread may be the late one, and a detour would be needless. */
-        trp_outbound_on_monitor(link, &conn->lanes[TRP_LANE_CONTROL]);
+        link->relay->take_events(link, &conn->lanes[TRP_LANE_CONTROL]);
         if (conn->is_closed || conn->step != TRP_OUTBOUND_CONNECT) {
             return;
         }
