@@ -507,6 +507,21 @@ static void a_guest_at_rest_costs_a_few_bytes_and_is_still_watched(void)
     end();
 }
 
+/* The other servers' gossip reaches the relay before the goodbyes that it is to forward. */
+static void all_guests_hear_of_a_leave_although_its_relay_is_late(void)
+{
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        begin((struct world){.guests = 40}, OPEN);
+        REQUIRE_OK(troupe_sim_delay(world.sim, A, server, 400));
+        CHECK_OK(troupe_node_stop(node_at(A), 10000));
+        pass(300);
+        for (uint32_t i = B; i < SERVERS + world.guests; i++) {
+            REQUIRE(count_members(i, is_reachable) == SERVERS + world.guests - 1);
+        }
+        end();
+    }
+}
+
 static void servers_admit_a_crowd_a_few_at_a_time(void)
 {
     create((struct world){.guests = 70}, OPEN);
@@ -539,6 +554,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(with_keep_all_no_guest_replaces_another_at_its_private_address),
     CHECK_CASE(guests_that_lose_their_only_relay_wait_for_no_other_guest),
     CHECK_CASE(a_guest_at_rest_costs_a_few_bytes_and_is_still_watched),
+    CHECK_CASE(all_guests_hear_of_a_leave_although_its_relay_is_late),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };
 

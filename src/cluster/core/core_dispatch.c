@@ -82,6 +82,7 @@ static void dispatch_bye(trp_cluster_core_t *core, uint64_t from)
     if (member == NULL) {
         return;
     }
+    member->has_said_bye = true;
     if (member->state == TROUPE_MEMBER_EXITING) {
         trp_view_remove(core, member);
         return;

@@ -50,8 +50,9 @@ typedef struct trp_member {
 
     /* Local observations. */
     trp_member_reach_t reach;
-    bool is_settled;    /* It is in the settled set. The view keeps this up to date. */
-    bool probe_soon;    /* Its connection broke: to be probed before its turn. */
+    bool is_settled; /* It is in the settled set. The view keeps this up to date. */
+    bool probe_soon; /* Its connection broke: to be probed before its turn. */
+    bool has_said_bye;
     bool owes_welcome;  /* It asked to join before there was a connection to answer on. */
     bool acked;         /* It holds the present proposal. */
     bool indirect_only; /* Its last probe was answered only through others. */

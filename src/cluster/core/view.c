@@ -204,14 +204,30 @@ void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item)
     trp_identity_view(member->identity, &ret_item->identity);
 }
 
+static bool view_has_guests(const trp_cluster_core_t *core)
+{
+    return !trp_member_is_guest(core->self) && core->totals.servers_len < core->members.len;
+}
+
+/* A server forwards nothing for a guest that it has removed. If that is before the guest's BYE, it says the goodbye itself. */
+static void view_add_guest_goodbye(trp_cluster_core_t *core, const trp_member_t *guest)
+{
+    trp_item_t item;
+    trp_gossip_status_item(guest, &item);
+    item.state = guest->state == TROUPE_MEMBER_DOWN ? TROUPE_MEMBER_DOWN : TROUPE_MEMBER_EXITING;
+    (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
+    item.state = TROUPE_MEMBER_REMOVED;
+    (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
+}
+
 /* News that finds no room is left to anti-entropy. See guest_news.h. */
 static void view_add_guest_news(trp_cluster_core_t *core, troupe_member_event_kind_t kind,
                                 const trp_member_t *member)
 {
     const bool is_reach =
         kind == TROUPE_MEMBER_EVENT_UNREACHABLE || kind == TROUPE_MEMBER_EVENT_REACHABLE;
-    if (trp_member_is_guest(core->self) || core->totals.servers_len == core->members.len ||
-        (trp_member_is_guest(member) && !is_reach) || kind == TROUPE_MEMBER_EVENT_SELF_REMOVED) {
+    if (!view_has_guests(core) || (trp_member_is_guest(member) && !is_reach) ||
+        kind == TROUPE_MEMBER_EVENT_SELF_REMOVED) {
         return;
     }
     trp_item_t item;
@@ -350,7 +366,7 @@ void trp_view_doubt(trp_cluster_core_t *core, uint64_t uid)
 {
     if (trp_member_is_guest(core->self)) {
         trp_outputs_push(&core->outputs, &(trp_output_t){.kind = TRP_OUTPUT_DOUBT, .uid = uid});
-    } else if (core->totals.servers_len < core->members.len) {
+    } else if (view_has_guests(core)) {
         core->guests.doubted = uid;
     }
 }
@@ -482,6 +498,9 @@ void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
     trp_rumors_forget(&core->rumors, TRP_RUMOR_MEMBER, uid);
     trp_view_gossip(core, TRP_RUMOR_STATUS, uid, 0, 0);
     const bool was_server = !trp_member_is_guest(member);
+    if (!was_server && !member->has_said_bye && view_has_guests(core)) {
+        view_add_guest_goodbye(core, member);
+    }
     view_count(&core->totals, member, -1);
     member->state = TROUPE_MEMBER_REMOVED;
     view_event(core, TROUPE_MEMBER_EVENT_REMOVED, member);
