@@ -522,6 +522,23 @@ static void all_guests_hear_of_a_leave_although_its_relay_is_late(void)
     }
 }
 
+static void a_servers_crash_renews_only_the_routes_in_use_at_once(void)
+{
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        begin((struct world){.guests = 40}, OPEN);
+        pass(35000);
+        const uint64_t before = read_stats().bytes_sent;
+        REQUIRE_OK(troupe_sim_crash(world.sim, server));
+        pass(500);
+        CHECK_LE_U64(read_stats().bytes_sent - before, 150000);
+        read_at(B);
+        pass(100);
+        write_at(A, 10, 0);
+        check_feed(B);
+        end();
+    }
+}
+
 static void servers_admit_a_crowd_a_few_at_a_time(void)
 {
     create((struct world){.guests = 70}, OPEN);
@@ -555,6 +572,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(guests_that_lose_their_only_relay_wait_for_no_other_guest),
     CHECK_CASE(a_guest_at_rest_costs_a_few_bytes_and_is_still_watched),
     CHECK_CASE(all_guests_hear_of_a_leave_although_its_relay_is_late),
+    CHECK_CASE(a_servers_crash_renews_only_the_routes_in_use_at_once),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };
 

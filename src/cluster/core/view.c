@@ -214,7 +214,7 @@ static void view_add_guest_goodbye(trp_cluster_core_t *core, const trp_member_t 
 {
     trp_item_t item;
     trp_gossip_status_item(guest, &item);
-    item.state = guest->state == TROUPE_MEMBER_DOWN ? TROUPE_MEMBER_DOWN : TROUPE_MEMBER_EXITING;
+    item.state = TROUPE_MEMBER_EXITING;
     (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
     item.state = TROUPE_MEMBER_REMOVED;
     (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
@@ -498,7 +498,8 @@ void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
     trp_rumors_forget(&core->rumors, TRP_RUMOR_MEMBER, uid);
     trp_view_gossip(core, TRP_RUMOR_STATUS, uid, 0, 0);
     const bool was_server = !trp_member_is_guest(member);
-    if (!was_server && !member->has_said_bye && view_has_guests(core)) {
+    if (!was_server && member->state != TROUPE_MEMBER_DOWN && !member->has_said_bye &&
+        view_has_guests(core)) {
         view_add_guest_goodbye(core, member);
     }
     view_count(&core->totals, member, -1);

@@ -45,6 +45,7 @@ typedef struct trp_peer_route {
     trp_timer_t timer;
     trp_link_key_t key;    /* The peer's, as the server knows it. */
     uint64_t unacked_size; /* The memory that the peer keeps for want of an acknowledgement. */
+    bool is_put_off;       /* The search waits for its timer, or for a message. */
     bool must_introduce;   /* The peer may not know this node yet. */
     bool is_missing;       /* The last search has found no route. */
     bool is_demanded;      /* An actor's message waits for a session. */

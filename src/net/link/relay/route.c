@@ -16,6 +16,7 @@
 #include "net/link/socket/curve.h"
 
 #define ROUTE_JITTER 0.5
+#define ROUTE_SPREAD_MS 500u    /* For each route; see trp_route_end_session. */
 #define ROUTE_MESSAGE_COST 128u /* The memory of a kept message, besides its data. */
 
 static void route_put_message(trp_link_t *link, trp_peer_t *peer, const trp_service_out_t *out);
@@ -126,6 +127,7 @@ static bool route_ask(trp_link_t *link, trp_peer_t *peer)
     trp_peer_route_t *route = &peer->route;
     const route_servers_t servers =
         route_count_servers(link, peer, route->asked != 0 ? route->asked + 1 : link->last_route);
+    route->is_put_off = false;
     route_enlist(link, peer);
     route_search_later(link, peer, TRP_LINK_DETOUR_MS);
     if (servers.next == NULL) {
@@ -164,8 +166,9 @@ bool trp_route_search(trp_link_t *link, trp_peer_t *peer)
     if (route_avoid_doubt(link, peer) || peer->route.via != 0) {
         return true;
     }
-    return trp_timer_is_set(&peer->route.timer) ? route_count_servers(link, peer, 0).len > 0
-                                                : route_ask(link, peer);
+    return trp_timer_is_set(&peer->route.timer) && !peer->route.is_put_off
+               ? route_count_servers(link, peer, 0).len > 0
+               : route_ask(link, peer);
 }
 
 /* A failed dial asks for a route anew, so only a link on standby searches on its own. */
@@ -219,6 +222,7 @@ static void route_take(trp_link_t *link, trp_peer_t *peer, uint64_t server,
     trp_timer_cancel(link, &route->timer);
     trp_backoff_reset(&route->backoff);
     route->via = server;
+    route->is_put_off = false;
     route->key = found->key;
     route->misses = 0;
     route->is_missing = false;
@@ -288,7 +292,9 @@ static void route_put_message(trp_link_t *link, trp_peer_t *peer, const trp_serv
 
 void trp_route_send(trp_link_t *link, trp_peer_t *peer, const trp_service_out_t *out)
 {
-    if (!route_avoid_doubt(link, peer)) {
+    if (peer->route.is_put_off) {
+        (void)route_ask(link, peer);
+    } else if (!route_avoid_doubt(link, peer)) {
         route_put_message(link, peer, out);
     }
 }
@@ -361,12 +367,25 @@ void trp_route_doubt(trp_link_t *link, uint64_t uid)
     }
 }
 
+/* If all guests renewed all routes at once, they would starve the other servers. So unused routes take their time. */
 void trp_route_end_session(trp_link_t *link, const trp_peer_t *server)
 {
+    uint64_t spread_ns = 0;
+    TRP_LIST_FOREACH (at, &link->routes) {
+        spread_ns += trp_clock_from_ms(ROUTE_SPREAD_MS);
+    }
     TRP_LIST_FOREACH (at, &link->routes) {
         trp_peer_t *peer = TRP_CONTAINER_OF(at, trp_peer_t, route.link);
-        if (peer->route.via == server->uid) {
-            route_lose(link, peer);
+        trp_peer_route_t *route = &peer->route;
+        if (route->via != server->uid) {
+            continue;
+        }
+        route_lose(link, peer);
+        route->is_put_off = trp_peer_is_standby(link, peer) && !route->is_demanded &&
+                            route->sent_ns < server->session.heard_ns &&
+                            link->now - route->sent_ns > link->silent_ns;
+        if (route->is_put_off) {
+            trp_timer_set(link, &route->timer, trp_random_below(&link->random, spread_ns));
         }
     }
 }
