@@ -607,11 +607,13 @@ void membership_check(uint64_t elapsed_ms)
 
 /* ---- convergence ----------------------------------------------------------------------------- */
 
+/* A hidden guest's address proves nothing, so its successor does not replace it. */
 bool membership_may_linger(const life_t *life)
 {
     const life_t *next = record.hosts[life->host].life;
     return keeps_all() && life->has_ended &&
-           (record.hosts[life->host].is_lost || strcmp(life->address, next->address) != 0);
+           (record.hosts[life->host].is_lost || plan_is_hidden(record.plan, life->host) ||
+            strcmp(life->address, next->address) != 0);
 }
 
 static const char *view_divergence(uint32_t index, uint32_t running)

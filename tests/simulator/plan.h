@@ -74,6 +74,15 @@ static inline uint32_t plan_servers(const plan_t *plan)
     return plan->nodes - plan->guests;
 }
 
+static inline bool plan_is_hidden(const plan_t *plan, uint32_t host)
+{
+    uint32_t rest = plan->reach;
+    for (uint32_t i = plan->nodes - 1; i > host; i--) {
+        rest /= 10;
+    }
+    return rest % 10 != PLAN_REACH_OPEN;
+}
+
 /* Sets up the network of a guest that has not started. The hosts from `servers` to before `nodes` are guests. */
 troupe_err_t plan_set_reach(troupe_sim_t *sim, uint32_t index, uint32_t servers, uint32_t nodes,
                             plan_reach_t reach);

@@ -333,19 +333,11 @@ static bool are_well(const life_t *a, const life_t *b)
     return !a->has_ended && !a->is_given_up && !b->has_ended && !b->is_given_up;
 }
 
-static bool is_hidden(uint32_t host)
-{
-    uint32_t rest = record.plan->reach;
-    for (uint32_t i = record.plan->nodes - 1; i > host; i--) {
-        rest /= 10;
-    }
-    return rest % 10 != PLAN_REACH_OPEN;
-}
-
 /* A link between a hidden guest and another guest needs one server that runs, and whose links to both work. */
 static uint64_t relay_hindered_until_ms(const life_t *a, const life_t *b)
 {
-    if (!a->is_guest || !b->is_guest || !(is_hidden(a->host) || is_hidden(b->host))) {
+    if (!a->is_guest || !b->is_guest ||
+        !(plan_is_hidden(record.plan, a->host) || plan_is_hidden(record.plan, b->host))) {
         return 0;
     }
     uint64_t until_ms = UINT64_MAX;
