@@ -14,6 +14,7 @@ enum { SOURCE, NEAR, FAR };
 #define STEP_MS 10u
 #define FEED_LEN 150u
 #define SETTLE_MS 12000u
+#define KEPT_TOPICS_LEN 38u /* Half of them fill the link, and the publisher keeps the others. */
 
 static const troupe_subscribe_options_t latest = {sizeof(latest), .cluster = true,
                                                   .slow = TROUPE_SLOW_KEEP_LATEST};
@@ -320,7 +321,7 @@ static void a_stop_and_a_drain_wait_for_the_kept_values(void)
     for (int is_stop = 0; is_stop < 2; is_stop++) {
         begin();
         troupe_inbox_t *viewer = view("prices.*", &latest);
-        CHECK(publish_topics(190));
+        CHECK(publish_topics(KEPT_TOPICS_LEN));
         CHECK_OK(is_stop ? troupe_node_stop(stage_node(SOURCE), 120000)
                          : troupe_inbox_unsubscribe_pattern(viewer, "prices.*", &drain));
         stage_sleep(40000);
@@ -360,12 +361,80 @@ static void publishers_wait_rather_than_keep_too_many_values(void)
     stage_end();
 }
 
+static void the_memory_bounds_the_values_that_never_wait(void)
+{
+    begin();
+    troupe_inbox_t *viewer = view("prices.*", &latest);
+    scene.never_wait = true;
+    CHECK(publish_topics(400));
+    settle();
+    CHECK_GT_U64(drops(TROUPE_DROP_LINK_QUEUE_FULL), 0);
+    CHECK_EQ_U64(take(viewer).len + drops(TROUPE_DROP_LINK_QUEUE_FULL), scene.sent);
+    stage_end();
+}
+
+/* Without viewers, a stop would have two windows to send, which take 4 s. */
+static void a_stop_after_many_topics_has_no_more_to_send_than_without_viewers(void)
+{
+    begin();
+    troupe_inbox_t *viewer = view("prices.*", &latest);
+    CHECK(!publish_topics(190));
+    CHECK_OK(troupe_node_stop(stage_node(SOURCE), 7000));
+    CHECK_EQ_U64(take(viewer).len, scene.sent);
+    stage_end();
+}
+
+static troupe_err_t snapshot_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                     const troupe_message_t *message TRP_UNUSED)
+{
+    char name[32];
+    const int size = snprintf(name, sizeof(name), "prices.%u", (unsigned)scene.sent++);
+    return troupe_publish_name(self, name, (size_t)size, TROUPE_TYPE_BLOB, zeros, SIZE);
+}
+
+static const troupe_behavior_t snapshot = {sizeof(snapshot), .receive = snapshot_receive};
+
+/* Returns how many topics eight actors publish before all of them wait. */
+static uint64_t publish_snapshot(const troupe_subscribe_options_t *subscription)
+{
+    troupe_ref_t actors[8];
+    begin();
+    (void)view("prices.*", subscription);
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(actors); i++) {
+        const troupe_spawn_options_t options = {sizeof(options), .place = TROUPE_PLACE(i % 2)};
+        REQUIRE_OK(troupe_node_spawn(stage_node(SOURCE), &snapshot, &options, &actors[i]));
+    }
+    for (uint32_t i = 0; i < 200; i++, stage_sleep(1)) {
+        CHECK_OK(stage_tell(SOURCE, actors[i % TRP_ARRAY_LEN(actors)], 0));
+    }
+    const uint64_t sent = scene.sent;
+    stage_end();
+    return sent;
+}
+
+static void the_dispatchers_share_the_bound_on_kept_values(void)
+{
+    const troupe_subscribe_options_t lossless = {sizeof(lossless), .cluster = true};
+    const uint64_t lossless_len = publish_snapshot(&lossless);
+    CHECK_LT_U64(publish_snapshot(&latest), lossless_len * 5 / 4);
+}
+
+static void a_feed_goes_on_again_after_a_burst_of_many_topics(void)
+{
+    begin();
+    (void)view("prices.*", &latest);
+    CHECK(!publish_topics(100));
+    (void)feed(FEED_LEN);
+    CHECK(feed(FEED_LEN));
+    stage_end();
+}
+
 static void the_values_for_a_lost_node_are_dropped(void)
 {
     troupe_stats_t stats = {.size = sizeof(stats)};
     begin();
     (void)view("prices.*", &latest);
-    CHECK(publish_topics(190));
+    CHECK(publish_topics(KEPT_TOPICS_LEN));
     REQUIRE_OK(troupe_sim_partition(stage.sim, &(uint32_t){FAR}, 1));
     stage_sleep(30000);
     CHECK_OK(troupe_node_stats(stage_node(SOURCE), 1000, &stats));
@@ -381,6 +450,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_later_value_replaces_that_of_another_dispatcher),
     CHECK_CASE(a_stop_and_a_drain_wait_for_the_kept_values),
     CHECK_CASE(publishers_wait_rather_than_keep_too_many_values),
+    CHECK_CASE(the_memory_bounds_the_values_that_never_wait),
+    CHECK_CASE(a_stop_after_many_topics_has_no_more_to_send_than_without_viewers),
+    CHECK_CASE(the_dispatchers_share_the_bound_on_kept_values),
+    CHECK_CASE(a_feed_goes_on_again_after_a_burst_of_many_topics),
     CHECK_CASE(the_values_for_a_lost_node_are_dropped),
     CHECK_CASE(a_priority_topic_passes_the_full_queue),
     CHECK_CASE(no_later_publish_overtakes_a_kept_value),

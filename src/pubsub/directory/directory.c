@@ -282,8 +282,9 @@ static void directory_only_matched(void *context, void *value)
                          (place->node == 0) != only->is_here ||
                          (only->is_found && (only->is_here || place->node != only->place.node));
         only->is_found = true;
-        only->place = (trp_only_place_t){only->is_here ? pattern->name->id : 0, place->cache,
-                                         only->place.has_other_nodes, place->node};
+        only->place =
+            (trp_only_place_t){only->is_here ? pattern->name->id : 0, place->cache,
+                               only->place.has_other_nodes, place->are_viewers, place->node};
     }
 }
 
