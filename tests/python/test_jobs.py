@@ -11,13 +11,14 @@ import queue
 import signal
 import subprocess
 import sys
+import tempfile
 import textwrap
 import threading
 import time
 from pathlib import Path
 
-from harness import (PATIENCE, SEED, SOURCE, Count, case, descriptors, eventually, join, main, need_module, only_server,
-                     raises, script, take, troupe)
+from harness import (BUILD, PATIENCE, SEED, SOURCE, Count, case, descriptors, eventually, join, main, need_module,
+                     only_server, raises, script, take, troupe)
 
 
 def has_ended(node, topic):
@@ -245,6 +246,25 @@ def every_kind_of_stop_obeys_the_option():
             node.append(topic, "next")
             node.consume(topic, "c", entries.put, window=1)
             assert entries.get(timeout=PATIENCE).text == "next"
+
+
+@case
+def a_job_that_outlasts_the_command_leave_is_not_cut_off():
+    with join(), tempfile.TemporaryDirectory() as folder:
+        options = {"admin.socket": folder + "/admin", "cluster.leave_timeout_ms": 300}
+        process = script(f"""
+            def job(_):
+                print()
+                time.sleep(4)
+                open({folder + "/done"!r}, "w").close()
+            node = troupe.Node({options}, seeds=SEED)
+            node.append("left", "")
+            node.consume("left", "c", job)
+            node.run()
+            """, waits=True)
+        subprocess.run([BUILD / "troupe", "leave", "--socket", options["admin.socket"]], capture_output=True)
+        process.wait()
+        assert Path(folder, "done").exists()
 
 
 def catches_sigterm(process):

@@ -234,6 +234,16 @@ static PyObject *node_obstacle(PyObject *object, PyObject *Py_UNUSED(args))
     return py_text(troupe_text_from(node_why_stopped((py_node_t *)object)));
 }
 
+/* The GIL guards the count. */
+static void node_await_zero(const uint32_t *count)
+{
+    while (*count > 0) {
+        PyThreadState *thread = PyEval_SaveThread();
+        (void)poll(NULL, 0, 1);
+        PyEval_RestoreThread(thread);
+    }
+}
+
 /* The stop ends every wait in the library, so the calls that have entered soon leave. */
 static PyObject *node_stop(PyObject *object, PyObject *args)
 {
@@ -250,11 +260,7 @@ static PyObject *node_stop(PyObject *object, PyObject *args)
     PyEval_RestoreThread(thread);
     self->is_running = false;
     self->stops++;
-    while (self->users > 0) {
-        thread = PyEval_SaveThread();
-        (void)poll(NULL, 0, 1);
-        PyEval_RestoreThread(thread);
-    }
+    node_await_zero(&self->users);
     while (self->handles != NULL) {
         py_handle_close(self->handles);
     }
@@ -277,9 +283,12 @@ static PyObject *node_reload_keys(PyObject *object, PyObject *Py_UNUSED(args))
         self, err, err == TROUPE_ECONFIG ? "the old keys stay; the log names the file" : NULL);
 }
 
+/* Returns when the consumers' handlers have returned, so that the end of `run` cuts no job off. */
 static PyObject *node_destroy(PyObject *object, PyObject *Py_UNUSED(args))
 {
-    troupe_node_destroy(&((py_node_t *)object)->node);
+    py_node_t *self = (py_node_t *)object;
+    troupe_node_destroy(&self->node);
+    node_await_zero(&self->jobs);
     return py_none();
 }
 
