@@ -195,6 +195,7 @@ static void a_stream_has_a_lane_only_while_it_is_busy(void)
             CHECK_EQ_U64(state(&a, &b.scene, stream).ask_ns, 0);
             REQUIRE(CHECK_WAIT(is_handed_over(&b, stream), PAIR_WAIT_MS));
             CHECK_TRUE(info(&b).is_direct);
+            CHECK_FALSE(has_zeromq_lane(stream));
             CHECK_EVENTUALLY(is_closed_when_idle(stream), PAIR_WAIT_MS);
             CHECK_FALSE(has_zeromq_lane(stream));
             CHECK_EVENTUALLY(state(&b.scene, &a, stream).in == NULL, PAIR_WAIT_MS);
@@ -222,11 +223,22 @@ static void a_lane_with_messages_in_flight_is_not_idle_and_can_fall_back(void)
     }
 }
 
+static bool is_connected(trp_lane_t stream)
+{
+    const trp_socket_t *socket = &enter(&a, &b.scene)->session.conn->lanes[stream];
+    const bool has_shaken_hands = socket->fd >= 0 && !trp_list_is_linked(&socket->queued);
+    leave(&a);
+    return has_shaken_hands;
+}
+
 static void the_end_of_an_unused_connection_does_not_end_the_session(void)
 {
     for (trp_lane_t stream = TRP_LANE_ORDINARY; stream < TRP_LANE_LEN; stream++) {
         start();
         REQUIRE(CHECK_WAIT(is_handed_over(&b, stream), PAIR_WAIT_MS));
+        (void)trp_transmit_lane(a.end.link, enter(&a, &b.scene), stream); /* As for a relay. */
+        leave(&a);
+        CHECK_EVENTUALLY(is_connected(stream), PAIR_WAIT_MS);
         CHECK_EQ_I64(shutdown(enter(&a, &b.scene)->session.conn->lanes[stream].fd, SHUT_RDWR), 0);
         leave(&a);
         CHECK_EVENTUALLY(!has_zeromq_lane(stream), PAIR_WAIT_MS);

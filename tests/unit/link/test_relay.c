@@ -5,6 +5,7 @@
 
 #include <sys/resource.h>
 
+#include "net/link/send/transmit.h"
 #include "net/link/wire/relay_record.h"
 #include "proxy.h"
 #include "puppeteer.h"
@@ -158,6 +159,41 @@ static void a_hidden_guest_changes_its_key_and_no_other_takes_its_uid(void)
     close_all();
 }
 
+/* Opens A's bulk lane to the server. Returns whether it has sent bytes since the last call. */
+static bool has_used_bulk_lane(uint32_t *idle_ms)
+{
+    trp_link_t *link = ends[A].link;
+    struct tcp_info tcp = {0};
+    socklen_t size = sizeof(tcp);
+    trp_thread_lock_begin(&link->thread_lock);
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, UID(SERVER));
+    const trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);
+    (void)getsockopt(socket != NULL ? socket->fd : -1, IPPROTO_TCP, TCP_INFO, &tcp, &size);
+    trp_peer_unref(&peer);
+    trp_thread_lock_end(&link->thread_lock);
+    trp_waker_wake(link->work_queue.waker);
+    const bool has_sent = tcp.tcpi_last_data_sent + 500 < *idle_ms;
+    *idle_ms = tcp.tcpi_last_data_sent;
+    return has_sent;
+}
+
+static void a_hidden_guest_keeps_its_idle_lanes_alive_for_proxies(void)
+{
+    uint32_t idle_ms = 0;
+    if (proxy_lacks_tcp_info()) {
+        return;
+    }
+    open_end(SERVER, 0, false);
+    open_end(A, 0, true);
+    call_server(A);
+    CHECK_EVENTUALLY(pair_is_up(&ends[A], UID(SERVER)), PAIR_WAIT_MS);
+    for (int i = 0; i < 2; i++) {
+        CHECK_EVENTUALLY(has_used_bulk_lane(&idle_ms), PAIR_WAIT_MS);
+    }
+    CHECK_EQ_U64(pair_events(&ends[A], TRP_LINK_EVENT_UP), 1);
+    close_all();
+}
+
 static void relayed_bytes_count_as_memory_up_to_a_share(void)
 {
     enum { CEILING = 16 << 20, SIZE = 60000 };
@@ -249,6 +285,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_server_relays_for_no_key_that_the_receiver_refuses),
     CHECK_CASE(a_revoked_key_ends_a_link_on_standby),
     CHECK_CASE(a_hidden_guest_changes_its_key_and_no_other_takes_its_uid),
+    CHECK_CASE(a_hidden_guest_keeps_its_idle_lanes_alive_for_proxies),
     CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
     CHECK_CASE(an_older_member_keeps_a_hidden_guest_out_and_is_named),
     CHECK_CASE(a_server_without_spare_descriptors_refuses_a_new_guest),

@@ -64,7 +64,9 @@ bool trp_direct_send_chunk(trp_link_t *link, trp_peer_t *peer, const trp_chunk_t
 {
     trp_direct_lane_t *lane = peer->session.direct_bulk.out;
     zmq_msg_t bytes;
-    lane->is_carrying = true;
+    if (!lane->is_carrying) {
+        trp_direct_begin_carrying(link, lane);
+    }
     if (trp_socket_init_chunk(&bytes, out, (size_t)chunk->offset, size)) {
         trp_lane_begin_chunk(lane, chunk, &bytes);
     } else {
