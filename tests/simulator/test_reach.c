@@ -342,6 +342,44 @@ static void a_paused_server_fails_no_leave_and_loses_no_last_publish(void)
     }
 }
 
+static void resume_b(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
+{
+    pass(2700);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, false));
+}
+
+static void a_stop_outlasts_a_short_pause_of_a_receiver_on_standby(void)
+{
+    begin((struct world){.guests = 2}, OPEN);
+    read_at(B);
+    pass(3000);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, true));
+    REQUIRE_OK(troupe_sim_thread(world.sim, 0, resume_b, NULL));
+    write_at(A, 20, 0);
+    pass(1);
+    CHECK_OK(troupe_node_stop(node_at(A), 10000));
+    CHECK_EQ_U64(world.received[B], 20);
+    end();
+}
+
+/* A dial with its dial-back takes about twice as many round trips as a tunnel. */
+static void a_distant_guest_is_relayed_until_its_dial_is_done(void)
+{
+    create((struct world){.guests = 2}, OPEN);
+    REQUIRE_OK(troupe_sim_delay(world.sim, A, TROUPE_SIM_ALL, 100));
+    REQUIRE_OK(troupe_sim_delay(world.sim, TROUPE_SIM_ALL, A, 100));
+    REQUIRE_OK(troupe_sim_start_all(world.sim));
+    read_at(B);
+    pass(5000);
+    write_at(A, 1, 0);
+    pass(1200);
+    CHECK_EQ_U64(world.received[B], 1);
+    pass(5000);
+    CHECK_EQ_STR(way_of(A, B), "dialled");
+    CHECK_EQ_U64(world.warnings, 0);
+    end();
+}
+
 /* Ten guests send 3 MiB each to B, whose line carries 1 MiB a second. */
 static troupe_probe_t *begin_flood(uint32_t server_mib)
 {
@@ -564,6 +602,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_subscription_outlives_the_server_that_relays_it),
     CHECK_CASE(a_paused_server_delays_a_subscription_only_until_it_is_unreachable),
     CHECK_CASE(a_paused_server_fails_no_leave_and_loses_no_last_publish),
+    CHECK_CASE(a_stop_outlasts_a_short_pause_of_a_receiver_on_standby),
+    CHECK_CASE(a_distant_guest_is_relayed_until_its_dial_is_done),
     CHECK_CASE(a_relayed_flood_on_a_slow_line_holds_up_no_other_message_for_long),
     CHECK_CASE(a_relay_that_overflows_loses_nothing_and_sends_nothing_twice),
     CHECK_CASE(a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one),

@@ -29,9 +29,9 @@ static void detour_open_tunnel(trp_link_t *link, trp_peer_t *peer)
         return;
     }
     peer->detour.wants_tunnel = false;
-    /* A dial that has connected meanwhile gets its chance. */
+    /* A dial to a server that has connected meanwhile gets its chance. For a guest, a message is waiting. */
     if (link->is_ending || dial->is_hung_up ||
-        (dial->conn != NULL &&
+        (dial->conn != NULL && (!peer->route.is_demanded || dial->conn->way == TRP_WAY_TUNNEL) &&
          (dial->conn->step == TRP_OUTBOUND_HANDSHAKE || dial->conn->partner != 0))) {
         return;
     }
