@@ -178,13 +178,15 @@ static troupe_err_t drain_await_members(trp_node_t *node, trp_visit_fn visit, ui
     return err;
 }
 
-/* Takes the node's subscribers out of topics and groups, and waits until the other members know. */
+/* Takes the node's subscribers out of topics and groups, and waits until the other members know. A member that has
+ * just died may take longer to become unreachable, so drain_publishes waits on. */
 static troupe_err_t drain_withdraw(trp_node_t *node, uint64_t deadline_ns)
 {
     if (node->cluster != NULL && troupe_node_is_up(&node->base) && !drain_is_leaving(node)) {
         trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
     }
-    return drain_await_members(node, drain_visit_registry, deadline_ns);
+    const troupe_err_t err = drain_await_members(node, drain_visit_registry, deadline_ns);
+    return err == TROUPE_ETIMEOUT ? TROUPE_OK : err;
 }
 
 /* Waits for the bytes that are in flight now, however slow their links are. ETIMEOUT: some are left, perhaps because
@@ -463,6 +465,7 @@ static troupe_err_t drain_mail(trp_node_t *node, uint64_t deadline_ns)
 
 static troupe_err_t drain_publishes(trp_node_t *node, uint64_t deadline_ns)
 {
+    TROUPE_TRY(drain_await_members(node, drain_visit_registry, deadline_ns));
     return drain_await_members(node, drain_visit_flush, deadline_ns);
 }
 

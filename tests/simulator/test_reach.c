@@ -342,6 +342,18 @@ static void a_paused_server_fails_no_leave_and_loses_no_last_publish(void)
     }
 }
 
+static void a_guest_that_has_just_frozen_fails_no_stop_of_another(void)
+{
+    begin((struct world){.guests = 2}, OPEN);
+    read_at(A);
+    pass(3000);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, true));
+    CHECK_OK(troupe_node_stop(node_at(A), 10000));
+    CHECK_EQ_U64(world.stops_cut_short, 0);
+    REQUIRE_OK(troupe_sim_pause(world.sim, B, false));
+    end();
+}
+
 static void resume_b(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
 {
     pass(2700);
@@ -603,6 +615,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_paused_server_delays_a_subscription_only_until_it_is_unreachable),
     CHECK_CASE(a_paused_server_fails_no_leave_and_loses_no_last_publish),
     CHECK_CASE(a_stop_outlasts_a_short_pause_of_a_receiver_on_standby),
+    CHECK_CASE(a_guest_that_has_just_frozen_fails_no_stop_of_another),
     CHECK_CASE(a_distant_guest_is_relayed_until_its_dial_is_done),
     CHECK_CASE(a_relayed_flood_on_a_slow_line_holds_up_no_other_message_for_long),
     CHECK_CASE(a_relay_that_overflows_loses_nothing_and_sends_nothing_twice),
