@@ -194,6 +194,46 @@ static void a_hidden_guest_keeps_its_idle_lanes_alive_for_proxies(void)
     close_all();
 }
 
+static bool has_ordinary_lane(void)
+{
+    trp_link_t *link = ends[A].link;
+    trp_thread_lock_begin(&link->thread_lock);
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, UID(SERVER));
+    const bool is_usable = peer != NULL && peer->session.is_up &&
+                           trp_transmit_lane(link, peer, TRP_LANE_ORDINARY) != NULL;
+    trp_peer_unref(&peer);
+    trp_thread_lock_end(&link->thread_lock);
+    trp_waker_wake(link->work_queue.waker);
+    return is_usable;
+}
+
+/* The other server, B, has another key or none. */
+static void a_lane_that_a_balancer_leads_to_another_server_opens_again(void)
+{
+    for (size_t allowed = 0; allowed <= ENDS; allowed += ENDS) {
+        static proxy_t proxy;
+        for (uint32_t i = 0; i < ENDS; i++) {
+            REQUIRE_OK(trp_link_keygen(&keys[i].public_key, &secrets[i]));
+        }
+        for (uint32_t i = 0; i < ENDS; i++) {
+            open_end(i, allowed, i == A);
+        }
+        proxy_open(&proxy);
+        proxy_lead_to(&proxy, ends[SERVER].link);
+        CHECK_OK(trp_link_dial(ends[A].link, proxy.address, 0));
+        CHECK_EVENTUALLY(pair_is_up(&ends[A], UID(SERVER)), PAIR_WAIT_MS);
+        proxy_lead_to(&proxy, ends[B].link);
+        const uint64_t accepted = atomic_load(&proxy.accepted);
+        CHECK_FALSE(has_ordinary_lane());
+        CHECK_EVENTUALLY(atomic_load(&proxy.accepted) >= accepted + 2, PAIR_WAIT_MS);
+        proxy_lead_to(&proxy, ends[SERVER].link);
+        CHECK_EVENTUALLY(has_ordinary_lane(), PAIR_WAIT_MS);
+        CHECK_EQ_U64(pair_events(&ends[A], TRP_LINK_EVENT_UP), 1);
+        close_all();
+        proxy_end(&proxy);
+    }
+}
+
 static void relayed_bytes_count_as_memory_up_to_a_share(void)
 {
     enum { CEILING = 16 << 20, SIZE = 60000 };
@@ -286,6 +326,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_revoked_key_ends_a_link_on_standby),
     CHECK_CASE(a_hidden_guest_changes_its_key_and_no_other_takes_its_uid),
     CHECK_CASE(a_hidden_guest_keeps_its_idle_lanes_alive_for_proxies),
+    CHECK_CASE(a_lane_that_a_balancer_leads_to_another_server_opens_again),
     CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
     CHECK_CASE(an_older_member_keeps_a_hidden_guest_out_and_is_named),
     CHECK_CASE(a_server_without_spare_descriptors_refuses_a_new_guest),

@@ -23,6 +23,7 @@
 /* A handshake step gets this multiple of the elapsed time as extra timeout, since it needs more round trips than the
  * earlier steps. */
 #define OUTBOUND_STEP_FACTOR 3u
+#define OUTBOUND_MISSES_MAX 32u /* A balancer that chooses at random finds one of five servers. */
 #define OUTBOUND_READ_BUDGET ((size_t)512 * 1024) /* Bytes from one DEALER in a round. */
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -310,6 +311,17 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
     }
 }
 
+bool trp_outbound_reopen_lane(trp_link_t *link, trp_socket_t *socket)
+{
+    if (!socket->is_unconfirmed || ++socket->misses > OUTBOUND_MISSES_MAX) {
+        return false;
+    }
+    trp_socket_close(link, socket);
+    socket->replies = 0;
+    trp_lane_queue_add(&link->dialler.lanes, socket);
+    return true;
+}
+
 /* ---- finding --------------------------------------------------------------------------------- */
 
 trp_outbound_t *trp_outbound_find(trp_link_t *link, uint64_t nonce)
@@ -400,7 +412,7 @@ bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
         }
         if (++socket->replies > TRP_LINK_REPLIES_MAX) {
             trp_outbound_fail(link, conn, TROUPE_EPROTOCOL, "the peer sends on this node's lane");
-        } else {
+        } else if (!trp_outbound_reopen_lane(link, socket)) {
             trp_handshake_refused(link, conn,
                                   trp_view_make(zmq_msg_data(&message), zmq_msg_size(&message)));
         }

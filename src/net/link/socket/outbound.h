@@ -37,6 +37,8 @@ void trp_outbound_free_closed(trp_link_t *link);
  * be static. */
 void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reason,
                        const char *text);
+/* After a failure or a refusal on an unconfirmed lane, tries another connection. False: the session must end. */
+bool trp_outbound_reopen_lane(trp_link_t *link, trp_socket_t *socket);
 /* Fails an attempt that has had no answer. */
 void trp_outbound_time_out(trp_link_t *link, trp_outbound_t *conn);
 
