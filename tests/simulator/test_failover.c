@@ -176,6 +176,28 @@ static void mail_and_calls_wait_one_lease_for_a_successor(void)
     }
 }
 
+/* A third of the feed's 30 MB waits for the successor. */
+static void a_feed_to_all_keys_goes_on_while_some_await_a_successor(void)
+{
+    static const uint8_t body[30000];
+    const troupe_ref_t client = begin(3, false);
+    const uint64_t crashed_ms = crash(2, client);
+    for (uint32_t i = 0; i < 1000; i++, troupe_sim_sleep(scene.sim, 1)) {
+        const char key[] = {(char)('A' + i % KEYS), '\0'};
+        CHECK_OK(troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(scene.kinds[0], key),
+                                          TROUPE_TYPE_BLOB, body, sizeof(body), PATIENCE_MS));
+    }
+    uint32_t answered = 0;
+    for (uint32_t i = 0; i < KEYS; i++) {
+        answered +=
+            scene_ask(0, (const char[]){(char)('A' + i), '\0'}, "get?", 20, NULL) == TROUPE_OK;
+    }
+    CHECK_GT_U64(answered, KEYS / 3);
+    CHECK_LT_U64(troupe_sim_now_ms(scene.sim) - crashed_ms, LEASE_MIN_MS);
+    (void)await_all();
+    end();
+}
+
 static void a_restart_ends_the_wait(void)
 {
     for (uint32_t is_durable = 0; is_durable < 2; is_durable++) {
@@ -279,6 +301,7 @@ static void a_later_writer_is_no_predecessor(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(mail_and_calls_wait_one_lease_for_a_successor),
+    CHECK_CASE(a_feed_to_all_keys_goes_on_while_some_await_a_successor),
     CHECK_CASE(a_restart_ends_the_wait),
     CHECK_CASE(a_lone_server_ends_the_writer_of_its_predecessor),
     CHECK_CASE(an_address_that_moves_ends_no_wait),

@@ -3,6 +3,7 @@
 
 #include "entity/mail/router.h"
 
+#include "actor/api/budget.h"
 #include "actor/api/send.h"
 #include "base/memory.h"
 #include "entity/kind.h"
@@ -13,9 +14,10 @@
 #define ROUTER_PROBES_MAX 3u
 #define ROUTER_RESEND_NS TRP_NS_PER_S /* A marker is lost only if a queue is full. */
 #define ROUTER_WAIT_NS (30 * TRP_NS_PER_S)
-/* Above one of these, senders of mail that must wait are parked. Mail is dropped at a mailbox's bounds. */
-#define ROUTER_PARK_LEN 16384u
-#define ROUTER_PARK_SIZE ((size_t)4 * 1024 * 1024)
+/* Mail that must wait is dropped at a mailbox's bounds. Its senders are parked at half of that size, or at this part of
+ * the memory, and at one message for so many bytes of it. A parked sender also stops its mail to other keys. */
+#define ROUTER_PARK_SHARE 16u
+#define ROUTER_PARK_MESSAGE_SIZE 256u
 /* The most bytes of saved states that one dispatcher has in flight. */
 #define ROUTER_STATES_SIZE ((size_t)1024 * 1024)
 
@@ -449,8 +451,10 @@ static TRP_NOINLINE void router_send_later(trp_local_t *local, trp_envelope_view
         router_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
         return;
     }
+    const size_t park_size =
+        trp_budget_share(d->runtime, TRP_MAILBOX_SIZE_MAX / 2, ROUTER_PARK_SHARE);
     /* A front actor serves all keys, so it is not parked for one. */
-    if ((local->waiting_len >= ROUTER_PARK_LEN || local->waiting_size >= ROUTER_PARK_SIZE) &&
+    if (trp_max(local->waiting_len * ROUTER_PARK_MESSAGE_SIZE, local->waiting_size) >= park_size &&
         d->current != NULL && (envelope->trailer.flags & TRP_MAIL_CALL) == 0) {
         trp_parking_enter(d, &search->parking);
     }
