@@ -9,7 +9,7 @@
  *
  *     shard --node--> queue: value of topic A, value of topic B, ...   --every 50 ms--> link
  *
- * If a node's values outgrow the queue that its link has for viewers, they join that queue, and publishers wait.
+ * If a node's values outgrow their share (trp_link_viewed_share), they join its link's queue, and publishers wait.
  *
  * The shortcuts for small publishes know only the parking mark. But a publish that opens a frame comes here, and so
  * does each one while its topic has a kept value.

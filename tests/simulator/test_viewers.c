@@ -227,6 +227,17 @@ static void other_mail_and_a_stop_wait_behind_few_values(void)
     stage_end();
 }
 
+static void large_values_do_not_queue_up_either(void)
+{
+    begin();
+    scene.size = 70000;
+    troupe_inbox_t *viewer = view("prices.tea", &latest);
+    CHECK(feed(FEED_LEN));
+    CHECK_OK(troupe_node_stop(stage_node(SOURCE), 10000));
+    CHECK_EQ_U64(take(viewer).last, scene.sent);
+    stage_end();
+}
+
 static void the_queues_of_many_viewers_leave_memory_for_the_feed(void)
 {
     scene = (struct viewers_scene){.size = 60000};
@@ -459,6 +470,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(no_later_publish_overtakes_a_kept_value),
     CHECK_CASE(a_viewer_gets_values_while_other_mail_fills_the_queue),
     CHECK_CASE(other_mail_and_a_stop_wait_behind_few_values),
+    CHECK_CASE(large_values_do_not_queue_up_either),
     CHECK_CASE(the_queues_of_many_viewers_leave_memory_for_the_feed),
     CHECK_CASE(a_burst_on_a_healthy_link_ends_with_its_last_value),
 };
