@@ -589,6 +589,30 @@ static void a_servers_crash_renews_only_the_routes_in_use_at_once(void)
     }
 }
 
+static void stop_a(troupe_node_t *node, void *user TRP_UNUSED)
+{
+    CHECK_OK(troupe_node_stop(node, 10000));
+}
+
+/* A's goodbye reaches the servers after they have welcomed B, and A has not heard of B. */
+static void a_join_waits_for_no_guest_that_has_just_left(void)
+{
+    for (uint32_t offset_ms = 0; offset_ms < 200; offset_ms += 50) {
+        create((struct world){.guests = 2}, OPEN);
+        for (uint32_t i = 0; i < B; i++) {
+            REQUIRE_OK(troupe_sim_start(world.sim, i));
+        }
+        pass(10000);
+        REQUIRE_OK(troupe_sim_delay(world.sim, A, TROUPE_SIM_ALL, 200));
+        REQUIRE_OK(troupe_sim_thread(world.sim, A, stop_a, NULL));
+        pass(offset_ms);
+        REQUIRE_OK(troupe_sim_start(world.sim, B));
+        CHECK_OK(troupe_node_wait_up(node_at(B), 270 - offset_ms));
+        pass(3000);
+        end();
+    }
+}
+
 static void servers_admit_a_crowd_a_few_at_a_time(void)
 {
     create((struct world){.guests = 70}, OPEN);
@@ -626,6 +650,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_guest_at_rest_costs_a_few_bytes_and_is_still_watched),
     CHECK_CASE(all_guests_hear_of_a_leave_although_its_relay_is_late),
     CHECK_CASE(a_servers_crash_renews_only_the_routes_in_use_at_once),
+    CHECK_CASE(a_join_waits_for_no_guest_that_has_just_left),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };
 

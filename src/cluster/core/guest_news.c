@@ -12,9 +12,11 @@
 
 static void guest_news_send(trp_cluster_core_t *core)
 {
+    const bool is_for_all = core->guests.is_news_for_all || core->guests.doubted != 0;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (trp_member_is_guest(member) && trp_member_is_live(member) &&
+            (is_for_all || member->state == TROUPE_MEMBER_JOINING) &&
             trp_view_is_connected(core, member->uid)) {
             (void)trp_gossip_send(
                 core, member->uid,
@@ -23,6 +25,7 @@ static void guest_news_send(trp_cluster_core_t *core)
         }
     }
     trp_items_clear(&core->guests.news);
+    core->guests.is_news_for_all = false;
     core->guests.doubted = 0;
     core->guests.news_at = core->time.now + trp_clock_from_ms(GUEST_NEWS_INTERVAL_MS);
 }

@@ -251,6 +251,7 @@ typedef struct trp_guests {
     uint64_t check_at;
     uint64_t spared_until; /* No guest is downed before this time. */
     trp_items_t news;      /* On a server: see guest_news.h. */
+    bool is_news_for_all;  /* Otherwise only the guests that are joining need them. */
     uint64_t doubted;      /* With the news: a server that is newly suspected, or 0. */
     uint64_t news_at;      /* The earliest time to send them. */
 } trp_guests_t;

@@ -209,11 +209,13 @@ static bool view_has_guests(const trp_cluster_core_t *core)
     return !trp_member_is_guest(core->self) && core->totals.servers_len < core->members.len;
 }
 
-/* A server forwards nothing for a guest that it has removed. If that is before the guest's BYE, it says the goodbye itself. */
+/* A server forwards nothing for a guest that it has removed. If that is before the guest's BYE, it says the goodbye itself.
+ * It always does for the guests that are joining, of which the leaver may not have heard. */
 static void view_add_guest_goodbye(trp_cluster_core_t *core, const trp_member_t *guest)
 {
     trp_item_t item;
     trp_gossip_status_item(guest, &item);
+    core->guests.is_news_for_all |= !guest->has_said_bye;
     item.state = TROUPE_MEMBER_EXITING;
     (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
     item.state = TROUPE_MEMBER_REMOVED;
@@ -236,6 +238,7 @@ static void view_add_guest_news(trp_cluster_core_t *core, troupe_member_event_ki
     } else {
         trp_gossip_status_item(member, &item);
     }
+    core->guests.is_news_for_all = true;
     (void)trp_items_add(&core->guests.news, &item, TRP_ITEMS_SIZE_MAX);
 }
 
@@ -498,8 +501,7 @@ void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
     trp_rumors_forget(&core->rumors, TRP_RUMOR_MEMBER, uid);
     trp_view_gossip(core, TRP_RUMOR_STATUS, uid, 0, 0);
     const bool was_server = !trp_member_is_guest(member);
-    if (!was_server && member->state != TROUPE_MEMBER_DOWN && !member->has_said_bye &&
-        view_has_guests(core)) {
+    if (!was_server && member->state != TROUPE_MEMBER_DOWN && view_has_guests(core)) {
         view_add_guest_goodbye(core, member);
     }
     view_count(&core->totals, member, -1);
