@@ -267,6 +267,26 @@ def a_job_that_outlasts_the_command_leave_is_not_cut_off():
         assert Path(folder, "done").exists()
 
 
+@case
+def a_job_that_raises_during_the_command_leave_holds_up_no_other():
+    with join(), tempfile.TemporaryDirectory() as folder:
+        options = {"admin.socket": folder + "/admin", "cluster.leave_timeout_ms": 3000}
+        process = script(f"""
+            def job(message):
+                print(message.text)
+                while node.state == "up":
+                    time.sleep(0.01)
+                assert message.text != "bad"
+            with troupe.Node({options}, seeds=SEED) as node:
+                node.subscribe("leave", job)
+                node.publish("leave", "bad")
+                node.publish("leave", "good")
+                node.run()
+            """, waits=True)
+        subprocess.run([BUILD / "troupe", "leave", "--socket", options["admin.socket"]], capture_output=True)
+        assert (process.stdout.read(), process.wait()) == ("good\n", 0)
+
+
 def catches_sigterm(process):
     mask = Path(f"/proc/{process.pid}/status").read_text().split("SigCgt:")[1].split()[0]
     return int(mask, 16) >> (signal.SIGTERM - 1) & 1

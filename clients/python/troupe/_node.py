@@ -291,7 +291,8 @@ class BaseNode:
         self._check_failure()
 
     def _is_rejoining(self) -> bool:
-        return not (self._is_closing or self._is_inherited) and bool(self._native.obstacle())
+        is_ending = self._is_closing or self._is_inherited or self.state in ("leaving", "left")
+        return not is_ending and bool(self._native.obstacle())
 
     def _check_offered(self, route: Route, code: int) -> None:
         """After an ask has failed. Mail waits for a member that offers its kind, so it fails only by a timeout."""
