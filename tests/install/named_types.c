@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* A program that prints which types reach a new node, after it has unloaded a plugin and while that is loaded. The plugin
- * must then stay loaded. With -DPLUGIN, that plugin. Each of the two names one type, in a line that never runs. */
+ * must then stay loaded. The program's own type also arrives while dlopen holds the loader's lock. With -DPLUGIN, that plugin. Each of the two names one type, in a line that never runs. */
 
 #include <dlfcn.h>
 #include <stdio.h>
@@ -13,8 +13,15 @@ typedef struct count {
     uint64_t value;
 } count_t;
 
+void during_dlopen(void);
+
 #ifdef PLUGIN
 TROUPE_STRUCT(count, "test.plugin");
+
+__attribute__((constructor)) static void on_load(void)
+{
+    during_dlopen();
+}
 
 bool plugin_is_count(troupe_node_t *node, const troupe_message_t *message)
 {
@@ -35,7 +42,7 @@ static troupe_err_t publish(const troupe_joined_t *sender, const char *type_name
     return troupe_port_publish(sender->port, "counts", type, &count, sizeof(count), WAIT_MS);
 }
 
-static troupe_err_t print_arrivals(const troupe_joined_t *sender)
+static troupe_err_t print_arrivals(const troupe_joined_t *sender, bool has_plugin_type)
 {
     troupe_joined_t *receiver = NULL;
     TROUPE_TRY(troupe_join(
@@ -44,7 +51,7 @@ static troupe_err_t print_arrivals(const troupe_joined_t *sender)
     TROUPE_TRY(
         troupe_inbox_subscribe(receiver->inbox, "counts", TROUPE_WITH(subscribe, .cluster = true)));
     TROUPE_TRY(publish(sender, "test.program"));
-    TROUPE_TRY(publish(sender, "test.plugin"));
+    TROUPE_TRY(has_plugin_type ? publish(sender, "test.plugin") : TROUPE_OK);
     TROUPE_TRY(troupe_port_publish(sender->port, "counts", TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
     troupe_type_t type = {0};
     while (type.id != TROUPE_TYPE_TEXT.id) {
@@ -57,6 +64,16 @@ static troupe_err_t print_arrivals(const troupe_joined_t *sender)
     return troupe_leave(&receiver);
 }
 
+static const troupe_joined_t *sender_during_dlopen;
+
+void during_dlopen(void)
+{
+    if (sender_during_dlopen != NULL && print_arrivals(sender_during_dlopen, false) != TROUPE_OK) {
+        printf("failed ");
+    }
+    sender_during_dlopen = NULL;
+}
+
 int main(int argc, char **argv)
 {
     troupe_joined_t *sender = NULL;
@@ -66,12 +83,13 @@ int main(int argc, char **argv)
     if (troupe_join(TROUPE_WITH(join, .defaults = DEFAULTS), &sender) != TROUPE_OK) {
         return 1;
     }
+    sender_during_dlopen = sender;
     void *unused = dlopen(argv[1], RTLD_NOW);
-    if (unused == NULL || dlclose(unused) != 0 || print_arrivals(sender) != TROUPE_OK) {
+    if (unused == NULL || dlclose(unused) != 0 || print_arrivals(sender, true) != TROUPE_OK) {
         return 1;
     }
     void *used = dlopen(argv[1], RTLD_NOW);
-    return used == NULL || print_arrivals(sender) != TROUPE_OK || dlclose(used) != 0 ||
+    return used == NULL || print_arrivals(sender, true) != TROUPE_OK || dlclose(used) != 0 ||
            dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) == NULL || troupe_leave(&sender) != TROUPE_OK;
 }
 #endif

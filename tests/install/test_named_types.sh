@@ -27,7 +27,8 @@ try() {
     run 0 "${compile[@]}" -DPLUGIN -shared -fPIC -o plugin.so "${inputs[@]}"
     run 0 "${compile[@]}" -rdynamic -o program "${inputs[@]}"
     run 0 ./program ./plugin.so
-    [ "$OUT" = "test.program troupe.text test.program test.plugin troupe.text " ] || fail "with $*, these arrive: $OUT"
+    [ "$OUT" = "test.program troupe.text test.program troupe.text test.program test.plugin troupe.text " ] ||
+        fail "with $*, these arrive: $OUT"
     run 0 "${compile[@]}" unused.c -o unused
 }
 
