@@ -273,7 +273,7 @@ def a_job_that_raises_during_the_command_leave_holds_up_no_other():
         options = {"admin.socket": folder + "/admin", "cluster.leave_timeout_ms": 3000}
         process = script(f"""
             def job(message):
-                print(message.text)
+                print(message.text, node.state)
                 while node.state == "up":
                     time.sleep(0.01)
                 assert message.text != "bad"
@@ -284,7 +284,7 @@ def a_job_that_raises_during_the_command_leave_holds_up_no_other():
                 node.run()
             """, waits=True)
         subprocess.run([BUILD / "troupe", "leave", "--socket", options["admin.socket"]], capture_output=True)
-        assert (process.stdout.read(), process.wait()) == ("good\n", 0)
+        assert (process.stdout.read(), process.wait()) == ("good leaving\n", 0)
 
 
 def catches_sigterm(process):
