@@ -589,6 +589,33 @@ static void a_servers_crash_renews_only_the_routes_in_use_at_once(void)
     }
 }
 
+/* The guest knows the server only by an address that the server does not advertise, as with a load balancer. */
+static void configure_alias(uint32_t index, troupe_node_options_t *options, void *user TRP_UNUSED)
+{
+    static const char *const alias[] = {"10.0.0.1:7000"};
+    options->guest = index == 1;
+    options->advertise = index == 0 ? "10.9.9.9:7000" : NULL;
+    options->seeds = (troupe_string_list_t){alias, index};
+    options->log = on_log;
+}
+
+static void a_guest_dials_its_alias_again_when_it_has_lost_all_servers(void)
+{
+    const troupe_sim_options_t options = {
+        .size = sizeof(options), .seed = check_seed(), .nodes = 2, .configure = configure_alias};
+    world = (struct world){0};
+    REQUIRE_OK(troupe_sim_create(&options, &world.sim));
+    REQUIRE_OK(troupe_sim_nat(world.sim, 1, true));
+    REQUIRE_OK(troupe_sim_start_all(world.sim));
+    for (uint32_t i = 0; i < 3; i++) {
+        pass(67000);
+        REQUIRE_OK(troupe_sim_break_connection(world.sim, 1, 0));
+        pass(1000);
+        REQUIRE(strcmp(way_of(1, 0), "reverse") == 0);
+    }
+    end();
+}
+
 static void stop_a(troupe_node_t *node, void *user TRP_UNUSED)
 {
     CHECK_OK(troupe_node_stop(node, 10000));
@@ -651,6 +678,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(all_guests_hear_of_a_leave_although_its_relay_is_late),
     CHECK_CASE(a_servers_crash_renews_only_the_routes_in_use_at_once),
     CHECK_CASE(a_join_waits_for_no_guest_that_has_just_left),
+    CHECK_CASE(a_guest_dials_its_alias_again_when_it_has_lost_all_servers),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };
 

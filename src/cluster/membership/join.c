@@ -41,12 +41,17 @@ static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid);
 
 /* ---- aliases ---------------------------------------------------------------------------------- */
 
+static void join_begin_rechecks(trp_cluster_core_t *core)
+{
+    core->join.recheck_interval = trp_clock_from_ms(JOIN_RECHECK_FIRST_MS);
+    core->join.recheck_at = core->time.now + core->join.recheck_interval;
+}
+
 static void join_set_alias(trp_cluster_core_t *core, trp_contact_t *contact)
 {
     contact->is_alias = true;
     if (core->join.recheck_at == TRP_CLOCK_NEVER) {
-        core->join.recheck_interval = trp_clock_from_ms(JOIN_RECHECK_FIRST_MS);
-        core->join.recheck_at = core->time.now + core->join.recheck_interval;
+        join_begin_rechecks(core);
     }
 }
 
@@ -433,6 +438,17 @@ void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *addre
     trp_contacts_set_result(core, address, TROUPE_OK, NULL);
 }
 
+static bool join_has_server_link(const trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->members.len; i++) {
+        const trp_member_t *member = core->members.items[i];
+        if (!trp_member_is_guest(member) && trp_view_is_connected(core, member->uid)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
 {
     trp_contact_t *contact = trp_contacts_find_uid(core, uid);
@@ -440,6 +456,11 @@ void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
     while (contact != NULL) {
         contact->uid = 0;
         contact = trp_contacts_find_uid(core, uid);
+    }
+    /* An alias may be the guest's only way to a server. */
+    if (core->phase == TRP_PHASE_MEMBER && trp_member_is_guest(core->self) &&
+        !join_has_server_link(core)) {
+        join_begin_rechecks(core);
     }
 }
 
