@@ -369,6 +369,45 @@ def a_guest_rejoins_beside_a_running_job_which_runs_once():
 
 
 @case
+def a_close_without_servers_waits_for_no_acknowledgement():
+    begun, may_end = threading.Event(), threading.Event()
+    with only_server("--store.url=away.db") as (address, restart):
+        node = troupe.Node(seeds=address)
+        node.append("jobs", "")
+        node.consume("jobs", "c", lambda _: (begun.set(), may_end.wait()))
+        assert begun.wait(PATIENCE)
+        restart(lambda: (eventually(lambda: node.state == "joining"), may_end.set(), node.close(PATIENCE)))
+
+
+@case
+def requests_that_failed_before_a_rejoin_fail_no_later_close():
+    with only_server() as (address, restart):
+        peer = script(f"n = troupe.Node(seeds={address!r}); n.subscribe('q', lambda _: 1); print(); n.run()", waits=True)
+        with troupe.Node(seeds=address) as node:
+            node.request("q")
+            old = node.address
+            peer.send_signal(signal.SIGSTOP)
+            with raises(troupe.Timeout):
+                node.request("q", timeout=0.1)
+            restart()
+            eventually(lambda: node.address not in ("", old) and node.state == "up")
+        peer.kill()
+        peer.wait()
+
+
+@case
+def tells_that_were_lost_at_a_rejoin_fail_the_close():
+    with only_server() as (address, restart):
+        node = troupe.Node({"cluster.leave_timeout_ms": 1000}, seeds=address)
+        old = node.address
+        node.entity("unoffered", "key").tell()
+        restart()
+        eventually(lambda: node.address not in ("", old) and node.state == "up")
+        with raises(troupe.Timeout, "had to rejoin"):
+            node.close()
+
+
+@case
 def a_voter_rejoins_beside_a_running_job():
     process = script("""
         node = troupe.Node({"cluster.guest": False}, bind="127.0.0.1:0", seeds=SEED)

@@ -92,7 +92,8 @@ static void durable_settle(const py_consumer_t *consumer)
 {
     py_node_t *node = consumer->node;
     troupe_err_t err = consumer->lease.id != 0 ? TROUPE_ESTOPPED : TROUPE_OK;
-    while ((err == TROUPE_ESTOPPED || err == TROUPE_ETIMEOUT) && node->node != NULL) {
+    while ((err == TROUPE_ESTOPPED || err == TROUPE_ETIMEOUT) && node->node != NULL &&
+           !node->closes_without_cluster) {
         troupe_node_t *next = node->is_running && py_node_enter(node) ? node->node : NULL;
         PyThreadState *thread = PyEval_SaveThread();
         if (next != NULL) {

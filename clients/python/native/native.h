@@ -69,6 +69,9 @@ typedef struct py_node {
     uint64_t stops; /* Tells one incarnation from the next. */
     bool is_running;
     bool has_rejoined; /* The last stop was for a rejoin. */
+    bool closes_without_cluster;
+    /* This incarnation has sent a tell to an entity, or a one-way call. Relaxed: the stop has waited for the senders. */
+    _Atomic bool has_told;
     bool is_inherited; /* This process is a forked child. */
     int log_fd;
     _Atomic uint64_t log_dropped; /* The node's threads add to it. Relaxed: it orders nothing. */

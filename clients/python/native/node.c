@@ -253,6 +253,7 @@ static PyObject *node_stop(PyObject *object, PyObject *args)
     if (!PyArg_ParseTuple(args, "Ip", &timeout_ms, &rejoins)) {
         return NULL;
     }
+    self->closes_without_cluster = !rejoins && !node_is_member(self);
     self->has_rejoined = rejoins != 0;
     PyThreadState *thread = PyEval_SaveThread();
     const troupe_err_t err =
@@ -266,7 +267,9 @@ static PyObject *node_stop(PyObject *object, PyObject *args)
     }
     troupe_inbox_close(&self->sender);
     troupe_port_close(&self->port);
-    return PyBool_FromLong(err == TROUPE_OK);
+    /* A rejoin follows an outage, in which requests have failed and publishes may be lost. Only tells should outlast it. */
+    const bool has_told = atomic_exchange_explicit(&self->has_told, false, memory_order_relaxed);
+    return PyBool_FromLong(err == TROUPE_OK || (rejoins && !has_told));
 }
 
 static PyObject *node_reload_keys(PyObject *object, PyObject *Py_UNUSED(args))
