@@ -374,8 +374,7 @@ static void a_stop_outlasts_a_short_pause_of_a_receiver_on_standby(void)
     end();
 }
 
-/* A dial with its dial-back takes about twice as many round trips as a tunnel. */
-static void a_distant_guest_is_relayed_until_its_dial_is_done(void)
+static void begin_far(void)
 {
     create((struct world){.guests = 2}, OPEN);
     REQUIRE_OK(troupe_sim_delay(world.sim, A, TROUPE_SIM_ALL, 100));
@@ -383,6 +382,26 @@ static void a_distant_guest_is_relayed_until_its_dial_is_done(void)
     REQUIRE_OK(troupe_sim_start_all(world.sim));
     read_at(B);
     pass(5000);
+}
+
+static void a_large_body_waits_for_the_dial_of_a_distant_guest(void)
+{
+    static const uint8_t body[2 * MIB];
+    troupe_port_t *port = NULL;
+    begin_far();
+    REQUIRE_OK(troupe_port_open(node_at(A), &port));
+    CHECK_OK(troupe_port_publish(port, "feed", TROUPE_TYPE_BULK, body, sizeof(body), 1000));
+    pass(1200);
+    CHECK_EQ_STR(way_of(A, B), "dialled");
+    troupe_port_close(&port);
+    pass(5000);
+    end();
+}
+
+/* A dial with its dial-back takes about twice as many round trips as a tunnel. */
+static void a_distant_guest_is_relayed_until_its_dial_is_done(void)
+{
+    begin_far();
     write_at(A, 1, 0);
     pass(1200);
     CHECK_EQ_U64(world.received[B], 1);
@@ -667,6 +686,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_paused_server_fails_no_leave_and_loses_no_last_publish),
     CHECK_CASE(a_stop_outlasts_a_short_pause_of_a_receiver_on_standby),
     CHECK_CASE(a_guest_that_has_just_frozen_fails_no_stop_of_another),
+    CHECK_CASE(a_large_body_waits_for_the_dial_of_a_distant_guest),
     CHECK_CASE(a_distant_guest_is_relayed_until_its_dial_is_done),
     CHECK_CASE(a_relayed_flood_on_a_slow_line_holds_up_no_other_message_for_long),
     CHECK_CASE(a_relay_that_overflows_loses_nothing_and_sends_nothing_twice),

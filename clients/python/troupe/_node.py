@@ -300,7 +300,8 @@ class BaseNode:
             if route[0] == ENTITY_ASK and self._native.lacks_kind(route[1]):
                 raise make_error(code, f"no member offers the kind {route[1]!r}")
             if route[0] == APPEND and self._native.lacks_kind():
-                raise make_error(code, f"no member has a working store for {route[1]!r}; a server needs store.url")
+                raise make_error(code, f"no member has a working store for {route[1]!r}; "
+                                       "the database is away, or a server needs store.url")
 
     def _check_failure(self) -> None:
         if self._failure is not None:

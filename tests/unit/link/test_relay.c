@@ -207,16 +207,16 @@ static bool has_ordinary_lane(void)
     return is_usable;
 }
 
-/* The other server, B, has another key or none. */
+/* The other server, B, has another key or none. The guest is hidden or not. */
 static void a_lane_that_a_balancer_leads_to_another_server_opens_again(void)
 {
-    for (size_t allowed = 0; allowed <= ENDS; allowed += ENDS) {
+    for (uint32_t variant = 0; variant < 4; variant++) {
         static proxy_t proxy;
         for (uint32_t i = 0; i < ENDS; i++) {
             REQUIRE_OK(trp_link_keygen(&keys[i].public_key, &secrets[i]));
         }
         for (uint32_t i = 0; i < ENDS; i++) {
-            open_end(i, allowed, i == A);
+            open_end(i, variant % 2 * ENDS, i == A && variant < 2);
         }
         proxy_open(&proxy);
         proxy_lead_to(&proxy, ends[SERVER].link);

@@ -22,6 +22,16 @@
 
 /* ---- tunnels --------------------------------------------------------------------------------- */
 
+/* An attempt that has connected gets its chance. But a tunnel is sooner up, so a guest's first message takes one, unless
+ * it is too large for the tunnel's window. */
+static bool detour_keeps_attempt(const trp_peer_t *peer)
+{
+    const trp_outbound_t *conn = peer->dial.conn;
+    const bool is_urgent = peer->route.is_demanded && atomic_load(&peer->bulk_outstanding) == 0;
+    return conn != NULL && (conn->step == TRP_OUTBOUND_HANDSHAKE || conn->partner != 0) &&
+           (conn->way == TRP_WAY_TUNNEL || !is_urgent);
+}
+
 static void detour_open_tunnel(trp_link_t *link, trp_peer_t *peer)
 {
     trp_dial_t *dial = &peer->dial;
@@ -29,10 +39,7 @@ static void detour_open_tunnel(trp_link_t *link, trp_peer_t *peer)
         return;
     }
     peer->detour.wants_tunnel = false;
-    /* A dial to a server that has connected meanwhile gets its chance. For a guest, a message is waiting. */
-    if (link->is_ending || dial->is_hung_up ||
-        (dial->conn != NULL && (!peer->route.is_demanded || dial->conn->way == TRP_WAY_TUNNEL) &&
-         (dial->conn->step == TRP_OUTBOUND_HANDSHAKE || dial->conn->partner != 0))) {
+    if (link->is_ending || dial->is_hung_up || detour_keeps_attempt(peer)) {
         return;
     }
     if (dial->conn != NULL) {

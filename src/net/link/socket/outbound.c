@@ -396,6 +396,21 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
 
 /* ---- replies ----------------------------------------------------------------------- */
 
+/* Returns whether the reply was a server's confirmation of a data lane. */
+static bool outbound_take_confirmation(trp_link_t *link, trp_socket_t *socket, zmq_msg_t *reply)
+{
+    trp_frame_header_t header;
+    const trp_view_t frame = trp_view_make(zmq_msg_data(reply), zmq_msg_size(reply));
+    if (!link->options.is_guest || socket->lane == TRP_LANE_CONTROL ||
+        trp_wire_get_frame(frame, &header) != TROUPE_OK || header.kind != TRP_FRAME_PONG) {
+        return false;
+    }
+    socket->is_unconfirmed = false;
+    socket->misses = 0;
+    trp_link_transmit_soon(link, socket->conn->peer);
+    return true;
+}
+
 bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
 {
     trp_outbound_t *conn = socket->conn;
@@ -404,6 +419,10 @@ bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
     (void)zmq_msg_init(&message);
     while (taken < OUTBOUND_READ_BUDGET && socket->dealer != NULL &&
            trp_zmq_receive(&message, socket->dealer)) {
+        if (outbound_take_confirmation(link, socket, &message)) {
+            taken += TRP_WIRE_FRAME_SIZE;
+            continue;
+        }
         const size_t cost =
             link->options.is_guest ? link->relay->take_reverse(link, socket, &message) : 0;
         taken += trp_max(cost, 1);
