@@ -208,8 +208,15 @@ static bool tracking_explain(const tracked_t *item, tap_t *tap)
         return true;
     }
     if (item->to == NULL) {
-        return tap->drops[item->stream] > 0 ? tap->drops[item->stream]-- > 0
-                                            : item->at->has_ended && tap->unlogged_drops-- > 0;
+        if (tap->drops[item->stream] > 0) {
+            tap->drops[item->stream]--;
+            return true;
+        }
+        if (tap->unlogged_drops == 0 || !(item->at->has_ended || record_was_hindered(item->at))) {
+            return false;
+        }
+        tap->unlogged_drops--;
+        return true;
     }
     const bool is_queued = record.plan->strategy == TROUPE_SPLIT_KEEP_ALL && !item->at->has_ended &&
                            !item->at->opinions[item->to->index].is_down;
