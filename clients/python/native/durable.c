@@ -94,7 +94,9 @@ static void durable_settle(const py_consumer_t *consumer)
     troupe_err_t err = consumer->lease.id != 0 ? TROUPE_ESTOPPED : TROUPE_OK;
     while ((err == TROUPE_ESTOPPED || err == TROUPE_ETIMEOUT) && node->node != NULL &&
            !node->closes_without_cluster) {
-        troupe_node_t *next = node->is_running && py_node_enter(node) ? node->node : NULL;
+        const bool has_joined =
+            node->is_running && troupe_node_state(node->node) > TROUPE_NODE_JOINING;
+        troupe_node_t *next = has_joined && py_node_enter(node) ? node->node : NULL;
         PyThreadState *thread = PyEval_SaveThread();
         if (next != NULL) {
             err = troupe_consumer_settle(next, &consumer->options, consumer->lease,
