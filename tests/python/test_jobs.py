@@ -382,7 +382,8 @@ def a_close_without_servers_waits_for_no_acknowledgement():
 @case
 def requests_that_failed_before_a_rejoin_fail_no_later_close():
     with only_server() as (address, restart):
-        peer = script(f"n = troupe.Node(seeds={address!r}); n.subscribe('q', lambda _: 1); print(); n.run()", waits=True)
+        peer = script(f"n = troupe.Node(seeds={address!r}); n.subscribe('q', lambda _: 1); print(); n.run()",
+                      waits=True)
         with troupe.Node(seeds=address) as node:
             node.request("q")
             old = node.address
