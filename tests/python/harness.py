@@ -109,6 +109,13 @@ def only_server(*flags):
         servers[-1].wait()
 
 
+def freeze(pid):
+    """Returns when all threads have stopped. Until one of them has taken the signal, the others go on."""
+    os.kill(pid, signal.SIGSTOP)
+    tasks = Path(f"/proc/{pid}/task")
+    eventually(lambda: all(path.read_text().rpartition(")")[2].split()[0] == "T" for path in tasks.glob("*/stat")))
+
+
 def resident_kib():
     return int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE") // 1024
 

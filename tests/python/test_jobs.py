@@ -17,8 +17,8 @@ import threading
 import time
 from pathlib import Path
 
-from harness import (BUILD, PATIENCE, SEED, SOURCE, Count, case, descriptors, eventually, join, main, need_module,
-                     only_server, raises, script, take, troupe)
+from harness import (BUILD, PATIENCE, SEED, SOURCE, Count, case, descriptors, eventually, freeze, join, main,
+                     need_module, only_server, raises, script, take, troupe)
 
 
 def has_ended(node, topic):
@@ -387,7 +387,7 @@ def requests_that_failed_before_a_rejoin_fail_no_later_close():
         with troupe.Node(seeds=address) as node:
             node.request("q")
             old = node.address
-            peer.send_signal(signal.SIGSTOP)
+            freeze(peer.pid)
             with raises(troupe.Timeout):
                 node.request("q", timeout=0.1)
             restart()

@@ -19,7 +19,7 @@ import threading
 import time
 from pathlib import Path
 
-from harness import (COUNTER, PATIENCE, SEED, case, eventually, join, main, need_module, only_server, raises,
+from harness import (COUNTER, PATIENCE, SEED, case, eventually, freeze, join, main, need_module, only_server, raises,
                      script, take, troupe)
 
 
@@ -49,7 +49,7 @@ def ctrl_c_ends_every_wait():
                          lambda: troupe.Node(seeds=f"127.0.0.1:{mute.getsockname()[1]}")):
                 interrupt(wait)
         for wait in lambda: node.call("bank.teller.echo"), lambda: node.subscribe("y"), lambda: node.append("d", ""):
-            os.kill(int(os.environ["PEER_PID"]), signal.SIGSTOP)
+            freeze(int(os.environ["PEER_PID"]))
             interrupt(wait)
             os.kill(int(os.environ["PEER_PID"]), signal.SIGCONT)
             assert node.actor(COUNTER).ask("hi").text == "hi"
