@@ -54,6 +54,8 @@ typedef struct drain_look {
     trp_work_t work;
     uint64_t taken;
     uint64_t received;
+    uint64_t
+        passed; /* Between dispatchers. Unlike `taken`, it has tasks, spawns and publishes too. */
     uint64_t parked;
     bool is_running;
     bool wants_work;
@@ -101,6 +103,7 @@ static void drain_visit_work(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
     if (!look->wants_work) {
         trp_pubsub_flush_newest(d);
     }
+    look->passed += trp_dispatcher_hand_over(d);
     look->counts[DRAIN_UNDELIVERED] += trp_link_undelivered(d);
     if (d->index == trp_runtime_system_index(d->runtime)) {
         return;
@@ -214,6 +217,13 @@ static bool drain_is_empty(const drain_look_t *look)
         any |= look->counts[i];
     }
     return any == 0;
+}
+
+/* An actor can be ready to run without mail, such as before its init. */
+static bool drain_is_still(const drain_look_t *look, const drain_look_t *last)
+{
+    return !look->is_running && look->taken == last->taken && look->received == last->received &&
+           look->passed == last->passed;
 }
 
 static void drain_note(drain_progress_t *progress, const drain_look_t *look, uint64_t now)
@@ -376,8 +386,7 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
             break;
         }
         bool is_empty = drain_is_empty(&look);
-        if (is_empty && drain_is_empty(&last) && look.taken == last.taken &&
-            look.received == last.received) {
+        if (is_empty && drain_is_empty(&last) && drain_is_still(&look, &last)) {
             break;
         }
         now = trp_clock_now();

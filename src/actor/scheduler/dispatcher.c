@@ -114,3 +114,16 @@ bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index)
     trp_channel_t *channel = trp_core(d)->channel_set.out[target_index];
     return trp_channel_has_passed(channel, trp_channel_next(channel) - 1);
 }
+
+uint64_t trp_dispatcher_hand_over(trp_dispatcher_t *d)
+{
+    trp_channel_set_t *channel_set = &trp_core(d)->channel_set;
+    uint64_t sent = 0;
+    (void)trp_channel_set_flush(channel_set);
+    for (uint32_t i = 0; i < d->runtime->len; i++) {
+        if (i != d->index && i != trp_runtime_system_index(d->runtime)) {
+            sent += trp_channel_next(channel_set->out[i]);
+        }
+    }
+    return sent;
+}

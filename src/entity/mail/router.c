@@ -14,10 +14,10 @@
 #define ROUTER_PROBES_MAX 3u
 #define ROUTER_RESEND_NS TRP_NS_PER_S /* A marker is lost only if a queue is full. */
 #define ROUTER_WAIT_NS (30 * TRP_NS_PER_S)
-/* Mail that must wait is dropped at a mailbox's bounds. Its senders are parked at half of that size, or at this part of
- * the memory, and at one message for so many bytes of it. A parked sender also stops its mail to other keys. */
-#define ROUTER_PARK_SHARE 16u
-#define ROUTER_PARK_MESSAGE_SIZE 256u
+/* Mail that must wait is dropped at a mailbox's bounds, so its senders are parked at half of that size. They are not
+ * parked sooner, because a parked sender also stops its mail to other keys. */
+#define ROUTER_PARK_SHARE 16u         /* With little memory, they are parked at 1/N of it. */
+#define ROUTER_PARK_MESSAGE_SIZE 256u /* The least that a message counts for. */
 /* The most bytes of saved states that one dispatcher has in flight. */
 #define ROUTER_STATES_SIZE ((size_t)1024 * 1024)
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A node that stops while it has clients. */
+/* A node that stops while it has clients, or mail on its way between dispatchers. */
 
 #include <troupe/troupe.h>
 
@@ -14,6 +14,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "actor/api/dispatcher.h"
+#include "actor/api/runtime.h"
 #include "support/check.h"
 
 #define PATIENCE_MS 20000
@@ -195,11 +197,94 @@ static void a_node_has_a_bound_for_the_clients_of_all_its_listeners(void)
     troupe_node_destroy(&node);
 }
 
+/* ---- mail between dispatchers ------------------------------------------------------------------ */
+
+#define PAUSE_US 20000
+
+static _Atomic troupe_err_t work_result;
+
+static troupe_err_t worker_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_topic_t topic;
+    (void)state;
+    (void)args;
+    TROUPE_TRY(troupe_topic_open(troupe_actor_node(self), "jobs", 4, NULL, &topic));
+    const troupe_err_t err = troupe_subscribe(self, topic, NULL);
+    troupe_topic_close(troupe_actor_node(self), &topic);
+    return err;
+}
+
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)state;
+    if (message->type.id != TROUPE_TYPE_TEXT.id) {
+        atomic_store(&work_result, TROUPE_EAGAIN); /* The subscription is acknowledged. */
+        return TROUPE_OK;
+    }
+    (void)usleep(PAUSE_US); /* A stop that has missed the job now refuses its work. */
+    atomic_store(&work_result, troupe_node_work_begin(troupe_actor_node(self)));
+    troupe_node_work_end(troupe_actor_node(self));
+    return TROUPE_OK;
+}
+
+/* Prolongs its dispatcher's round, as a busy host does. The other tasks still run in between. */
+static void prolong_round(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const uint32_t left = TRP_PAYLOAD(uint32_t, payload, size) - 1;
+    (void)usleep(2000);
+    if (left > 0) {
+        CHECK_OK(trp_runtime_post(d->runtime, d->index, prolong_round, &left, sizeof(left)));
+    }
+}
+
+static void pause_briefly(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)d;
+    (void)payload;
+    (void)size;
+    (void)usleep(PAUSE_US);
+}
+
+static void pause_first_dispatcher(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    CHECK_OK(trp_dispatcher_post(d, 0, pause_briefly, payload, size));
+}
+
+/* A port's first publish spawns an actor. The spawn waits on the system dispatcher, and then the actor for its turn. */
+static void a_stop_waits_for_mail_that_a_dispatcher_has_collected(void)
+{
+    static const troupe_behavior_t worker = {.size = sizeof(troupe_behavior_t),
+                                             .name = "worker",
+                                             .init = worker_init,
+                                             .receive = worker_receive};
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.dispatchers = 1;
+    const uint32_t pauses = 100;
+    troupe_node_t *node = NULL;
+    troupe_port_t *port = NULL;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_port_open(node, &port));
+    REQUIRE_OK(troupe_node_spawn(node, &worker, NULL, NULL));
+    CHECK_EVENTUALLY(atomic_load(&work_result) == TROUPE_EAGAIN, PATIENCE_MS);
+    trp_runtime_t *runtime = trp_node_runtime(node);
+    const uint32_t system = trp_runtime_system_index(runtime);
+    CHECK_OK(trp_runtime_post(runtime, system, prolong_round, &pauses, sizeof(pauses)));
+    CHECK_OK(troupe_port_publish(port, "jobs", TROUPE_TYPE_TEXT, "job", 3, 0));
+    CHECK_OK(trp_runtime_post(runtime, system, pause_first_dispatcher, NULL, 0));
+    CHECK_OK(troupe_node_stop(node, PATIENCE_MS));
+    CHECK_OK(atomic_load(&work_result));
+    troupe_port_close(&port);
+    troupe_node_destroy(&node);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_stop_waits_for_what_clients_have_still_to_read),
     CHECK_CASE(a_node_is_a_member_until_its_clients_are_served),
     CHECK_CASE(a_client_that_does_not_read_has_its_time_and_no_more),
     CHECK_CASE(a_node_has_a_bound_for_the_clients_of_all_its_listeners),
+    CHECK_CASE(a_stop_waits_for_mail_that_a_dispatcher_has_collected),
 };
 
 CHECK_MAIN("node.drain", cases)
