@@ -251,7 +251,8 @@ trp_span_t *trp_span_record(trp_tracer_t *tracer, trp_span_kind_t kind,
     trp_span_t *span = trace_admit(tracer, now_ns, kind, context, is_root);
     if (span == NULL) {
         /* Its children would lack their parent. */
-        context->text[TRP_TRACE_TEXT_SIZE - 1] &= ~TRP_TRACE_SAMPLED;
+        char *flags = &context->text[TRP_TRACE_TEXT_SIZE - 1];
+        *flags = (char)(*flags & ~TRP_TRACE_SAMPLED);
         return NULL;
     }
     if (!is_root) {
