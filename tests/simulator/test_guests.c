@@ -465,7 +465,7 @@ static void a_confirmed_publish_reaches_a_guest_that_is_cut_off_from_its_sender(
         subscribe_at(0, "orders");
         troupe_probe_t *subscriber = subscribe_at(4, "orders");
         cut_link(publisher, 4);
-        pass(20000);
+        pass(27000); /* A guest pings an unused link every 20 s, and then waits for the answer. */
         CHECK_OK(confirm_at(publisher, "orders"));
         CHECK_OK(troupe_probe_expect(subscriber, 0, NULL));
         subscribe_at(publisher, "news");

@@ -570,7 +570,7 @@ static void a_guest_at_rest_costs_a_few_bytes_and_is_still_watched(void)
     pass(60000);
     CHECK_LE_U64((read_stats().bytes_sent - before) / 60 / world.guests, 250);
     REQUIRE_OK(troupe_sim_pause(world.sim, B, true));
-    pass(3500);
+    pass(6000); /* The servers need up to 3.6 s, and then tell the guests. */
     CHECK_EQ_U64(count_members(A, is_reachable), SERVERS + world.guests - 1);
     REQUIRE_OK(troupe_sim_pause(world.sim, B, false));
     end();

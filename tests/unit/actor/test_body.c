@@ -125,7 +125,7 @@ static void objects_arrive_as_they_are_and_end_once(void)
     for (uint32_t i = 0; i < 2; i++) {
         CHECK_OK(stage_do(&stage, sender_ref, send_objects, &sink_refs[i]));
         CHECK_EVENTUALLY(probe_count(&sinks[i], PROBE_MESSAGE) == 100, STAGE_PATIENCE_MS);
-        CHECK_EQ_U64(atomic_load(&sinks[i].sum), 99 * 100 / 2);
+        CHECK_EVENTUALLY(atomic_load(&sinks[i].sum) == 99 * 100 / 2, STAGE_PATIENCE_MS);
     }
     end();
 }
@@ -151,7 +151,7 @@ static void a_shared_object_is_one(void)
     CHECK_OK(stage_do(&stage, sender_ref, share_object, NULL));
     for (uint32_t i = 0; i < 2; i++) {
         CHECK_EVENTUALLY(probe_count(&sinks[i], PROBE_MESSAGE) == 1, STAGE_PATIENCE_MS);
-        CHECK_EQ_U64(atomic_load(&sinks[i].sum), 7);
+        CHECK_EVENTUALLY(atomic_load(&sinks[i].sum) == 7, STAGE_PATIENCE_MS);
     }
     CHECK_EVENTUALLY(atomic_load(&objects_freed) == 1, STAGE_PATIENCE_MS);
     end();

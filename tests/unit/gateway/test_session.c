@@ -4,13 +4,12 @@
 /* Sessions over real sockets: what a client sends, what an actor sends, and how either ends it. */
 
 #include <fcntl.h>
-#include <linux/sockios.h>
 #include <stdio.h>
-#include <sys/ioctl.h>
 
 #include "base/clock.h"
 #include "lobby.h"
 #include "net/gateway/limits.h"
+#include "support/unsent.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */
 
@@ -533,18 +532,9 @@ static void a_broken_connection_ends_if_its_input_is_not_read(void)
     lobby_close(&lobby);
 }
 
-static bool can_count_unsent_bytes(void)
-{
-    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const bool can_count = ioctl(fd, SIOCOUTQNSD, &(int){0}) == 0 || errno != ENOSYS;
-    (void)close(fd);
-    return can_count;
-}
-
 static void a_trickle_does_not_keep_a_closing_connection(void)
 {
-    if (!can_count_unsent_bytes()) {
-        check_skip("no SIOCOUTQNSD here, as under qemu-user");
+    if (skips_without_unsent_count()) {
         return;
     }
     uint8_t order[5] = {'f', 0, 0, 0, 0};

@@ -18,6 +18,7 @@
 #include "rpc/call_window.h"
 #include "rpc/server/servant.h"
 #include "support/check.h"
+#include "support/unsent.h"
 
 #define WAIT_MS 30000
 #define FLOOD_LEN 200u
@@ -523,6 +524,9 @@ static void scene_on_freeze(trp_dispatcher_t *d, void *payload, size_t size)
 
 static void a_closed_proxy_that_gives_up_logs_its_unsent_bytes(void)
 {
+    if (skips_without_unsent_count()) {
+        return;
+    }
     static const troupe_behavior_t closer = {
         .size = sizeof(closer), .name = "closer", .init = closer_init, .receive = desk_receive};
     const troupe_node_options_t options = {
