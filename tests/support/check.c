@@ -187,7 +187,7 @@ uint64_t check_count(uint64_t quick, uint64_t full)
 uint64_t check_seed(void)
 {
     const char *value = getenv("TROUPE_TEST_SEED");
-    return value != NULL && value[0] != '\0' ? strtoull(value, NULL, 0) : 20240501;
+    return value != NULL && value[0] != '\0' ? strtoull(value, NULL, 0) : CHECK_DEFAULT_SEED;
 }
 
 #ifdef TRP_TESTING /* The tests that link troupe::sim cannot make allocations fail. */

@@ -140,6 +140,7 @@ uint64_t check_count(uint64_t quick, uint64_t full);
 
 /* TROUPE_TEST_SEED, or a fixed one; printed when a case fails. */
 uint64_t check_seed(void);
+#define CHECK_DEFAULT_SEED 20240501u
 
 /* ---- Failing allocations ---- */
 
