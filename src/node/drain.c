@@ -54,8 +54,7 @@ typedef struct drain_look {
     trp_work_t work;
     uint64_t taken;
     uint64_t received;
-    uint64_t
-        passed; /* Between dispatchers. Unlike `taken`, it has tasks, spawns and publishes too. */
+    uint64_t sent; /* Between dispatchers, including tasks, spawns and publishes. */
     uint64_t parked;
     bool is_running;
     bool wants_work;
@@ -103,7 +102,7 @@ static void drain_visit_work(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
     if (!look->wants_work) {
         trp_pubsub_flush_newest(d);
     }
-    look->passed += trp_dispatcher_hand_over(d);
+    look->sent += trp_dispatcher_flush_and_count(d);
     look->counts[DRAIN_UNDELIVERED] += trp_link_undelivered(d);
     if (d->index == trp_runtime_system_index(d->runtime)) {
         return;
@@ -223,7 +222,7 @@ static bool drain_is_empty(const drain_look_t *look)
 static bool drain_is_still(const drain_look_t *look, const drain_look_t *last)
 {
     return !look->is_running && look->taken == last->taken && look->received == last->received &&
-           look->passed == last->passed;
+           look->sent == last->sent;
 }
 
 static void drain_note(drain_progress_t *progress, const drain_look_t *look, uint64_t now)

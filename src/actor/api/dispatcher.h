@@ -170,9 +170,9 @@ troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index
                                    const trp_task_t *task);
 /* Whether another dispatcher has taken all messages and tasks that this one has sent to it. */
 bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index);
-/* Hands over the messages and tasks that it has collected for other dispatchers. Returns a number that changes with each
- * one that it sends, except to the system dispatcher. */
-uint64_t trp_dispatcher_hand_over(trp_dispatcher_t *d);
+/* Flushes the channels to other dispatchers. Returns a count that grows with each message or task that this one sends
+ * to another, except to the system dispatcher. */
+uint64_t trp_dispatcher_flush_and_count(trp_dispatcher_t *d);
 /* Whether another dispatcher is so far behind that a non-blocking sender must drop a message of that size. */
 bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t size);
 /* Removes the oldest matching message from the outbox to that dispatcher. NULL if none is near the front. The caller

@@ -115,7 +115,7 @@ bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index)
     return trp_channel_has_passed(channel, trp_channel_next(channel) - 1);
 }
 
-uint64_t trp_dispatcher_hand_over(trp_dispatcher_t *d)
+uint64_t trp_dispatcher_flush_and_count(trp_dispatcher_t *d)
 {
     trp_channel_set_t *channel_set = &trp_core(d)->channel_set;
     uint64_t sent = 0;
