@@ -285,6 +285,34 @@ static void a_cut_at_any_step_leaves_the_frames_with_zeromq(void)
     finish();
 }
 
+/* A connection that has an owner is not handed over, so this gives one to every descriptor. */
+static void set_refusing(bool is_refusing)
+{
+    static trp_inbound_t owner;
+    trp_link_t *link = b.scene.end.link;
+    owner.peer = enter(&b.scene, &a);
+    for (int fd = 0; fd < 256; fd++) {
+        if (!is_refusing) {
+            trp_connection_slots_release(&link->acceptor.slots, fd, &owner, link->now);
+        } else if (trp_connection_slots_owner(&link->acceptor.slots, fd) == NULL) {
+            trp_connection_slots_hold(&link->acceptor.slots, fd, &owner);
+        }
+    }
+    leave(&b.scene);
+}
+
+/* The sender's deadline is a minute away. */
+static void a_refused_handover_ends_at_once(void)
+{
+    start();
+    set_refusing(true);
+    ask(&b);
+    CHECK_EVENTUALLY(is_attempt_over(), PAIR_WAIT_MS);
+    CHECK_FALSE(info(&b).is_direct);
+    set_refusing(false);
+    finish();
+}
+
 /* The number in a HANDOVER that is read late can be that of a newer connection. */
 static void a_handover_leaves_another_connection_alone(void)
 {
@@ -414,6 +442,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_lane_with_messages_in_flight_is_not_idle_and_can_fall_back),
     CHECK_CASE(the_end_of_an_unused_connection_does_not_end_the_session),
     CHECK_CASE(a_cut_at_any_step_leaves_the_frames_with_zeromq),
+    CHECK_CASE(a_refused_handover_ends_at_once),
     CHECK_CASE(a_handover_leaves_another_connection_alone),
     CHECK_CASE(a_node_makes_one_handover_at_a_time),
     CHECK_CASE(an_older_peer_is_offered_a_port),
