@@ -333,8 +333,9 @@ static bool drain_is_owed(const drain_progress_t *progress, const drain_look_t *
            (look->parked > 0 && look->counts[DRAIN_MAIL] > 0 && !drain_is_fed(progress, look));
 }
 
+/* `seems_idle`: two looks in a row have found no work. Actors that still run then only start and stop each other. */
 static bool drain_is_futile(const drain_progress_t *progress, const drain_look_t *look,
-                            uint64_t owed_patience_ns, uint64_t now)
+                            bool seems_idle, uint64_t owed_patience_ns, uint64_t now)
 {
     bool uses_links = look->received != progress->received || look->counts[DRAIN_UNDELIVERED] > 0;
     uint64_t patience_ns = uses_links ? DRAIN_LINK_PATIENCE_NS : DRAIN_PATIENCE_NS;
@@ -345,7 +346,7 @@ static bool drain_is_futile(const drain_progress_t *progress, const drain_look_t
             owed_patience_ns < DRAIN_OPEN_PATIENCE_NS ? owed_patience_ns : DRAIN_OPEN_PATIENCE_NS;
     }
     return now - progress->idle_since_ns >= patience_ns &&
-           (!look->is_running || drain_is_fed(progress, look));
+           (!look->is_running || seems_idle || drain_is_fed(progress, look));
 }
 
 /* Mail may wait behind a slow link for any length of time. So the drain gives up on it only after one whole queue has
@@ -385,7 +386,8 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
             break;
         }
         bool is_empty = drain_is_empty(&look);
-        if (is_empty && drain_is_empty(&last) && drain_is_still(&look, &last)) {
+        const bool seems_idle = is_empty && drain_is_empty(&last);
+        if (seems_idle && drain_is_still(&look, &last)) {
             break;
         }
         now = trp_clock_now();
@@ -399,7 +401,7 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
         trp_ticker_pause_step(&pause, node->base.runtime, &look.work,
                               has_declared ? now : progress.at_ns, now);
         if (look.work.owed_until_ns >= deadline_ns &&
-            drain_is_futile(&progress, &look, owed_patience_ns, now) &&
+            drain_is_futile(&progress, &look, seems_idle, owed_patience_ns, now) &&
             !drain_flush(node, &progress, &look, deadline_ns)) {
             trp_runtime_resume_tickers(node->base.runtime);
             return drain_is_owed(&progress, &look) ? TROUPE_ETIMEOUT : TROUPE_OK;

@@ -279,12 +279,42 @@ static void a_stop_waits_for_mail_that_a_dispatcher_has_collected(void)
     troupe_node_destroy(&node);
 }
 
+static troupe_behavior_t successor;
+
+/* Spawns the next actor, until the stop has given up on the node's work. */
+static troupe_err_t spawn_successor(troupe_actor_t *self, void *state, const void *args)
+{
+    (void)state;
+    (void)args;
+    (void)usleep(2000);
+    if (troupe_node_work_begin(troupe_actor_node(self)) == TROUPE_OK) {
+        CHECK_OK(troupe_spawn(self, &successor, NULL, NULL));
+        troupe_node_work_end(troupe_actor_node(self));
+    }
+    return TROUPE_OK;
+}
+
+static void a_stop_gives_up_on_endless_spawns(void)
+{
+    successor = (troupe_behavior_t){
+        .size = sizeof(successor), .init = spawn_successor, .receive = worker_receive};
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.dispatchers = 1;
+    troupe_node_t *node = NULL;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_node_spawn(node, &successor, NULL, NULL));
+    CHECK_OK(troupe_node_stop(node, PATIENCE_MS));
+    troupe_node_destroy(&node);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_stop_waits_for_what_clients_have_still_to_read),
     CHECK_CASE(a_node_is_a_member_until_its_clients_are_served),
     CHECK_CASE(a_client_that_does_not_read_has_its_time_and_no_more),
     CHECK_CASE(a_node_has_a_bound_for_the_clients_of_all_its_listeners),
     CHECK_CASE(a_stop_waits_for_mail_that_a_dispatcher_has_collected),
+    CHECK_CASE(a_stop_gives_up_on_endless_spawns),
 };
 
 CHECK_MAIN("node.drain", cases)
