@@ -39,12 +39,18 @@ static void set_outage(uint32_t nodes, bool is_out)
 }
 
 /* The key has two additions, and loses the second. No other node loses a commit. */
-static void lose_an_addition(const char *key)
+static void roll_back_an_addition(const char *key)
 {
     troupe_sim_sleep(scene.sim, 400); /* The last change must not be another node's heartbeat. */
     (void)scene_do(0, key, "add?");
     (void)scene_do(0, key, "add?");
     REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
+}
+
+/* The same, and the key's node has noticed. */
+static void lose_an_addition(const char *key)
+{
+    roll_back_an_addition(key);
     troupe_sim_sleep(scene.sim, 2000);
 }
 
@@ -267,9 +273,7 @@ static void a_member_stores_the_stop_for_a_node_that_cannot_reach_the_database(v
     scene_prepare(NODES, true);
     scene_begin();
     const char *key = scene_key_on(2);
-    (void)scene_do(0, key, "add?");
-    (void)scene_do(0, key, "add?");
-    REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
+    roll_back_an_addition(key);
     set_outage(NODES, true);
     troupe_sim_sleep(scene.sim, 5000);
     set_outage(2, false);
