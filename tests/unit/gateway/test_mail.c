@@ -8,6 +8,7 @@
 #include "lobby.h"
 #include "net/gateway/udp/udp.h"
 #include "tls_client.h"
+#include "udp.h"
 
 #define FILL_SIZE 65536u  /* Bodies of others, */
 #define FILL_LEN 4096u    /* of which so many are four times a mailbox's bound. */
@@ -25,6 +26,8 @@ typedef struct record {
     _Atomic bool waits;           /* The session takes nothing. */
     _Atomic bool answers;
     _Atomic bool is_over;
+    _Atomic bool is_slow;     /* To stash the messages of others. */
+    _Atomic uint32_t stashed; /* Of those messages. */
     latest_t who;
     troupe_ref_t gate; /* The end of which a session waits for. */
 } record_t;
@@ -60,6 +63,10 @@ static troupe_err_t keeper_init(troupe_actor_t *self, void *state, const void *a
 static troupe_err_t keeper_told(troupe_actor_t *self, const troupe_message_t *message)
 {
     if (message->size == 2 && message->type.id == TROUPE_TYPE_BYTES.id) {
+        if (atomic_load(&record.is_slow)) {
+            check_pause(10);
+        }
+        atomic_fetch_add(&record.stashed, 1);
         return troupe_stash(self);
     }
     atomic_fetch_add(&record.told, 1);
@@ -435,6 +442,37 @@ static void a_mailbox_that_is_full_of_what_was_put_aside_makes_no_hole_either(vo
     finish();
 }
 
+static void check_slow_session(troupe_transport_t transport)
+{
+    static const uint8_t frame[] = {4, 0, 0, 0, 0, 0, 0, 0};
+    prepare();
+    lobby.options.session.mail_len_max = 4;
+    lobby.options.session.transport = transport;
+    begin();
+    const bool is_stream = transport == TROUPE_TRANSPORT_STREAM;
+    const int client = is_stream ? client_connect(&lobby) : udp_open_to(lobby_info(&lobby).address);
+    CHECK_TRUE(client_write(client, frame, sizeof(frame)));
+    CHECK_EVENTUALLY(atomic_load(&record.numbers) == 1, STAGE_PATIENCE_MS);
+    atomic_store(&record.is_slow, true);
+    for (uint32_t i = 0; i < 4; i++) {
+        CHECK_OK(troupe_port_tell(lobby.stage.port, latest_ref(&record.who), troupe_ref_none(),
+                                  TROUPE_TYPE_BYTES, "aa", 2, STAGE_PATIENCE_MS));
+        CHECK_EVENTUALLY(atomic_load(&record.stashed) == i + 1, STAGE_PATIENCE_MS);
+    }
+    /* The client repeats its frame, because a datagram may be dropped. */
+    CHECK_EVENTUALLY(client_write(client, frame, sizeof(frame)) && atomic_load(&record.numbers) > 1,
+                     STAGE_PATIENCE_MS);
+    (void)close(client);
+    CHECK_OK(troupe_listener_drain(&lobby.stage.node, lobby.listener, STAGE_PATIENCE_MS, NULL));
+    lobby_close(&lobby);
+}
+
+static void a_slow_session_with_a_full_stash_still_gets_frames(void)
+{
+    check_slow_session(TROUPE_TRANSPORT_STREAM);
+    check_slow_session(TROUPE_TRANSPORT_DATAGRAM);
+}
+
 static void a_session_that_stashes_its_frames_stops_reading(void)
 {
     static const uint8_t aside[] = {2, 0, 0, 0, 'a', 'a'};
@@ -504,6 +542,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_gets_half_of_a_small_mailbox_and_waits_then),
     CHECK_CASE(a_session_that_stashes_its_frames_stops_reading),
     CHECK_CASE(a_mailbox_that_is_full_of_what_was_put_aside_makes_no_hole_either),
+    CHECK_CASE(a_slow_session_with_a_full_stash_still_gets_frames),
     CHECK_CASE(sockets_have_the_buffers_that_were_asked_for),
 };
 

@@ -151,14 +151,17 @@ static bool reader_is_ahead(const trp_gateway_session_t *session)
 static bool reader_holds_back(trp_gateway_session_t *session)
 {
     const trp_mail_mark_t *mark = &session->source->rules.mail;
-    const troupe_actor_t *cell = session->cell;
+    troupe_actor_t *cell = session->cell;
     if (TRP_LIKELY(trp_mail_mark_has_space(mark, cell))) {
         return false;
     }
     if (trp_mail_mark_is_reached(mark, cell)) {
         reader_await_actor(session);
-        /* The stash fills the mailbox, so the actor may get no turn that would resume reading. */
-    } else {
+        return true;
+    }
+    /* The stash fills the mailbox, so the actor may get no further turn. A frame can reach it only inline. */
+    trp_inline_allow_slow(cell);
+    if (!trp_inline_is_possible(cell)) {
         trp_gateway_session_pause(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
     }
     return true;

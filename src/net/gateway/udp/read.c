@@ -134,10 +134,12 @@ static TRP_NOINLINE bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entr
 static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
-    const troupe_actor_t *cell = peer->session.cell;
+    troupe_actor_t *cell = peer->session.cell;
     trp_view_t body;
     while (peer_next(peer, entry, &body)) {
         if (!trp_mail_mark_has_space(&peer->session.source->rules.mail, cell)) {
+            /* If the stash fills the mailbox, the next frame can reach the actor only inline. */
+            trp_inline_allow_slow(cell);
             peer->session.peer.busy++;
             peer->udp_socket->tally.drops.busy++;
             continue;
