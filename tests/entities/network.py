@@ -108,7 +108,7 @@ class Network:
 
         def requests(data):
             nonlocal answer
-            if VALUE in data:
+            if VALUE in data and answer is None:  # An error can come before the last part of a large batch.
                 answer = b""
             if self.stall_mark in data and data.endswith(SYNC) and self.node_to_stall is node:
                 yield data[:-len(SYNC)]
