@@ -449,6 +449,17 @@ static void runs_a_policy_and_closes_race_and_each_message_ends_once(void)
     }
 }
 
+/* Until each node has the other's registry, they can disagree on the owner of a new history. */
+static void await_registries(void)
+{
+    for (size_t i = 0; i < 2; i++) {
+        troupe_inbox_t *probe = NULL;
+        REQUIRE_OK(troupe_inbox_open(nodes[i], NULL, &probe));
+        subscribe(probe, "probe", NULL);
+        troupe_inbox_close(&probe);
+    }
+}
+
 static void threads_append_to_a_history_and_follow_it(void)
 {
     const troupe_history_retention_t retention = {.len_max = 10};
@@ -457,6 +468,7 @@ static void threads_append_to_a_history_and_follow_it(void)
     troupe_letter_t *letter = NULL;
     options.last = 1;
     start(2);
+    await_registries();
     CHECK_OK(
         troupe_port_history_append(port, "prices", &retention, TROUPE_TYPE_TEXT, "42", 2, WAIT_MS));
     CHECK_OK(troupe_inbox_history_subscribe(inbox, "prices", &options, NULL));
