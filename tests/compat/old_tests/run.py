@@ -4,9 +4,11 @@
 
 """Runs the unchanged tests of earlier releases against today's library and tools, which it builds in build/strict.
 
-The failures must be exactly those of differences.txt. Each test's output goes to build/old-tests/RELEASE/logs."""
+A test is left out if a later release has it unchanged, with all the files that it uses. The failures must be exactly
+those of differences.txt. Each test's output goes to build/old-tests/RELEASE/logs."""
 
 import argparse
+import collections
 import concurrent.futures
 import contextlib
 import json
@@ -20,6 +22,7 @@ import time
 from pathlib import Path
 
 import differences
+import inputs
 
 HERE = Path(__file__).resolve().parent
 SOURCE = HERE.parents[2]
@@ -31,9 +34,9 @@ TOOLS = ["troupe", "troupec", "troupe-bench"]
 LEFT_OUT = re.compile("|".join([
     r"(sim|store|unit\.(base|cluster|link|sim))\..*",  # Their subjects are internal parts.
     r"simulator\.(regressions|replay|seeds|symbols)",  # So is the program of scripts/sim.
+    r"simulator\.delivery",  # Its program drives the test kit's internal fibers.
     r"(docs|install)\..*|cli\.(figures|scripts|sweep)",  # They test the release's own pages, build and scripts.
     r"(compat|examples)\..*"]))  # The other checks of `.ci/nightly compat` do their work.
-UNUSED_PROGRAMS = re.compile(r"troupe-(sim|postgres-cases|bench-.*|growth-.*|ledger|footprint|keyed|stored|entries)")
 # A test of the public API may use these internal names as tools. With any other one, it is a test of internals.
 HELPERS = re.compile(r"trp_((clock|memory|random|sockaddr|text|view)_\w+|c?alloc|free|id_make|runtime_options_t"
                      r"|min|max|or|(load|store)_[lb]e\d+|shard_(first_id|of_key|rank)|durable_report(_t)?)")
@@ -41,6 +44,15 @@ HELPER_HEADERS = re.compile(r"(base|simulator|support|unit)/.*|.*/(durable|rows|
 # These fixtures build nodes from internal parts, so they have to follow today's internals.
 FIXTURES = ["support/runtime.[ch]", "puppet/silence.c", "unit/rpc/nodes.[ch]", "unit/pubsub/town.[ch]",
             "unit/gateway/lobby.h", "unit/gateway/udp.h", "unit/protocol/pipe.h", "unit/contract/breed.[ch]"]
+# The tests of the old JavaScript client run in every release.
+ALWAYS_RUN = {"client.js", "hub.js"}
+# Git's ids of two versions of a file that behave alike. Release 0.7.0 only gave a name to the default seed, in
+# support/check.c and support/check.h, which every C test uses.
+EQUIVALENT = {"1a2131f70214da7f72169fdfc29d60a5958f30fd": "d9e17ed935eb4a5c5dc242a059a5d5a46ab21356",
+              "c1ccf273c5e8a5aa94fe62e0e43f3ba9067ad5b1": "1e5b03468fedf40c813312ea5201f54ccb8df752"}
+
+# `files` holds pairs of a path and Git's id. `terms` holds the test's settings and its entries of differences.txt.
+Plan = collections.namedtuple("Plan", "release name files terms targets")
 
 
 def output(*command, data=None):
@@ -56,9 +68,22 @@ def link(path, target):
     path.symlink_to(target)
 
 
+def folders(release):
+    """The release's source tree and its build folder."""
+    return [SOURCE / "build" / "old-tests" / release / name for name in ("source", "build")]
+
+
+def commit_of(release):
+    return (HERE.parent / release / "commit").read_text().strip()
+
+
+def fixtures():
+    return [path.relative_to(SOURCE) for pattern in FIXTURES for path in SOURCE.glob(f"tests/{pattern}")]
+
+
 def export(release, tree):
     """Overwrites any edit. The tree gets no source of the release's library or tools, so no test can use them."""
-    commit = (HERE.parent / release / "commit").read_text().strip()
+    commit = commit_of(release)
     tree.mkdir(parents=True, exist_ok=True)
     output("tar", "-xC", tree, data=output("git", "archive", commit, "--", ".", ":!src", ":!include", ":!tools"))
     for name in "cmake/TroupeFuzzers.cmake", "cmake/TroupeHeaders.cmake", "src/testkit/store/memory_store.c":
@@ -66,9 +91,8 @@ def export(release, tree):
         (tree / name).write_text("")  # Only tests that are left out need them.
     shutil.copy2(HERE / "CMakeLists.txt", tree)
     link(tree / "include", SOURCE / "include")
-    for pattern in FIXTURES:
-        for path in SOURCE.glob(f"tests/{pattern}"):
-            shutil.copy2(path, tree / path.relative_to(SOURCE))
+    for path in fixtures():
+        shutil.copy2(SOURCE / path, tree / path)
     shutil.copytree(tree / "clients/js", tree / "todays-client", dirs_exist_ok=True)
     shutil.copytree(SOURCE / "clients/js/src", tree / "todays-client/src", dirs_exist_ok=True)
 
@@ -105,32 +129,67 @@ def is_public(tree, name):
 
 
 def listed_tests(build):
-    return json.loads(output("ctest", "--test-dir", build, "--show-only=json-v1"))["tests"]
+    tests = json.loads(output("ctest", "--test-dir", build, "--show-only=json-v1"))["tests"]
+    return [{**test, **{entry["name"]: entry["value"] for entry in test["properties"]}} for test in tests]
 
 
-def prepare(release, pattern):
-    """Builds the selected tests, and returns ctest's descriptions of them."""
-    tree, build = (TODAY.parent / "old-tests" / release / name for name in ("source", "build"))
+def file_ids(release):
+    """Maps each file to Git's id of its content. The product's own files are left out, because tests get today's."""
+    listing = output("git", "ls-tree", "-rz", commit_of(release)).decode()
+    ids = {path: EQUIVALENT.get(blob, blob) for blob, path in re.findall(r"blob (\w+)\t([^\0]+)", listing)
+           if not path.startswith(("src/", "include/", "tools/", "clients/dashboard/", "clients/python/"))}
+    return ids | {str(path): "today's" for path in fixtures()}
+
+
+def own_entries(entries, release, name):
+    return [entry for entry in entries if release in entry.releases and entry.test == name]
+
+
+def configure(release, pattern, entries):
+    """Returns a plan for each of the release's public tests whose name matches."""
+    tree, build = folders(release)
     export(release, tree)
-    for path in [*(TODAY / tool for tool in TOOLS), *TODAY.glob("libtroupe*"), *TODAY.glob("*.pc")]:
-        link(build / path.name, path)
     output("cmake", "-S", tree, "-B", build, "-G", "Ninja", f"-DTODAY_SOURCE={SOURCE}", f"-DTODAY_BUILD={TODAY}")
+    ids = file_ids(release)
+    finder = inputs.Finder(tree, build, ids)
+    plans = []
+    for test in listed_tests(build):
+        name = test["name"]
+        if re.search(pattern, name) and is_public(tree, name):
+            files, targets = finder.inputs(name)
+            terms = {setting for setting in test["ENVIRONMENT"] if re.fullmatch(r"TROUPE_TEST_\w+=.+", setting)}
+            terms |= {(entry.always, entry.case) for entry in own_entries(entries, release, name)}
+            plans.append(Plan(release, name, {(file, ids[file]) for file in files}, terms, targets))
+    return plans
+
+
+def without_duplicates(plans):
+    """Leaves out each test that a later release repeats. `plans` begins with the oldest release."""
+    def repeats(later, plan):
+        return later.name == plan.name and later.terms == plan.terms and later.files >= plan.files
+
+    return [plan for index, plan in enumerate(plans)
+            if plan.name in ALWAYS_RUN or not any(repeats(later, plan) for later in plans[index + 1:])]
+
+
+def targets_of(plans):
+    return sorted({target for plan in plans for target in plan.targets})
+
+
+def prepare(release, plans):
+    """Builds what these tests of the release need, and returns ctest's descriptions of them."""
+    tree, build = folders(release)
+    names, targets = {plan.name for plan in plans}, targets_of(plans)
+    for path in [*(TODAY / tool for tool in TOOLS), *TODAY.glob("libtroupe*"), *TODAY.glob("*.pc")]:
+        if path.name not in targets:  # The release builds the libraries that its tests preload.
+            link(build / path.name, path)
     use_todays_python_package(build)
-    names = [test["name"] for test in listed_tests(build)
-             if re.search(pattern, test["name"]) and is_public(tree, test["name"])]
-    targets = ["test_" + name.removesuffix(".direct").replace(".", "_")
-               for name in names if c_source(tree, name).exists()]
-    if len(targets) < len(names):  # Scripts drive programs.
-        known = output("ninja", "-C", build, "-t", "targets", "all").decode()
-        programs = re.findall(r"^tests/(troupe-\S+):", known, re.M)
-        targets += [name for name in programs if not UNUSED_PROGRAMS.fullmatch(name)]
     if any(name.startswith("nats.") for name in names):
         install_npm_packages(tree, build)
     if targets:
         output("ninja", "-C", build, "--quiet", "-k", "0", "-j", str(PROCESSORS), *targets)
     (build / "skipped.txt").unlink(missing_ok=True)
-    return [{"release": release, **test, **{entry["name"]: entry["value"] for entry in test["properties"]}}
-            for test in listed_tests(build) if test["name"] in names]
+    return [{"release": release, **test} for test in listed_tests(build) if test["name"] in names]
 
 
 def check_origin(build):
@@ -163,7 +222,7 @@ def run_test(test):
 def judge(test, entries):
     begin = time.monotonic()
     status, log = run_test(test)
-    own = [entry for entry in entries if test["release"] in entry.releases and entry.test == test["name"]]
+    own = own_entries(entries, test["release"], test["name"])
     problems = differences.compare(own, status, log.read_text(errors="replace"))
     result = "FAILED" if problems else {0: "passed", differences.SKIPPED: "skipped"}.get(status, "as listed")
     lines = [f"{result:9} {time.monotonic() - begin:5.1f} s  {test['release']} {test['name']}"]
@@ -176,25 +235,38 @@ def judge(test, entries):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--release", choices=RELEASES, help="only the tests of this release")
+    parser.add_argument("--release", choices=RELEASES, help="only the tests of this release, with its duplicates")
+    parser.add_argument("--list", action="store_true", help="print the selected tests, and compile nothing")
     parser.add_argument("name", nargs="?", default="", help="only the tests whose name matches this regular expression")
     arguments = parser.parse_args()
     for name in "LD_LIBRARY_PATH", "TROUPE_TEST_SEED", "TROUPE_SIM_SEED", "TROUPE_TEST_FULL", "TROUPE_TEST_CASES":
         os.environ.pop(name, None)  # The list holds for today's libraries, and the tests' own seeds and counts.
     entries = differences.read((HERE / "differences.txt").read_text())
-    output("bash", "-c", '. scripts/lib/common.sh && configure_and_build strict "$0" "$@"', TODAY,
-           *TOOLS, "troupe_shared", "troupe_sim", "troupe_testing", "troupe-python")
+    output("bash", "-c", '. scripts/lib/common.sh && configure strict "$0"', TODAY)
     releases = [arguments.release] if arguments.release else RELEASES
-    tests = [test for release in releases for test in prepare(release, arguments.name)]
-    if not tests:
+    plans = [plan for release in releases for plan in configure(release, arguments.name, entries)]
+    if not plans:
         sys.exit("no test of the public interface has such a name")
-    for build in {test["WORKING_DIRECTORY"] for test in tests}:
-        check_origin(Path(build))
     unknown = {(release, entry.test) for entry in entries for release in entry.releases
                if arguments.release in (None, release) and re.search(arguments.name, entry.test)}
-    unknown -= {(test["release"], test["name"]) for test in tests}
+    unknown -= {(plan.release, plan.name) for plan in plans}
     if unknown:
         sys.exit(f"differences.txt names tests that do not run: {sorted(unknown)}")
+
+    distinct = without_duplicates(plans)
+    selected = {release: [plan for plan in distinct if plan.release == release] for release in releases}
+    for release, own in selected.items():
+        total = sum(plan.release == release for plan in plans)
+        print(f"{release}: {len(own)} of {total} tests, with {len(targets_of(own))} programs", flush=True)
+    if arguments.list:
+        print(*(f"{plan.release} {plan.name}" for plan in distinct), sep="\n")
+        return 0
+
+    output("bash", "-c", '. scripts/lib/common.sh && build_targets "$0" "$@"', TODAY,
+           *TOOLS, "troupe_shared", "troupe_sim", "troupe_testing", "troupe-python")
+    tests = [test for release, own in selected.items() if own for test in prepare(release, own)]
+    for build in {test["WORKING_DIRECTORY"] for test in tests}:
+        check_origin(Path(build))
 
     tests.sort(key=lambda test: -test["TIMEOUT"])  # The long ones begin first. Most tests wait more than they work.
     alone = [test for test in tests if test.get("RUN_SERIAL") or test.get("PROCESSORS", 1) > 1]
