@@ -5,7 +5,7 @@
 """The stores of each release since 0.5.0 keep what a node needs after a crash, lost commits or a split:
 
 - a running topic's records of unfinished entries, and their archive;
-- the traces of a durable timer and of an entry;
+- the traces of a durable timer and of an entry, with their flags;
 - the cells `stopped`, `went_back` and `resumed`;
 - a freed lease that names its cluster.
 
@@ -13,6 +13,7 @@
 """
 
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -29,6 +30,8 @@ from forwarder import Forwarder  # noqa: E402
 RECORDS = [release / "recovery" for release in RELEASES[4:]]
 ALARMS = (BUILD / "tests" / "troupe-alarms", "--trace.enabled=true")
 TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-"
+FLAGS = "03"  # Sampled and random.
+EARLIER_FLAGS = {"0.5.0": "01", "0.6.0": "01"}  # These releases did not store the random flag.
 DELAY = f'-NAK {{"delay":{DAY_NS}}}'
 BULK_LEN = 120  # So many leases need an archive.
 LEASE = "key = 'lease'"
@@ -104,7 +107,7 @@ def write_topics(store, backup=None):
     client = Client(node)
     client.request(bad.reply, "+TERM")
     fill(client, "tasks", ["task"])
-    client.request("troupe.append.alarms", "wake", block(f"traceparent: {TRACE}00f067aa0ba902b7-01"))
+    client.request("troupe.append.alarms", "wake", block(f"traceparent: {TRACE}00f067aa0ba902b7-{FLAGS}"))
     subjects = hold_entries(client)
     until(lambda: "holds a task" in node.log() and count(store, "troupe_log", "key", "traced"))
     if backup:
@@ -171,6 +174,12 @@ def restored(name, server=None):
         yield restore(source, name, server), json.loads((source / "subjects.json").read_text())[name]
 
 
+def restored_topics(name, server=None):
+    """Also yields the flags of the store's traces."""
+    for source, (store, subjects) in zip(RECORDS, restored(name, server)):
+        yield store, subjects, EARLIER_FLAGS.get(source.parent.name, FLAGS)
+
+
 def await_topic(node, topic):
     node.tool("durable", topic, "read", "--timeout", "50000")
 
@@ -191,9 +200,9 @@ def unacknowledged(client, consumer):
     return client.api(f"CONSUMER.INFO.{consumer}")["num_ack_pending"]
 
 
-def check_topics(store, subjects):
+def check_topics(store, subjects, flags):
     equal(archives_and_traces(store), [1, 1])
-    node = Node(f"--store.url={store}", program=ALARMS)
+    node = Node(f"--store.url={store}", program=("env", "SHOW_TRACED=1", *ALARMS))
     client = Client(node)
     equal(available(client, "jobs.few"), {"job-7": 1})
     client.request(subjects["job-3"], "-NAK")  # It lies in the middle of a run.
@@ -212,20 +221,22 @@ def check_topics(store, subjects):
     node.tool("durable", "bulk", "delete", "--yes")
 
     client.add_consumer("traced", "reader")
-    assert f"traceparent: {TRACE}" in pull(client, "traced.reader").headers
-    assert node.find(r"the timer has the trace (\S+)").startswith(TRACE)
+    traces = {"header": re.search(r"traceparent: (\S+)", pull(client, "traced.reader").headers)[1]}
+    traces |= {name: node.find(rf"the {name} has the trace (\S+)\n") for name in ("entry", "timer")}
+    for name, trace in traces.items():
+        assert re.fullmatch(f"{TRACE}[0-9a-f]{{16}}-{flags}", trace), f"the {name} has the trace {trace}"
     node.stop()
     equal(archives_and_traces(store), [0, 0])
 
 
 def test_sqlite_keeps_unfinished_entries_and_traces(_server):
-    for store, subjects in *restored("crashed.db"), *restored("backup.db"):
-        check_topics(store, subjects)
+    for recorded in *restored_topics("crashed.db"), *restored_topics("backup.db"):
+        check_topics(*recorded)
 
 
 def test_postgres_and_an_imported_backup_keep_them(server):
-    for store, subjects in *restored("postgres.sql", server), *restored("backup.db", server):
-        check_topics(store, subjects)
+    for recorded in *restored_topics("postgres.sql", server), *restored_topics("backup.db", server):
+        check_topics(*recorded)
 
 
 def test_the_stop_after_lost_commits_holds_until_a_resume(server):

@@ -2,18 +2,29 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The node of test_recovery.py. A singleton turns each entry of `alarms` into a durable timer and an entry of `traced`.
- * With HOLD_A_TASK in the environment, a thread also takes an entry of `tasks`, and never finishes it. */
+ * With HOLD_A_TASK in the environment, a thread also takes an entry of `tasks`, and never finishes it.
+ * With SHOW_TRACED, the singleton also reads `traced`, and prints the trace of each entry. */
 
 #include <pthread.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "expect.h"
 
 #define HOUR_MS 3600000u
 
+static void show_trace(const char *subject)
+{
+    const char *trace = troupe_trace_parent();
+    (void)fprintf(stderr, "the %s has the trace %s\n", subject, trace != NULL ? trace : "none");
+}
+
 static troupe_err_t clock_set(const troupe_entry_t *entry, void *self)
 {
-    (void)entry;
+    if (entry->message.size == 3 && memcmp(entry->message.body, "set", 3) == 0) {
+        show_trace("entry");
+        return TROUPE_OK;
+    }
     EXPECT_OK(troupe_entity_timer_once(self, 1, HOUR_MS, TROUPE_TYPE_TEXT, "ring", 4));
     return troupe_entity_publish(self, "traced", NULL, TROUPE_TYPE_TEXT, "set", 3);
 }
@@ -23,8 +34,7 @@ static troupe_err_t clock_receive(troupe_actor_t *self, void *state,
 {
     (void)state;
     if (!troupe_consumer_receive(self, message, clock_set, self)) {
-        const char *trace = troupe_trace_parent();
-        (void)fprintf(stderr, "the timer has the trace %s\n", trace != NULL ? trace : "none");
+        show_trace("timer");
     }
     return TROUPE_OK;
 }
@@ -35,6 +45,12 @@ static troupe_err_t clock_start(troupe_actor_t *self, void *state)
         .size = sizeof(options), .topic = "alarms", .name = "clock"};
     troupe_ref_t consumer;
     (void)state;
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): nothing sets a variable. */
+    if (getenv("SHOW_TRACED") != NULL) {
+        const troupe_consumer_options_t traced = {
+            .size = sizeof(traced), .topic = "traced", .name = "clock"};
+        EXPECT_OK(troupe_consumer_spawn(self, &traced, &consumer));
+    }
     return troupe_consumer_spawn(self, &options, &consumer);
 }
 
