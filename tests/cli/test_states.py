@@ -104,7 +104,7 @@ def any_node_prints_the_states_of_the_whole_cluster() -> None:
             any(kind["kind"] == "shop.orders" and 0 < kind["shards"] == kind["shards_wanted"] < 1024
                 for kind in json.loads(node.tool("entities", "--json"))["kinds"]) for node in fleet.nodes))
         keys = {str(number) for number in range(40)}
-        for key in keys:
+        for key in sorted(keys):
             fleet[0].place(key)
         for node in fleet.nodes:
             assert {key for key, row in node.states().items() if int(row["json"]["cents"]) == CENTS} == keys

@@ -4,7 +4,7 @@
 // Node's ws as a client, for test_strangers.py: node stranger.cjs ECHO_URL HUB_URL [CERTIFICATE]
 
 const assert = require("node:assert/strict");
-const { randomBytes } = require("node:crypto");
+const { createHash } = require("node:crypto");
 const { once } = require("node:events");
 const { readFileSync } = require("node:fs");
 
@@ -20,13 +20,18 @@ try {
   process.exit(NOTHING_RAN);
 }
 
+// Hexadecimal digits without a pattern, which are the same in every run.
+function noise(size) {
+  return Buffer.from(createHash("shake128", { outputLength: size }).update(String(size)).digest("hex").slice(size));
+}
+
 async function isEchoed(perMessageDeflate) {
   const socket = new WebSocket(echoUrl, ["echo.v2"], { ...trust, perMessageDeflate });
   await once(socket, "open");
   assert.equal(socket.extensions, perMessageDeflate ? "permessage-deflate" : "");
   for (const size of [0, 1, 125, 126, 127, 65535, 65536]) {
     for (const binary of [false, true]) {
-      const body = Buffer.from(randomBytes(size).toString("hex").slice(size));
+      const body = noise(size);
       socket.send(body, { binary });
       assert.deepEqual(await once(socket, "message"), [body, binary]);
       socket.send(body.subarray(0, size >> 1), { binary, fin: false });

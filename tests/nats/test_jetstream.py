@@ -553,7 +553,7 @@ def test_permissions_are_per_topic_and_consumer(owner, _):
     admin = Worker(owner, "shop~orders", "ann").create("a")
     ann = Worker(node, "shop~orders", "ann", auth_token="ann").create()
     entry = ann.next()
-    for name in USERS.keys() - {"ann"}:
+    for name in sorted(USERS.keys() - {"ann"}):
         other = Worker(node, "shop~orders", "ann", auth_token=name)
         assert "Permissions Violation" in other.next()
         equal(other.read().headers, FORBIDDEN)
