@@ -446,7 +446,7 @@ uint64_t trp_sim_trace(const trp_sim_t *sim)
     return sim->trace;
 }
 
-uint64_t trp_sim_seed_from_env(uint64_t fallback)
+uint64_t trp_sim_fresh_seed(uint64_t fallback)
 {
     const char *text =
         getenv("TROUPE_SIM_SEED"); /* NOLINT(concurrency-mt-unsafe): before threads. */

@@ -131,7 +131,8 @@ void trp_sim_skew(trp_sim_t *sim, size_t node, int64_t by);
 const trp_sim_stats_t *trp_sim_stats(const trp_sim_t *sim);
 /* A hash of everything that has happened: equal for equal runs. */
 uint64_t trp_sim_trace(const trp_sim_t *sim);
-/* The seed of the environment variable TROUPE_SIM_SEED, or `fallback`. */
-uint64_t trp_sim_seed_from_env(uint64_t fallback);
+/* TROUPE_SIM_SEED if it is set, and otherwise `fallback`. Only for a case whose checks hold for every seed; see
+ * "Seeds" in tests/README.md. */
+uint64_t trp_sim_fresh_seed(uint64_t fallback);
 
 #endif

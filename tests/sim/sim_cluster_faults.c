@@ -11,7 +11,7 @@
 
 static uint64_t base_seed(void)
 {
-    return trp_sim_seed_from_env(20250202);
+    return 20250202;
 }
 
 /* A world of `len` nodes that are all up. */
@@ -441,7 +441,7 @@ static void after_chaos_and_quiet_all_views_are_equal(void)
 {
     uint64_t runs = check_count(40, 400);
     for (uint64_t i = 0; i < runs; i++) {
-        chaos(base_seed() + i, 4 + i % 8);
+        chaos(trp_sim_fresh_seed(base_seed()) + i, 4 + i % 8);
     }
 }
 

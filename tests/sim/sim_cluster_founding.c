@@ -8,7 +8,7 @@
 
 static uint64_t base_seed(void)
 {
-    return trp_sim_seed_from_env(20260101);
+    return 20260101;
 }
 
 static void start_whole(world_t *world, world_options_t options)

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Joining in a simulated world: always one cluster, and soon. TROUPE_SIM_SEED repeats a run,
- * TROUPE_SIM_VERBOSE shows what happens, TROUPE_TEST_FULL runs more seeds. */
+/* Joining in a simulated world: always one cluster, and soon. TROUPE_SIM_VERBOSE shows what happens,
+ * and TROUPE_TEST_FULL runs more seeds. */
 
 #include <string.h>
 
@@ -12,7 +12,7 @@
 
 static uint64_t base_seed(void)
 {
-    return trp_sim_seed_from_env(20250101);
+    return 20250101;
 }
 
 static void a_node_without_seeds_is_up_at_once(void)
@@ -525,8 +525,9 @@ static uint64_t trace_of(uint64_t seed)
 
 static void a_seed_repeats_a_run_exactly(void)
 {
-    CHECK_EQ_U64(trace_of(base_seed()), trace_of(base_seed()));
-    CHECK_NE_U64(trace_of(base_seed()), trace_of(base_seed() + 1));
+    const uint64_t seed = trp_sim_fresh_seed(base_seed());
+    CHECK_EQ_U64(trace_of(seed), trace_of(seed));
+    CHECK_NE_U64(trace_of(seed), trace_of(seed + 1));
 }
 
 static const check_case_t cases[] = {

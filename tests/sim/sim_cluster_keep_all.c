@@ -10,7 +10,7 @@
 
 static uint64_t base_seed(void)
 {
-    return trp_sim_seed_from_env(20260202);
+    return 20260202;
 }
 
 static void init(world_t *world, uint64_t seed, size_t len, size_t seeds_len)

@@ -13,7 +13,7 @@
 
 static uint64_t base_seed(void)
 {
-    return trp_sim_seed_from_env(20250303);
+    return 20250303;
 }
 
 /* A world of `len` processes, of which the first `running` are up and have nothing left to gossip. */

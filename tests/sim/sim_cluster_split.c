@@ -11,7 +11,7 @@
 
 static uint64_t base_seed(void)
 {
-    return trp_sim_seed_from_env(20250303);
+    return 20250303;
 }
 
 static void whole(world_t *world, world_options_t options)
@@ -98,7 +98,7 @@ static void three_sides_leave_one_at_most(void)
     for (uint64_t i = 0; i < runs; i++) {
         world_t world;
         trp_quorum_strategy_t strategy = (trp_quorum_strategy_t)(1 + i % 4);
-        whole(&world, (world_options_t){.seed = base_seed() + i,
+        whole(&world, (world_options_t){.seed = trp_sim_fresh_seed(base_seed()) + i,
                                         .len = 9,
                                         .strategy = strategy,
                                         .quorum_len = 5,
@@ -173,7 +173,7 @@ static void a_split_amid_changes_leaves_one_side_at_most(void)
 {
     uint64_t runs = check_count(60, 1000);
     for (uint64_t i = 0; i < runs; i++) {
-        split_amid_changes(base_seed() + i, (trp_quorum_strategy_t)(1 + i % 3));
+        split_amid_changes(trp_sim_fresh_seed(base_seed()) + i, (trp_quorum_strategy_t)(1 + i % 3));
     }
 }
 

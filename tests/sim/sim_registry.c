@@ -3,7 +3,7 @@
 
 /* The registry on simulated nodes: members subscribe, unsubscribe, split, heal, leave and restart at
  * random over a network that loses, delays, doubles and reorders; once it is quiet every view equals
- * the truth, and an idle cluster exchanges digests only. TROUPE_TEST_SEED repeats a run. */
+ * the truth, and an idle cluster exchanges digests only. */
 
 #include <stdio.h>
 #include <string.h>
@@ -424,7 +424,7 @@ static void all_views_equal_the_truth_once_it_is_quiet(void)
 {
     uint64_t rounds = check_count(40, 1000);
     for (uint64_t i = 0; i < rounds; i++) {
-        storm(3 + (uint32_t)(i % 3), 2000, check_seed() + i);
+        storm(3 + (uint32_t)(i % 3), 2000, check_fresh_seed() + i);
     }
 }
 
@@ -432,7 +432,7 @@ static void many_nodes_find_out_by_ranges_what_they_miss(void)
 {
     uint64_t rounds = check_count(2, 30);
     for (uint64_t i = 0; i < rounds; i++) {
-        storm(48, 1500, check_seed() + 7 * i);
+        storm(48, 1500, check_fresh_seed() + 7 * i);
     }
 }
 

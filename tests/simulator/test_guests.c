@@ -22,8 +22,7 @@ typedef struct world {
     uint32_t servers;
     uint32_t guests;
     troupe_split_policy_t policy;
-    uint64_t seed;
-    bool has_fixed_seed;
+    uint64_t seed; /* 0: check_seed(). */
     troupe_sim_t *sim;
     uint32_t downs[NODES_MAX];
     uint32_t advice[NODES_MAX]; /* Log lines that name the option. */
@@ -106,8 +105,7 @@ static void begin(world_t plan)
 {
     world = plan;
     const troupe_sim_options_t options = {.size = sizeof(options),
-                                          .seed = plan.has_fixed_seed ? CHECK_DEFAULT_SEED
-                                                                      : check_seed() + plan.seed,
+                                          .seed = plan.seed != 0 ? plan.seed : check_seed(),
                                           .nodes = nodes_len(),
                                           .rejoin = true,
                                           .configure = configure,
@@ -252,9 +250,10 @@ static void servers_outlive_all_guests_under_every_strategy(void)
 /* Most of nine guests meet a fault, mostly together with one server of three. */
 static void random_faults_stop_no_healthy_server(void)
 {
-    for (uint64_t seed = 0; seed < check_count(6, 2000); seed++) {
+    for (uint64_t round = 0; round < check_count(6, 2000); round++) {
+        const uint64_t seed = check_fresh_seed() + round;
         trp_random_t random;
-        trp_random_seed(&random, check_seed() + seed);
+        trp_random_seed(&random, seed);
         begin((world_t){.servers = 3, .guests = 9, .seed = seed});
         const uint64_t victim = trp_random_below(&random, 4);
         const fault_t fault = (fault_t)trp_random_below(&random, FAULTS);
@@ -322,12 +321,12 @@ static void split_servers(uint32_t first, uint32_t last)
 /* With down-all there are two sides, and otherwise three, of which none has a majority. */
 static void guests_that_reach_all_sides_save_no_loser(void)
 {
-    for (uint64_t seed = 0; seed < check_count(8, 200); seed++) {
-        const bool downs_all = seed % 2 == 0;
-        begin((world_t){.servers = downs_all ? 3 + seed % 4 : 7,
+    for (uint64_t round = 0; round < check_count(8, 200); round++) {
+        const bool downs_all = round % 2 == 0;
+        begin((world_t){.servers = downs_all ? 3 + round % 4 : 7,
                         .guests = 2,
                         .policy = downs_all ? TROUPE_SPLIT_DOWN_ALL : TROUPE_SPLIT_KEEP_MAJORITY,
-                        .seed = seed});
+                        .seed = check_seed() + round});
         split_servers(0, downs_all ? 1 : 2);
         if (!downs_all) {
             split_servers(3, 4);
@@ -335,7 +334,7 @@ static void guests_that_reach_all_sides_save_no_loser(void)
         pass(45000);
         for (uint32_t i = 0; i < nodes_len(); i++) {
             if (world.downs[i] == 0) {
-                CHECK_FAIL("node %u lives on in round %u", i, (unsigned)seed);
+                CHECK_FAIL("node %u lives on in round %u", i, (unsigned)round);
             }
         }
         mend();
@@ -576,11 +575,11 @@ static void joins_and_leaves_wait_for_no_timer(void)
     end();
 }
 
-/* The seed is fixed, because with a few others the link still waits for an acknowledgement. That is a known fault. */
+/* With a few other seeds, the link still waits for an acknowledgement. That is a known fault. */
 static void a_script_that_has_only_listened_waits_for_no_paused_guest(void)
 {
     troupe_inbox_t *inbox = NULL;
-    begin((world_t){.servers = 1, .guests = 2, .has_fixed_seed = true});
+    begin((world_t){.servers = 1, .guests = 2});
     REQUIRE_OK(troupe_inbox_open(node_at(1), NULL, &inbox));
     REQUIRE_OK(troupe_inbox_subscribe(inbox, "news", NULL));
     hit(PAUSE, 1u << 2);

@@ -27,7 +27,6 @@ static struct world {
     uint32_t guests;
     uint32_t server_mib; /* limits.memory; 0: the default. */
     troupe_split_policy_t policy;
-    bool has_fixed_seed;
     uint32_t warnings;
     uint32_t stops_cut_short;
     uint32_t overflows;
@@ -79,8 +78,7 @@ static void create(struct world plan, place_t place)
 {
     world = plan;
     const troupe_sim_options_t options = {.size = sizeof(options),
-                                          .seed = world.has_fixed_seed ? CHECK_DEFAULT_SEED
-                                                                       : check_seed(),
+                                          .seed = check_seed(),
                                           .nodes = SERVERS + world.guests,
                                           .configure = configure};
     REQUIRE_OK(troupe_sim_create(&options, &world.sim));
@@ -312,11 +310,11 @@ static void a_subscription_outlives_the_server_that_relays_it(void)
     }
 }
 
-/* The seed is fixed, because others take up to 3.7 s, which is too close to the end of the server's sessions. */
+/* With other seeds, the delay is up to 3.7 s, which is too close to the end of the server's sessions. */
 static void a_paused_server_delays_a_subscription_only_until_it_is_unreachable(void)
 {
     for (uint32_t server = 0; server < SERVERS; server++) {
-        begin((struct world){.guests = 6, .has_fixed_seed = true}, OPEN);
+        begin((struct world){.guests = 6}, OPEN);
         troupe_probe_t *probe = NULL;
         REQUIRE_OK(troupe_sim_probe(world.sim, A, &probe));
         REQUIRE_OK(troupe_sim_pause(world.sim, server, true));
@@ -594,11 +592,11 @@ static void all_guests_hear_of_a_leave_although_its_relay_is_late(void)
     }
 }
 
-/* The seed is fixed, because a few others exceed the bound slightly. */
+/* With a few other seeds, the traffic exceeds the bound slightly. */
 static void a_servers_crash_renews_only_the_routes_in_use_at_once(void)
 {
     for (uint32_t server = 0; server < SERVERS; server++) {
-        begin((struct world){.guests = 40, .has_fixed_seed = true}, OPEN);
+        begin((struct world){.guests = 40}, OPEN);
         pass(35000);
         const uint64_t before = read_stats().bytes_sent;
         REQUIRE_OK(troupe_sim_crash(world.sim, server));

@@ -376,7 +376,7 @@ static void confirmed_writes_survive_a_power_failure(void)
         disk_mount();
         disk_faults.changes_left = i / 2;
         const uint64_t confirmed = write_until_the_power_fails();
-        disk_reboot(i % 2 == 0 ? 0 : check_seed() + i);
+        disk_reboot(i % 2 == 0 ? 0 : check_fresh_seed() + i);
         troupe_store_t *store = writer_open(create(PATH), 9).store;
         const troupe_store_query_t queries[] = {QUERY(LOG, 0), QUERY(CELLS, 0)};
         uint64_t last[2] = {0};

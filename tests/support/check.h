@@ -138,9 +138,12 @@ void check_skip(const char *why);
 /* `full` when TROUPE_TEST_FULL is set, `quick` otherwise. */
 uint64_t check_count(uint64_t quick, uint64_t full);
 
-/* TROUPE_TEST_SEED, or a fixed one; printed when a case fails. */
+/* The same seed in every run. */
 uint64_t check_seed(void);
-#define CHECK_DEFAULT_SEED 20240501u
+
+/* TROUPE_TEST_SEED if it is set, and otherwise check_seed(). Only for a case whose checks hold for every seed; see
+ * "Seeds" in tests/README.md. A program that fails prints this seed. */
+uint64_t check_fresh_seed(void);
 
 /* ---- Failing allocations ---- */
 

@@ -227,7 +227,7 @@ int main(int argc, char **argv)
 {
     const char *pattern = argc > 1 ? argv[argc - 1] : "*";
     const uint64_t one_in = argc > 1 ? 1 : check_count(TABLE_SAMPLE_ONE_IN, 1);
-    const uint64_t base_seed = check_seed();
+    const uint64_t base_seed = check_fresh_seed();
     (void)clearenv(); /* NOLINT(concurrency-mt-unsafe): troupe_main would take options from it. */
     uint32_t cells = 0;
     uint32_t failed = 0;

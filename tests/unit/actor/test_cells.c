@@ -20,7 +20,7 @@ static void cells_lie_on_lines_of_their_own(void)
     trp_cell_slab_t cells;
     trp_random_t random;
     trp_cell_slab_init(&cells);
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (size_t i = 0; i < LEN; i++) {
         sizes[i] = 1 + (size_t)trp_random_below(&random, 6000);
         held[i] = trp_cell_slab_take(&cells, sizes[i]);

@@ -150,7 +150,7 @@ static void any_mix_of_steps_keeps_the_order(void)
 {
     trp_channel_t *channel = channel_make();
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     uint32_t put = 0;
     uint32_t taken = 0;
     for (uint32_t step = 0; step < 500000; step++) {

@@ -417,7 +417,7 @@ static bool both_sides_agree(void)
 
 static void in_the_end_both_sides_agree_on_who_is_watched(void)
 {
-    trp_random_seed(&random_source, check_seed());
+    trp_random_seed(&random_source, check_fresh_seed());
     for (uint64_t round = 0; round < check_count(40, 2000); round++) {
         begin();
         memset(is_watching, 0, sizeof(is_watching));

@@ -260,7 +260,7 @@ static bool match_model(const char *pattern, const char *text)
 static void wildcards_match_as_a_plain_model_says(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (int i = 0; i < 200000; i++) {
         char pattern[9] = {0};
         char text[9] = {0};

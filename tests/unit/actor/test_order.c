@@ -45,7 +45,7 @@ static troupe_err_t member_init(troupe_actor_t *self, void *state, const void *a
     (void)self;
     memcpy(&member->args, args, sizeof(member->args));
     member->left = member->args.share;
-    trp_random_seed(&member->random, check_seed() + member->args.index);
+    trp_random_seed(&member->random, check_fresh_seed() + member->args.index);
     return TROUPE_OK;
 }
 

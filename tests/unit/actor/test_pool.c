@@ -109,7 +109,7 @@ static void taking_and_giving_back_at_random_keeps_the_account(void)
     pair_t pair;
     trp_random_t random;
     pair_open(&pair, BIG);
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint32_t i = 0; i < 200000; i++) {
         if (held_len < LEN && trp_random_below(&random, 2) == 0) {
             uint32_t class_index = (uint32_t)trp_random_below(&random, 4);

@@ -67,7 +67,7 @@ static uint64_t random_step(uint64_t window_ns)
 
 static void random_failures_are_allowed_as_a_plain_model_says(void)
 {
-    trp_random_seed(&random_source, check_seed());
+    trp_random_seed(&random_source, check_fresh_seed());
     for (uint64_t round = 0; round < check_count(500, 20000); round++) {
         trp_restart_window_t restarts = {0};
         troupe_supervision_t wish = wish_of((uint32_t)trp_random_below(&random_source, 20) + 1,

@@ -111,7 +111,7 @@ static void no_id_is_ever_given_out_twice(void)
     uint32_t len = 0;
     open_slots();
     memset(last_generation, 0, sizeof(last_generation));
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (int i = 0; i < ROUNDS; i++) {
         if (len < HELD && trp_random_below(&random, 2) == 0) {
             if (lease.len == 0) {

@@ -262,7 +262,7 @@ static void one_tree(void)
 
 static void after_each_failure_the_tree_is_as_the_model_says(void)
 {
-    trp_random_seed(&random_source, check_seed());
+    trp_random_seed(&random_source, check_fresh_seed());
     for (uint64_t round = 0; round < check_count(60, 5000); round++) {
         one_tree();
     }
@@ -282,7 +282,7 @@ static uint64_t tree_lives(void)
  * lives, and all that live answer. */
 static void storms_of_failures_leave_a_whole_tree(void)
 {
-    trp_random_seed(&random_source, check_seed());
+    trp_random_seed(&random_source, check_fresh_seed());
     for (uint64_t round = 0; round < check_count(30, 2000); round++) {
         uint32_t root = 0;
         troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;

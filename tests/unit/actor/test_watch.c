@@ -330,7 +330,7 @@ static troupe_err_t kill_marks(troupe_actor_t *self, probe_t *probe, void *argum
 
 static void whoever_watches_at_the_end_is_told_and_nobody_twice(void)
 {
-    trp_random_seed(&random_source, check_seed());
+    trp_random_seed(&random_source, check_fresh_seed());
     for (uint64_t round = 0; round < check_count(20, 1000); round++) {
         memset(is_watching, 0, sizeof(is_watching));
         memset(told, 0, sizeof(told));

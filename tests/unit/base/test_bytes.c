@@ -65,7 +65,7 @@ static void varints_round_trip(void)
     }
     check_varint(UINT64_MAX);
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (int i = 0; i < 10000; i++) {
         check_varint(trp_random_next(&random) >> trp_random_below(&random, 64));
     }

@@ -35,7 +35,7 @@ static void a_reference_has_one_text(void)
 static void references_round_trip(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (int i = 0; i < 1000; i++) {
         troupe_ref_t ref = {trp_random_next(&random) | 1, trp_random_next(&random)};
         troupe_ref_t back = troupe_ref_none();

@@ -46,7 +46,7 @@ static void keys_that_collide_and_wrap_survive_removals(void)
     trp_hash_table_t table = {0};
     trp_random_t random;
     size_t len = 0;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint32_t i = 0; i < 20000; i++) {
         uint32_t key = 1 + (uint32_t)trp_random_below(&random, KEYS_LEN);
         uint32_t *slot = find(&table, key);
@@ -90,7 +90,7 @@ static void the_map_holds_what_was_put_and_not_removed(void)
     trp_map_t map;
     trp_random_t random;
     memset(truth, 0, sizeof(truth));
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     trp_map_init(&map);
     for (uint32_t i = 0; i < 100000; i++) {
         uint64_t key = 1 + trp_random_below(&random, 999);

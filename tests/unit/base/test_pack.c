@@ -188,7 +188,7 @@ static void random_bytes_do_no_harm(void)
 {
     trp_random_t random;
     uint8_t bytes[64];
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t i = 0; i < check_count(100000, 5000000); i++) {
         size_t size = trp_random_below(&random, sizeof(bytes));
         for (size_t b = 0; b < size; b++) {

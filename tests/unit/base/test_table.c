@@ -123,7 +123,7 @@ static void a_random_life_is_as_the_model_says(void)
 {
     items_reset();
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     trp_table_t table;
     trp_table_init(&table, trp_random_next(&random), ITEMS);
     size_t len = 0;

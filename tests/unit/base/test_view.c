@@ -85,7 +85,7 @@ static void views_compare_by_content(void)
 static void what_a_buffer_writes_a_view_reads(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     trp_buf_t buf;
     trp_buf_init(&buf, 1 << 20);
     uint64_t values[100];

@@ -163,7 +163,7 @@ static void a_wheel_does_what_the_naive_model_does(void)
     static model_t model;
     uint64_t runs = check_count(30, 1000);
     for (uint64_t run = 0; run < runs; run++) {
-        model_init(&model, check_seed() + run, run * 12345678901);
+        model_init(&model, check_fresh_seed() + run, run * 12345678901);
         for (int step = 0; step < 300; step++) {
             for (uint64_t n = trp_random_below(&model.random, 10); n > 0; n--) {
                 model_change_one(&model);

@@ -301,7 +301,7 @@ static void versions_exchange(const versions_t *versions, trp_random_t *random, 
 static void compatible_versions_understand_each_other(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t left = check_count(150, 10000); left > 0; left--) {
         versions_t versions;
         if (versions_make(&versions, &random, compatible, TRP_ARRAY_LEN(compatible))) {
@@ -317,7 +317,7 @@ static void compatible_versions_understand_each_other(void)
 static void breaking_versions_are_refused(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t left = check_count(500, 20000); left > 0; left--) {
         versions_t versions;
         if (versions_make(&versions, &random, breaking, TRP_ARRAY_LEN(breaking))) {
@@ -376,7 +376,7 @@ static void damage_check(const troupe_layout_t *layout, const packed_t *bad, boo
 static void damaged_messages_are_refused_or_are_messages(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t left = check_count(60, 3000); left > 0; left--) {
         versions_t versions;
         bool is_json = left % 2 == 0;

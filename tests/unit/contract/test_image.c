@@ -73,7 +73,7 @@ static void within_its_limit(const troupe_layout_t *layout, const void *message)
 static void random_messages_may_be_moved(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t left = check_count(60, 3000); left > 0; left--) {
         troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, MEMORY_MAX);
         trp_description_t description = breed_contract(&random, &memory);

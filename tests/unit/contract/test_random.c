@@ -175,7 +175,7 @@ static troupe_contract_t *load_random(trp_random_t *random)
 static void random_messages_come_through_unchanged(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t left = check_count(60, 3000); left > 0; left--) {
         troupe_contract_t *contract = load_random(&random);
         for (uint32_t i = 0; i < contract->message_len; i++) {
@@ -189,7 +189,7 @@ static void random_messages_come_through_unchanged(void)
 static void random_contracts_are_judged(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t left = check_count(300, 10000); left > 0; left--) {
         troupe_contract_t *before = load_random(&random);
         troupe_contract_t *after = load_random(&random);

@@ -437,7 +437,7 @@ static void datagrams_of_all_sizes_leave_together(void)
 {
     uint32_t sizes[400];
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     begin();
     int client = udp_open();
     for (uint32_t round = 0; round < 20; round++) {

@@ -257,7 +257,7 @@ static void a_frame_of_any_size_is_a_datagram(void)
     int clients[3];
     speech_t speech = {.len = 300, .sizes_len = 300};
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     prepare();
     begin(false);
     enter(clients, 3);

@@ -234,7 +234,7 @@ static void a_burst_that_the_socket_takes_loses_nothing(void)
 static void what_is_left_keeps_its_order_whatever_its_size(void)
 {
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     int clients[2] = {begin(TROUPE_SLOW_CLIENT_DROP_OLDEST, 10000), -1};
     clients[1] = udp_open_to(lobby_info(&lobby).address);
     for (uint32_t round = 0; round < 6; round++) {

@@ -300,7 +300,7 @@ static void any_bodies_in_any_pieces_come_out_as_they_went_in(void)
 {
     static stream_t stream;
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t round = 0; round < check_count(10000, 500000); round++) {
         trp_framer_t framer = random_framer(&random);
         size_t ends[9];

@@ -55,7 +55,7 @@ static void come_and_go(uint64_t spread, uint64_t len)
     trp_peer_table_t table = {NULL, 0, 0};
     trp_random_t random;
     size_t in = 0;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t i = 0; i < PEERS_LEN; i++) {
         peers[i] = (peer_t){i, false};
     }

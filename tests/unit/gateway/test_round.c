@@ -70,7 +70,7 @@ static void check_round(trp_depot_t *depot, trp_batch_notes_t notes)
 static void frames_are_found_as_they_were_written(void)
 {
     trp_depot_t depot;
-    trp_random_seed(&chance, check_seed());
+    trp_random_seed(&chance, check_fresh_seed());
     REQUIRE_OK(trp_depot_init(&depot, (size_t)16 << 20));
     for (uint64_t i = check_count(300, 10000); i > 0; i--) {
         check_round(&depot, TRP_BATCH_CUTS);

@@ -174,7 +174,7 @@ static void world_live(uint64_t seed, bool has_faults)
 static void all_nodes_are_told_the_truth_in_the_end(void)
 {
     for (uint64_t i = 0; i < check_count(50, 2000); i++) {
-        world_live(check_seed() + i, i % 5 != 0);
+        world_live(check_fresh_seed() + i, i % 5 != 0);
     }
 }
 

@@ -224,8 +224,8 @@ static uint64_t finish(uint64_t all)
 
 static void prepare(void)
 {
-    (void)printf("seed %llu ", (unsigned long long)check_seed());
-    trp_random_seed(&chance, check_seed());
+    (void)printf("seed %llu ", (unsigned long long)check_fresh_seed());
+    trp_random_seed(&chance, check_fresh_seed());
     scene_prepare(&a, UID_A);
     scene_prepare(&b, UID_B);
 }

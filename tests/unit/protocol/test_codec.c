@@ -409,7 +409,7 @@ static void msgpack_of_random_bytes_is_taken_by_both_or_refused(void)
     trp_random_t random;
     uint8_t body[24];
     uint64_t rounds = check_count(200000, 5000000);
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint64_t round = 0; round < rounds; round++) {
         size_t size = 1 + (size_t)trp_random_below(&random, sizeof(body));
         for (size_t i = 0; i < size; i++) {

@@ -78,7 +78,7 @@ static void a_reader_gets_all_that_is_kept_and_is_told_of_the_rest(void)
 {
     troupe_history_position_t cursors[6] = {{0, 0}};
     trp_random_t random;
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     begin(1500, 5);
     for (uint64_t step = check_count(20000, 1000000); step > 0; step--) {
         uint8_t topic = (uint8_t)trp_random_below(&random, TRP_ARRAY_LEN(cursors));

@@ -116,7 +116,7 @@ static void names_that_come_and_go_are_all_found(void)
     trp_random_t random;
     char name[32];
     memset(held, 0, sizeof(held));
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     REQUIRE_OK(trp_intern_init(&atoms, 0, trp_random_next(&random)));
     for (uint32_t i = 0; i < 50000; i++) {
         uint32_t at = (uint32_t)trp_random_below(&random, CHURN_LEN);

@@ -99,7 +99,7 @@ static void the_trie_agrees_with_matching_one_by_one(void)
     trp_trie_t trie;
     trp_random_t random;
     char name[32];
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     REQUIRE_OK(trp_trie_init(&trie, 7));
     for (uint32_t i = 0; i < RANDOM_PATTERNS; i++) {
         values[i] = i;

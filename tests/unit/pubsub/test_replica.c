@@ -297,7 +297,7 @@ static void subscriptions_are_found_and_end_with_their_actor(void)
     char name[32];
     static bool truth[50][20];
     memset(truth, 0, sizeof(truth));
-    trp_random_seed(&random, check_seed());
+    trp_random_seed(&random, check_fresh_seed());
     for (uint32_t i = 0; i < 20000; i++) {
         uint32_t actor = (uint32_t)trp_random_below(&random, 50);
         uint32_t which = (uint32_t)trp_random_below(&random, 20);

@@ -287,9 +287,9 @@ static void a_run_ends_when_its_condition_holds(void)
 static void the_seed_can_come_from_outside(void)
 {
     CHECK_EQ_I64(setenv("TROUPE_SIM_SEED", "0x10", 1), 0);
-    CHECK_EQ_U64(trp_sim_seed_from_env(3), 16);
+    CHECK_EQ_U64(trp_sim_fresh_seed(3), 16);
     CHECK_EQ_I64(unsetenv("TROUPE_SIM_SEED"), 0);
-    CHECK_EQ_U64(trp_sim_seed_from_env(3), 3);
+    CHECK_EQ_U64(trp_sim_fresh_seed(3), 3);
 }
 
 static troupe_err_t want_step(void *user)
