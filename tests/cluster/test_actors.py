@@ -15,6 +15,7 @@ import time
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import FULL, Fleet, Puppets, balanced, hexed, quiet, run, wait  # noqa: E402
 from forwarder import Forwarder  # noqa: E402
+from fresh_seed import FRESH_SEED  # noqa: E402
 
 MIB = 1 << 20
 
@@ -172,9 +173,8 @@ class Duet:
 
 def producers_and_consumers_may_die_and_come_back_at_any_moment():
     turns = 1000 if FULL else 50
-    seed = int(os.environ.get("TROUPE_TEST_SEED", "1"))
-    print(f"TROUPE_TEST_SEED={seed}")
-    chance = random.Random(seed)
+    print(f"TROUPE_TEST_SEED={FRESH_SEED}")
+    chance = random.Random(FRESH_SEED)
     with Forwarder(0) as to_a, Forwarder(0) as to_b, Fleet(2, Puppets) as fleet:
         for node, forwarder in zip(fleet.nodes, (to_a, to_b)):
             forwarder.target = ("127.0.0.1", node.port)

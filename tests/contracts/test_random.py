@@ -19,13 +19,13 @@ from author import Author
 from values import Values
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "support"))
+from fresh_seed import FRESH_SEED  # noqa: E402
 from skips import tell_skip  # noqa: E402
 
 TROUPEC = os.environ["TROUPEC"]
 SOURCE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"])
 FULL = os.environ.get("TROUPE_TEST_FULL", "") not in ("", "0")
 WERROR = os.environ.get("TROUPE_TEST_WERROR", "").split()
-FIRST = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 SEEDS = 1000 if FULL else 40
 COMPILED = 10  # Of so many one is compiled.
 TRIPS = 20  # Of each message of these.
@@ -105,7 +105,7 @@ def main():
     if not HAS_LIBRARY:
         tell_skip("round trips through generated code", "this build has no shared library")
     with tempfile.TemporaryDirectory() as name:
-        for seed in range(FIRST, FIRST + SEEDS):
+        for seed in range(FRESH_SEED, FRESH_SEED + SEEDS):
             try:
                 path = try_text(Author(seed, words_max=1 + seed % 3), pathlib.Path(name))
                 try_code(path, seed % COMPILED == 0)

@@ -20,7 +20,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from faults import BUILD, LEASE, SEED, SOURCE, Fleet, Node, are_whole, need, run, wait
+from faults import BUILD, FRESH_SEED, LEASE, SOURCE, Fleet, Node, are_whole, need, run, wait
 
 FAILOVERS = 10
 ACCOUNTS = 24
@@ -40,7 +40,7 @@ class BankNode(Node):
 class Bank:
     def __init__(self, folder):
         self.folder, self.url, self.nodes = folder, "", []
-        self.choices, self.transfers = random.Random(SEED), []
+        self.choices, self.transfers = random.Random(FRESH_SEED), []
 
     def postgres(self, command):
         return subprocess.run([SOURCE / "examples/orders/postgres.sh", command, self.folder], check=True,

@@ -29,10 +29,10 @@ SOURCE, BUILD = Path(__file__).resolve().parents[2], Path(os.environ["TROUPE_BUI
 os.environ.update(TROUPE_TOOL=str(BUILD / "troupe"), TROUPE_PUPPET="")
 sys.path.insert(0, str(SOURCE / "tests" / "support"))
 from fleet import Fleet, Node, are_whole, free_ports, run, wait  # noqa: E402
+from fresh_seed import FRESH_SEED  # noqa: E402
 from network import DATABASE, Network  # noqa: E402
 from skips import need  # noqa: E402
 
-SEED = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 SECONDS = float(os.environ.get("TROUPE_SOAK_SECONDS", "600"))
 KEYS = 32
 BULK_ROWS = 1000000
@@ -531,8 +531,8 @@ def requests_go_before_the_purge_of_a_million_entries():
 
 
 def no_acknowledged_value_is_lost_under_random_faults():
-    print(f"        TROUPE_TEST_SEED={SEED}, {SECONDS:.0f} s", flush=True)
-    choices, counts = random.Random(SEED), collections.Counter()
+    print(f"        TROUPE_TEST_SEED={FRESH_SEED}, {SECONDS:.0f} s", flush=True)
+    choices, counts = random.Random(FRESH_SEED), collections.Counter()
     with Cluster() as cluster:
         end = time.monotonic() + SECONDS
         for faults in rounds(choices):

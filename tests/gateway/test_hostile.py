@@ -26,7 +26,7 @@ from netns import Network, why_not  # noqa: E402
 from skips import Skip  # noqa: E402
 
 CROWD = 1000 if FULL else 300
-CHANCE = random.Random(int(os.environ.get("TROUPE_TEST_SEED", "1")))
+CHANCE = random.Random(1)
 SCANS = 20000 if FULL else 2000
 SCAN_ROUNDS = 20
 FLOOD_SIZE = 16 * 1024

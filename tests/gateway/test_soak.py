@@ -19,10 +19,10 @@ import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import FULL, SLOWNESS, is_balanced, run, wait  # noqa: E402
+from fresh_seed import FRESH_SEED  # noqa: E402
 from gate import PATIENCE, Gate, certificate, dial, echo, frame, reset  # noqa: E402
 
 SECONDS = float(os.environ.get("TROUPE_SOAK_SECONDS", "600" if FULL else "15"))
-SEED = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 ROUND_SECONDS = 10 if FULL else 2
 WARM_UP = 5 if FULL else 2  # Rounds until pools and tables have the size that this load needs.
 CLIENTS = 12  # At the same time, beside those that will be killed.
@@ -258,7 +258,7 @@ def check_counters(stats, obeyed):
 
 def play(gate, index):
     """A round; returns how many clients there were."""
-    crowd = Crowd(gate, SEED + index * CLIENTS)
+    crowd = Crowd(gate, FRESH_SEED + index * CLIENTS)
     with victims(gate.addresses[0]):
         crowd.run(ROUND_SECONDS)
     return crowd.count + VICTIMS
@@ -271,7 +271,7 @@ def check_flat(sizes, clients, slack, what):
 
 
 def memory_and_descriptors_are_flat_and_all_is_accounted_for():
-    print(f"TROUPE_TEST_SEED={SEED}", flush=True)
+    print(f"TROUPE_TEST_SEED={FRESH_SEED}", flush=True)
     with certificate() as paths, Gate(**STREAM, others=({**STREAM, **paths}, DATAGRAMS)) as gate:
         actors, files = settle(gate)["actors"], gate.files()
         end, clients, memory, pools = time.monotonic() + SECONDS, [], [], []

@@ -5,7 +5,6 @@
 
 import base64
 import hashlib
-import os
 import random
 import socket
 import struct
@@ -13,7 +12,7 @@ import zlib
 
 from gate import PATIENCE, encrypted
 
-CHANCE = random.Random(int(os.environ.get("TROUPE_TEST_SEED", "1")))
+CHANCE = random.Random(1)
 MORE, TEXT, BINARY, CLOSE, PING, PONG = 0, 1, 2, 8, 9, 10
 DEFLATED = 4  # Among the three reserved bits.
 FLUSH = b"\x00\x00\xff\xff"
