@@ -166,6 +166,7 @@ static trp_outbound_t *fuzz_connect(void)
     must(conn != NULL);
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         conn->lanes[lane].dealer = fuzz_socket();
+        conn->lanes[lane].is_open = true;
         conn->lanes[lane].conn = conn;
         conn->lanes[lane].lane = lane;
         conn->lanes[lane].fd = -1;
