@@ -3,6 +3,8 @@
 
 /* Fuzzes requests of the admin socket. */
 
+/* Must reach: trp_admin_request_parse admin_take_hex admin_take_strings admin_check_needs admin_refuse */
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

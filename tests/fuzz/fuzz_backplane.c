@@ -4,6 +4,8 @@
 /* Envelopes of backplanes: what is taken is a cast that the hub can unpack, and is the same when it
  * is written and read again. */
 
+/* Must reach: trp_bridge_envelope_read read_groups read_except trp_hub_cast_unpack trp_bridge_envelope_write */
+
 #include "base/assert.h"
 #include "hub/backplane/bridge_envelope.h"
 

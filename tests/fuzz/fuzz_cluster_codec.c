@@ -4,6 +4,8 @@
 /* Members' messages from a hostile peer: the codec must hold, and so must a core that takes the message
  * from one of its members. */
 
+/* Must reach: trp_wire_next trp_core_dispatch dispatch_member dispatch_stranger dispatch_bye */
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

@@ -3,6 +3,8 @@
 
 /* Fuzzes the loader of configuration files and what looks at the result. */
 
+/* Must reach: config_read_mapping config_read_list config_explain_refusal troupe_config_check */
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

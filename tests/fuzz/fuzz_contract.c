@@ -9,6 +9,9 @@
  *                           | two descriptions, which are compared               3
  *                           | description, message of its first layout           4: sizes before both, 2 bytes */
 
+/* Must reach: load_field load_enum load_method troupe_contract_compare trp_compatible_service troupe_layout_unpack_copy
+ * decode_elements troupe_layout_pack_json decode_wrong */
+
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -3,6 +3,9 @@
 
 /* Fuzzes the frames of durable topics: what is read must be written back byte for byte. */
 
+/* Must reach: trp_durable_read_frame trp_durable_take_entry trp_durable_take_verdict trp_durable_put_settlement
+ * trp_durable_put_entry */
+
 #include <stdlib.h>
 
 #include "durable/wire.h"

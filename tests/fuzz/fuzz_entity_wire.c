@@ -3,6 +3,8 @@
 
 /* Fuzzes the control messages and envelopes of entities. What is read must be written back as the same bytes. */
 
+/* Must reach: trp_control_read trp_control_write_offer trp_envelope_is_valid trp_trailer_put */
+
 #include <stdlib.h>
 
 #include "entity/wire.h"

@@ -7,6 +7,8 @@
  *
  * The message is read as MessagePack, and is also taken as the values of a struct, which may be invalid. */
 
+/* Must reach: flat_body_unpack_common flat_body_pack_common flat_body_append_texts general_unpack general_pack */
+
 #include <stdlib.h>
 
 #include "actor/api/send.h"

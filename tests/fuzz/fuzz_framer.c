@@ -5,6 +5,8 @@
  * makes no difference, and what came out can be sent and comes out again. Input: the framing (4
  * bytes), what the pieces' sizes are drawn from (1 byte), the stream. */
 
+/* Must reach: next_length next_varint next_delimited next_custom trp_framer_wrap */
+
 #include <string.h>
 
 #include "base/assert.h"

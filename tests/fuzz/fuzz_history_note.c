@@ -3,6 +3,8 @@
 
 /* Fuzzes the notes of histories: what is read is kept, replayed, and must be read again. */
 
+/* Must reach: trp_note_read trp_history_entry_take trp_history_store_append trp_excerpt_write */
+
 #include <stdlib.h>
 
 #include "pubsub/history/store.h"

@@ -3,6 +3,8 @@
 
 /* Fuzzes the census of presence with bulletins, one for each line. */
 
+/* Must reach: trp_sync_message_parse peer_apply replication_put replication_remove replication_sweep */
+
 #include "base/utf8.h"
 #include "hub/presence/replication.h"
 

@@ -3,6 +3,8 @@
 
 /* Fuzzes what the hub's client hears, as MessagePack and as text. */
 
+/* Must reach: wire_read_event wire_read_answer wire_read_position wire_read_missed trp_hub_json_from_msgpack */
+
 #include <stdlib.h>
 
 #include "base/text.h"

@@ -4,6 +4,8 @@
 /* The hub's envelopes, each input as JSON and as MessagePack. What is taken in one encoding can be said
  * in the other and comes back, and whatever has a usable id can be answered in both. */
 
+/* Must reach: trp_hub_envelope_parse trp_hub_envelope_write unpack_members pack_members */
+
 #include "base/assert.h"
 #include "base/text.h"
 #include "hub/codec/envelope.h"

@@ -3,6 +3,9 @@
 
 /* Fuzzes received frames: the walk over the envelopes, and reading them after it. */
 
+/* Must reach: frame_scan_message frame_scan_topic frame_scan_type frame_scan_name frame_scan_run trp_frame_scan_mask
+ * trp_wire_get_ack trp_wire_get_chunk */
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

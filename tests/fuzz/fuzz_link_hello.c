@@ -3,6 +3,8 @@
 
 /* Fuzzes the bodies of handshake frames: what is read can be written, and reads the same again. */
 
+/* Must reach: trp_hello_get hello_get_sections trp_hello_put trp_hello_get_pair trp_hello_get_refusal */
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

@@ -9,6 +9,9 @@
  *
  * Whatever was said, in the end nothing may be left over: no bytes that wait, and no memory. */
 
+/* Must reach: socket_send_message trp_socket_send_chunk receive_new trp_bulk_lane_on_chunk trp_credit_on_ack
+ * trp_control_dispatch session_reset forward_find */
+
 #include <errno.h>
 #include <sched.h>
 #include <stdlib.h>

@@ -3,6 +3,8 @@
 
 /* Fuzzes the parser of direct lanes. Its result must not depend on how TCP has split the bytes. */
 
+/* Must reach: zmtp_take_greeting zmtp_take_header zmtp_take_body trp_wire_get_direct */
+
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,6 +3,8 @@
 
 /* Fuzzes what other members send to the look-up service, and addresses with paths. */
 
+/* Must reach: trp_lookup_read trp_lookup_parse */
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

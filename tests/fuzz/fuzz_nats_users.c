@@ -3,6 +3,8 @@
 
 /* The users file: it is read or refused with a reason, also without memory, and a denial always holds. */
 
+/* Must reach: users_set_credential users_add_rules trp_nats_users_find_same trp_nats_user_may */
+
 #include "base/assert.h"
 #include "base/memory.h"
 #include "nats/users.h"

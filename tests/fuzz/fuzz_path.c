@@ -4,6 +4,8 @@
 /* Paths and wildcards as peers, the command line and users write them. Input is a path or pattern, and
  * behind a line break the name that it may match. */
 
+/* Must reach: trp_names_component trp_names_resolve trp_names_format trp_names_match */
+
 #include <stdbool.h>
 #include <string.h>
 

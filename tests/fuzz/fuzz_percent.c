@@ -3,6 +3,8 @@
 
 /* Percent decoding: whatever is decoded, encoded and decoded again is the same. */
 
+/* Must reach: trp_text_percent_decode trp_text_percent_encode */
+
 #include <stdint.h>
 #include <string.h>
 

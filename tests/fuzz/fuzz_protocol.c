@@ -6,6 +6,9 @@
  * taken; what was handled can be sent and is handled again; every error frame is well-formed.
  * Input: the kind of key (1 byte), then frames, each behind its size (1 byte). */
 
+/* Must reach: pipeline_handle pipeline_refuse trp_json_scan trp_frame_put trp_frame_put_error trp_msgpack_decode
+ * trp_msgpack_check_shape trp_layout_read_json */
+
 #include <cjson/cJSON.h>
 #include <msgpack.h>
 #include <string.h>

@@ -3,6 +3,8 @@
 
 /* PROXY headers: a header is found at the same place however its bytes arrive. */
 
+/* Must reach: v1_parse_words v2_parse_client */
+
 #include "base/assert.h"
 #include "net/gateway/listener/proxy_header.h"
 

@@ -4,6 +4,9 @@
 /* What mediators tell each other: decoding of any bytes, and a registry that is fed with them. Input is
  * a row of messages, each with its size before it in two bytes. */
 
+/* Must reach: codec_take_delta codec_take_vector registry_on_digest registry_on_ranges registry_on_vector
+ * registry_on_ack on_entry */
+
 #include <string.h>
 
 #include "base/assert.h"

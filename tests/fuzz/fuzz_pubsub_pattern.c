@@ -4,6 +4,8 @@
 /* Patterns and names of any bytes: the trie finds just what matching one by one finds. Input is a name
  * and patterns, each ended by a line break. */
 
+/* Must reach: trp_trie_add trie_set_wildcard trie_walk trp_pattern_matches trp_trie_remove */
+
 #include <string.h>
 
 #include "base/assert.h"

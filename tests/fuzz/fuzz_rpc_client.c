@@ -10,6 +10,9 @@
  * Ids differ from run to run. In what is sent `call:2.0` stands for the id of call 2, `call:2.1` for the one that it has when it
  * is sent again, and `contract` for the client's own version. */
 
+/* Must reach: trp_rpc_connection_deliver trp_rpc_connection_on_control trp_rpc_connection_on_goaway negotiate_changed
+ * trp_result_read */
+
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>

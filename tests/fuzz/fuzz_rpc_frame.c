@@ -5,6 +5,9 @@
  * is the same when it is written again. An answer is read as a caller reads it, for the method that its call id says, and
  * as a stream's. Likewise the offers in which nodes tell what they serve. */
 
+/* Must reach: trp_request_put trp_headers_add troupe_layout_unpack trp_result_read trp_reply_stream_next
+ * trp_announcement_write */
+
 #include <stdlib.h>
 #include <string.h>
 

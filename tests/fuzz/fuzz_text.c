@@ -3,6 +3,8 @@
 
 /* Reading of bytes and text that come from elsewhere: views, varints, numbers, references, escaping. */
 
+/* Must reach: trp_view_take_block trp_varint_put trp_text_parse_u64 troupe_ref_format trp_text_escape */
+
 #include <stdint.h>
 #include <string.h>
 

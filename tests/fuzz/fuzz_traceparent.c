@@ -4,6 +4,8 @@
 /* The header traceparent: the parser agrees with a regular expression, and what it returns parses to itself. The same
  * bytes are also searched as the headers of a call. */
 
+/* Must reach: trp_trace_parse trace_has_ids trace_is_later_version trace_is_member trp_trace_is_header */
+
 #include "base/assert.h"
 #include "base/text.h"
 #include "rpc/stats/trace_header.h"

@@ -4,6 +4,9 @@
 /* Fuzzes the compiler of contracts: whatever the text is, it is taken or refused with a reason. What is taken can be
  * formatted, and means the same then; and all that is made of it can be written. */
 
+/* Must reach: trc_format trc_generate_source trc_generate_cpp trc_generate_ts trc_report_print yyreport_syntax_error
+ * types_complain */
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

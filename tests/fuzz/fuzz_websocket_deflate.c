@@ -4,6 +4,8 @@
 /* permessage-deflate: a stranger's bytes inflate within the bound or not at all, and what is deflated
  * is shorter, and comes back under a bound of just its size. */
 
+/* Must reach: trp_deflate_unpack unpack_step trp_deflate_pack */
+
 #include "lender.h"
 
 #define MESSAGE_SIZE_MAX ((size_t)10000)

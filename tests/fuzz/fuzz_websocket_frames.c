@@ -6,6 +6,8 @@
  *
  *     | rules | size of the reads | stream */
 
+/* Must reach: decode_whole decoder_gather decoder_inflate decoder_check_text close_check payload_unmask */
+
 #include <stdlib.h>
 
 #include <troupe/framing.h>

@@ -4,6 +4,8 @@
 /* The upgrade to WebSocket, from both sides. A head that is taken has just the lines that any proxy
  * would see, and whatever a request says, its answer is one well-formed head. */
 
+/* Must reach: check_upgrade offer_parse origin_is_allowed trp_ws_write_accept trp_ws_write_response terms_accept */
+
 #include <stdlib.h>
 
 #include "base/assert.h"
