@@ -21,8 +21,10 @@
 
 #define FUZZ_INPUT_SIZE_MAX 8192
 #define FUZZ_SEEDS_MAX 1024
+#ifndef FUZZ_ROUNDS /* The build sets fewer for a slow fuzzer. */
 #define FUZZ_ROUNDS 20000
-#define FUZZ_ROUNDS_FULL 1000000
+#endif
+#define FUZZ_ROUNDS_FULL (50 * FUZZ_ROUNDS)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
