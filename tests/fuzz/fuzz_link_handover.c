@@ -30,7 +30,9 @@
 enum {
     STEP_CONNECT = SCRIPT_OWN, /* ZeroMQ has a new connection. B: the ROUTER does not report it. */
     STEP_RECEIVE,              /* ZeroMQ delivers the bytes as a frame. */
-    STEP_DROP,  /* ZeroMQ reports the end of the connection, and closes its descriptor. */
+    /* ZeroMQ reports the end of the connection, and closes its descriptor. B: only just after the node has next read
+     * the monitor. */
+    STEP_DROP,
     STEP_WRITE, /* The far end writes the bytes. B: it shuts the connection down instead. */
     STEP_BUSY,  /* The node has sent so much on the lane that it asks for a handover. */
 };
@@ -38,7 +40,7 @@ enum {
 typedef struct connection {
     int fd; /* ZeroMQ's descriptor. A late frame still names it after it was closed. */
     int far_fd;
-    bool is_at_router;
+    mock_socket_t *router_monitor; /* NULL unless the ROUTER has the connection. */
 } connection_t;
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -74,18 +76,30 @@ static void connection_close(const connection_t *connection)
     TRP_ASSERT(close(connection->far_fd) == 0);
 }
 
+static void drop_in_turn(const script_step_t *step, mock_socket_t *monitor,
+                         void (*drop)(void *context), void *context)
+{
+    if ((step->flags & SCRIPT_B) == 0) {
+        drop(context);
+        return;
+    }
+    monitor->on_drained = drop;
+    monitor->context = context;
+}
+
 /* ---- the receiver ---------------------------------------------------------------------------- */
 
-static void router_drop(trp_link_t *link, connection_t *connection)
+static void router_drop(void *context)
 {
+    connection_t *connection = context;
     uint8_t byte = 0;
-    if (!connection->is_at_router) {
+    if (connection->router_monitor == NULL) {
         return;
     }
     TRP_ASSERT(read(connection->far_fd, &byte, 1) < 0 && errno == EAGAIN);
-    mock_report(link->acceptor.monitor, ZMQ_EVENT_DISCONNECTED, connection->fd);
+    mock_report(connection->router_monitor, ZMQ_EVENT_DISCONNECTED, connection->fd);
     TRP_ASSERT(close(connection->fd) == 0);
-    connection->is_at_router = false;
+    connection->router_monitor = NULL;
 }
 
 static void router_take_step(trp_link_t *link, const script_step_t *step)
@@ -95,7 +109,7 @@ static void router_take_step(trp_link_t *link, const script_step_t *step)
         return;
     }
     if (step->kind == STEP_CONNECT) {
-        connection->is_at_router = true;
+        connection->router_monitor = link->acceptor.monitor;
         if ((step->flags & SCRIPT_B) == 0) {
             mock_report(link->acceptor.monitor, ZMQ_EVENT_ACCEPTED, connection->fd);
         }
@@ -104,15 +118,25 @@ static void router_take_step(trp_link_t *link, const script_step_t *step)
         mock_deliver(link->router, trp_view_make(&routing_id, 1), true, connection->fd);
         mock_deliver(link->router, step->bytes, false, connection->fd);
     } else {
-        router_drop(link, connection);
+        drop_in_turn(step, link->acceptor.monitor, router_drop, connection);
     }
 }
 
 /* ---- the sender ------------------------------------------------------------------------------ */
 
+static void dealer_drop(void *context)
+{
+    const trp_socket_t *socket = context;
+    mock_socket_t *dealer = socket->dealer;
+    mock_report(socket->monitor, ZMQ_EVENT_DISCONNECTED, dealer->connection_fd);
+    TRP_ASSERT(dealer->connection_fd < 0 || close(dealer->connection_fd) == 0);
+    dealer->connection_fd = -1;
+    dealer->is_cut = true;
+}
+
 static void dealer_take_step(const script_step_t *step)
 {
-    const trp_direct_lane_t *lane =
+    trp_direct_lane_t *lane =
         step->peer != NULL ? trp_direct_of(step->peer, step->lane)->out : NULL;
     mock_socket_t *dealer = lane != NULL ? lane->handover.socket.dealer : NULL;
     if (dealer == NULL || dealer->is_cut) {
@@ -129,10 +153,7 @@ static void dealer_take_step(const script_step_t *step)
     } else if (step->kind == STEP_RECEIVE) {
         mock_deliver(dealer, step->bytes, false, dealer->connection_fd);
     } else {
-        mock_report(monitor, ZMQ_EVENT_DISCONNECTED, dealer->connection_fd);
-        TRP_ASSERT(dealer->connection_fd < 0 || close(dealer->connection_fd) == 0);
-        dealer->connection_fd = -1;
-        dealer->is_cut = true;
+        drop_in_turn(step, monitor, dealer_drop, &lane->handover.socket);
     }
 }
 
@@ -174,8 +195,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return 0; /* Without AES instructions, a node with keys has no direct lanes. */
     }
     script_run(link, trp_view_make(data, size), take_step);
+    ((mock_socket_t *)link->acceptor.monitor)->on_drained = NULL;
     for (size_t i = 0; i < connections_len; i++) {
-        router_drop(link, &connections[i]);
+        router_drop(&connections[i]);
     }
     node_run(link);
     for (; connections_len > 0; connections_len--) {

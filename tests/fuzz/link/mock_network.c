@@ -51,6 +51,18 @@ void mock_report(mock_socket_t *monitor, uint16_t event, int value)
     mock_deliver(monitor, trp_view_from_string("endpoint"), false, -1);
 }
 
+static void mock_drain(mock_socket_t *socket)
+{
+    eventfd_t count = 0;
+    TRP_ASSERT(!socket->is_signalled || eventfd_read(socket->signal_fd, &count) == 0);
+    socket->is_signalled = false;
+    void (*on_drained)(void *context) = socket->on_drained;
+    socket->on_drained = NULL;
+    if (on_drained != NULL) {
+        on_drained(socket->context);
+    }
+}
+
 size_t mock_count_sockets(void)
 {
     return sockets_len;
@@ -153,9 +165,7 @@ int zmq_msg_recv(zmq_msg_t *message, void *handle, int flags TRP_UNUSED)
     mock_socket_t *socket = handle;
     trp_node_link_t *at = trp_list_pop_front(&socket->parts);
     if (at == NULL) {
-        eventfd_t count = 0;
-        TRP_ASSERT(!socket->is_signalled || eventfd_read(socket->signal_fd, &count) == 0);
-        socket->is_signalled = false;
+        mock_drain(socket);
         errno = EAGAIN;
         return -1;
     }

@@ -21,6 +21,9 @@ typedef struct mock_socket {
     int connection_fd; /* Closed with the socket; or -1. */
     bool is_signalled;
     bool is_cut; /* Sends fail. */
+    /* Called once, just after a read has found nothing. It models what ZeroMQ's thread does between two reads. */
+    void (*on_drained)(void *context);
+    void *context;
 } mock_socket_t;
 
 /* Queues one part of a message, which has come on the connection `source_fd`. */
