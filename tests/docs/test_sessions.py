@@ -55,8 +55,10 @@ def shell_in(folder: Path) -> Iterator[subprocess.Popen[str]]:
     """In this shell, `pkg-config` and PATH lead to the build. All that the shell has started ends with it."""
     sanitizer = os.environ.get("TROUPE_TEST_SANITIZER")
     flags = f"{os.environ.get('TROUPE_TEST_WERROR', '')} {f'-fsanitize={sanitizer}' if sanitizer else ''}"
+    # The shell splits the output of `$(pkg-config ...)` at each space, so the build is named by a link.
+    (libraries := folder / ".build").symlink_to(BUILD)
     (folder / "troupe.pc").write_text(
-        f"Name: troupe\nDescription: the build\nVersion: 0\nLibs: -L{BUILD} -ltroupe -Wl,-rpath,{BUILD}\n"
+        f"Name: troupe\nDescription: the build\nVersion: 0\nLibs: -L{libraries} -ltroupe -Wl,-rpath,{libraries}\n"
         f"Cflags: -I{SOURCE}/include -Wall -Wextra -Wno-unused-parameter {flags}\n")
     environment = {"PATH": f"{BUILD}:{os.environ['PATH']}", "PKG_CONFIG_PATH": str(folder), "HOME": str(folder),
                    "XDG_RUNTIME_DIR": str(folder), "LC_ALL": "C.UTF-8", "PYTHONPATH": str(BUILD / "python")}
