@@ -43,9 +43,16 @@ run_cmake() {
     cmake --preset "$1" -B "$2" "${generator[@]}" "${@:3}"
 }
 
+# with_lock FOLDER COMMAND...: the gate and the nightly run build ahead in the background, and a folder bears only one
+# build at a time.
+with_lock() {
+    mkdir -p "$1"
+    { flock 9 && "${@:2}" 9<&-; } 9<"$1"
+}
+
 # configure PRESET FOLDER [CMAKE_OPTION...]
 configure() {
-    quietly run_cmake "$@"
+    with_lock "$2" quietly run_cmake "$@"
 }
 
 # configure_and_report PRESET FOLDER: also names the parts that are left out for a missing package.
@@ -72,7 +79,7 @@ install_if_possible() {
 build_targets() {
     local targets=()
     [ $# -eq 1 ] || targets=(--target "${@:2}")
-    quietly cmake --build "$1" -j "$(nproc)" "${targets[@]}"
+    with_lock "$1" quietly cmake --build "$1" -j "$(nproc)" "${targets[@]}"
 }
 
 # configure_and_build PRESET FOLDER [TARGET...]
@@ -117,19 +124,6 @@ npm_install() {
     cmp -s "$1/package-lock.json" "$1/node_modules/installed.json" && return
     quietly npm ci --prefix "$1" --include=dev --ignore-scripts --no-audit --no-fund &&
         cp "$1/package-lock.json" "$1/node_modules/installed.json"
-}
-
-# export_release VERSION: puts the source of that release into build/VERSION, unless it is there.
-export_release() {
-    local commit
-    commit=$(cat "tests/compat/$1/commit")
-    [ ! -d "build/$1" ] || return 0
-    if ! git cat-file -e "$commit^{commit}"; then
-        echo "commit $commit (release $1) is missing: it needs a clone with the whole history"
-        return 1
-    fi
-    mkdir -p build
-    git archive "--prefix=$1/" "$commit" | tar -x -C build
 }
 
 # The value of an attribute of a JUnit file's first element.

@@ -3,8 +3,6 @@
 
 # Read by scripts/check: which files are linted, and how. Runs in the top folder.
 
-readonly recent_commits=30
-readonly recent_files_max=80
 readonly test_files='(^|/)tests?/'
 
 # linted_files REGEX: the files that match and are not exempt.
@@ -15,28 +13,16 @@ linted_files() {
         grep -E "$1" | grep -vxFf scripts/lint/exempt.txt | LC_ALL=C sort || true
 }
 
-# changed_files FILTER: the paths with such a change (git's --diff-filter), newest first. A file that was only moved
-# is left out.
-changed_files() {
-    local options=(--name-status --find-renames -l0 "--diff-filter=$1")
-    {
-        git diff "${options[@]}" HEAD
-        git rev-list --topo-order --no-merges -n "$recent_commits" HEAD |
-            git diff-tree --stdin --root --no-commit-id -r "${options[@]}"
-    } | awk -F '\t' '$1 != "R100" {print $NF}'
-}
-
-# The choice depends on the history alone, so one commit always gets the same files. A header stands for the source
-# of the same name. Without a history, every file counts as added.
-recent_c_files() {
-    if [ -e .git ]; then
+# The C files that were added or changed since the last release, but not those that were only moved. A header stands for
+# the source of the same name. Without that release's commit, every file counts as added.
+new_c_files() {
+    if has_release "$(last_release)"; then
         git ls-files --others --exclude-standard
-        changed_files A
-        changed_files MR
+        git diff --name-status --find-renames -l0 "$(cat "tests/compat/$(last_release)/commit")" |
+            awk -F '\t' '$1 != "R100" {print $NF}'
     else
         linted_files '\.c$'
-    fi | sed 's/\.h$/.c/' | grep -xFf <(linted_files '\.c$') |
-        awk -v max="$recent_files_max" '!seen[$0]++ && count++ < max' || true
+    fi | sed 's/\.h$/.c/' | grep -xFf <(linted_files '\.c$') | LC_ALL=C sort -u || true
 }
 
 lint_shell() {
@@ -49,9 +35,10 @@ lint_shell() {
 lint_python() {
     local status=0 mypy=(mypy --strict --cache-dir=build/mypy --no-error-summary)
     linted_files '\.py$' | xargs -r flake8 || status=1
-    # One file at a time, because scripts in different folders may have the same name.
+    # One folder at a time, because scripts in different folders may have the same name.
     linted_files '\.py$' | sed -E "\\#$test_files|^clients/python/troupe/#d" |
-        MYPYPATH=clients/python xargs -r -n 1 "${mypy[@]}" --follow-imports=silent || status=1
+        awk '{folder = $0; sub(/[^\/]*$/, "", folder); files[folder] = files[folder] " " $0} END {for (folder in files) print files[folder]}' |
+        MYPYPATH=clients/python xargs -r -L 1 "${mypy[@]}" --follow-imports=silent || status=1
     [ ! -d clients/python ] || "${mypy[@]}" clients/python/troupe || status=1
     return $status
 }
@@ -73,24 +60,14 @@ lint_javascript() {
     return $status
 }
 
-# tidy_commands BUILD: one compile command for each file, because clang-tidy checks a file once for every command.
-# The test examples.installed leaves the commands of the examples and of tests/install in folders of the build.
-tidy_commands() {
-    python3 -c 'import glob, json, sys
-commands = {}
-for path in [sys.argv[1] + "/compile_commands.json", *glob.glob(sys.argv[1] + "/installed-*/compile_commands.json")]:
-    for command in json.load(open(path)):
-        commands.setdefault(command["file"], command)
-json.dump(list(commands.values()), sys.stdout)' "$1"
-}
-
 # tidy_one FILE. clang-tidy exits with 0 after a warning, so its output decides.
 tidy_one() {
     local output
-    # With its default of 225000 nodes a function, the analyzer takes three times as long.
-    if output=$(clang-tidy --quiet -p build/tidy "--header-filter=$tidy_headers" \
-        --extra-arg=-Wno-ignored-optimization-argument --extra-arg=-Xclang --extra-arg=-analyzer-config \
-        --extra-arg=-Xclang --extra-arg=max-nodes=75000 "$1" 2>&1) &&
+    # With its default of 225000 nodes a function, the analyzer takes three times as long. For a file that the build does
+    # not compile, such as an example, clang-tidy borrows the command of a similar file.
+    if output=$(clang-tidy --quiet -p build/tidy "--checks=$tidy_checks" "--header-filter=$tidy_headers" \
+        "--extra-arg=-I$PWD/include" --extra-arg=-Wno-ignored-optimization-argument --extra-arg=-Xclang \
+        --extra-arg=-analyzer-config --extra-arg=-Xclang --extra-arg=max-nodes=75000 "$1" 2>&1) &&
         [[ $output != *warning:* && $output != *error:* ]]; then
         return 0
     fi
@@ -98,21 +75,19 @@ tidy_one() {
     return 1
 }
 
-# lint_c BUILD FILE...
+# lint_c BUILD CHECKS FILE...: CHECKS changes the list in .clang-tidy.
 lint_c() {
     local folder=$1 generated
-    shift
+    local -x tidy_checks=$2 tidy_headers
+    shift 2
     [ $# -gt 0 ] || return 0
-    if [[ " $* " =~ \ (examples|tests/install)/ ]]; then
-        build_targets "$folder" && quietly ctest --test-dir "$folder" -R '^examples\.installed$' || return
-    elif [[ " $* " =~ \ (bench|tests)/ ]]; then
+    if [[ " $* " =~ \ (bench|examples|tests|tools)/ ]]; then # These may include generated headers.
         mapfile -t generated < <(ninja -C "$folder" -t targets all | grep -oE '^contracts/[^:]*\.troupe\.h')
         build_targets "$folder" "${generated[@]}" || return
     fi
     mkdir -p build/tidy
-    tidy_commands "$folder" >build/tidy/compile_commands.json || return
+    python3 scripts/lib/tidy_commands.py "$folder" >build/tidy/compile_commands.json || return
     tidy_headers="(src|include/troupe|tools)/.*$(linted_files '^(bench|clients|examples|tests)/.*\.h$' | sed 's/^/|/' | tr -d '\n')"
-    export tidy_headers
     export -f tidy_one
     # shellcheck disable=SC2016 # The inner shell expands it.
     printf '%s\n' "$@" | xargs -n 1 -P "$(nproc)" bash -c 'tidy_one "$0"'

@@ -51,79 +51,6 @@ has ERR "apt-get update && apt-get install -y --no-install-recommends "
 has ERR " libmsgpack-dev libfyaml-dev"
 run 1 test -e "$WORK/fakes/installed"
 
-# ---- the gate and the nightly run, in a tree whose programs only log their calls
-mkdir -p "$WORK/tree/scripts"
-cp -r "$SCRIPTS/../.ci" "$WORK/tree"
-cp -r "$SCRIPTS/lib" "$WORK/tree/scripts"
-fake step 'echo "${0##*/} full=${TROUPE_TEST_FULL:-0} seed=${TROUPE_TEST_SEED:-fixed} $*" >>"$CI_LOG"' \
-    'failures=0 result=run' \
-    'case "${0##*/} $*" in $CI_FAILING) failures=1 result=fail ;; esac' \
-    'while [ $# -gt 1 ]; do' \
-    '    case $1 in' \
-    '    -B) mkdir -p "$2" ;;' \
-    '    --output-junit) [ -z "$CI_SKIP" ] || echo "$CI_SKIP" >"${2%/*}/skipped.txt"' \
-    '        echo "<testsuite tests=\"1\" failures=\"$failures\" disabled=\"0\" skipped=\"0\">' \
-    '        <testcase name=\"unit.it\" status=\"$result\"/></testsuite>" >"$2" ;;' \
-    '    esac' \
-    '    shift' \
-    'done' \
-    'echo "7 passed, $failures failed"' \
-    'exit $failures'
-for step in fakes/cmake fakes/ctest fakes/gcovr tree/scripts/{bench,bootstrap,check,demo,test}; do
-    cp "$WORK/fakes/step" "$WORK/$step"
-done
-
-# ci CODE FAILING SCRIPT [STAGE...]: the calls that match the pattern FAILING fail. CALLS has all calls.
-ci() {
-    : >"$WORK/log"
-    run "$1" env -u TROUPE_TEST_SLOW -u LD_LIBRARY_PATH TROUPE_TEST_FULL=1 TROUPE_TEST_SEED=42 \
-        CI_LOG="$WORK/log" CI_FAILING="$2" PATH="$WORK/fakes:$PATH" bash "$WORK/tree/.ci/$3" "${@:4}"
-    CALLS=$(cat "$WORK/log")
-}
-
-ci 0 none run
-[ "${OUT##*$'\n'}" = "7 passed, 0 failed" ] || fail "the gate does not end with the line of scripts/test"
-has CALLS "ctest full=0 seed=fixed --test-dir build/asan"
-has CALLS "-DTROUPE_CORE_ONLY=ON"
-has CALLS "ctest full=0 seed=fixed --test-dir build/core"
-has CALLS "demo full=0 seed=fixed --release"
-has CALLS "demo full=0 seed=fixed --clients"
-lacks CALLS "seed=42"
-for failing in 'test *' 'check *' 'bench *' 'demo *' 'cmake --build build/'{asan,core,release}'*' 'ctest *'; do
-    ci 1 "$failing" run
-done
-
-CI_SKIP="a_case: it needs root" ci 0 none run
-has OUT "1 skipped"
-CI_SKIP="a_case: socat is not installed" ci 1 none run
-has OUT "needs all programs: a_case: socat"
-
-cp "$WORK/fakes/step" "$WORK/tree/scripts/sim"
-mkdir -p "$WORK/tree/tests/"{footprint,install}
-cp "$WORK/fakes/step" "$WORK/tree/tests/install/sanitized_examples.sh"
-touch "$WORK/tree/tests/footprint/footprint.py"
-TROUPE_NIGHTLY_MINUTES=8 ci 0 none nightly
-has OUT "memory           not run"
-has OUT "3 passed, 0 failed"
-
-ci 0 none nightly memory full-sanitizers
-has CALLS "ctest full=0 seed=42 --test-dir build/coverage"
-for preset in asan tsan; do
-    has CALLS "cmake full=1 seed=42 --preset $preset"
-    has CALLS "ctest full=1 seed=42 --test-dir build/$preset"
-done
-has OUT "2 passed, 0 failed"
-
-ci 1 'ctest *-L ^unit$' nightly threads analysis
-has OUT "TROUPE_TEST_SEED=42 ctest --test-dir build/tsan --output-on-failure -R '^unit.it\$'"
-has OUT "replay: TROUPE_TEST_SEED=42 .ci/nightly threads"
-has CALLS "cluster\\.actors"
-has OUT "1 passed, 1 failed"
-ci 1 'cmake --build*' nightly threads
-lacks CALLS ctest
-ci 1 'gcovr *' nightly memory
-ci 2 none nightly nonsense
-
 # ---- tests run with only loopback, as the same user
 if unshare -rn true; then
     run 0 python3 "$SCRIPTS/lib/loopback.py" sh -c 'id -u; sed -n "s/:.*//p" /proc/net/dev; readlink /proc/self/ns/net'
@@ -170,32 +97,5 @@ done
 run 1 env PATH="$WORK/fakes:$PATH" PART="the tests" TROUPE_BUILD_DIR="$WORK/a build" "$SCRIPTS/test"
 has OUT "Troupe leaves out the tests (needs more)"
 lacks ERR "The build failed"
-
-# ---- which C files count as recently changed
-if is_installed git "recently changed files"; then
-    mkdir -p "$WORK/history/src" "$WORK/history/scripts/lint"
-    cd "$WORK/history" || exit 1
-    commit() {
-        git add -A && git -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false commit -qm change
-    }
-    recent() {
-        run 0 bash -c 'set -euo pipefail; source "$0" && recent_c_files | xargs' "$SCRIPTS/lib/lint.sh"
-    }
-    echo src/exempt.c >scripts/lint/exempt.txt
-    for number in $(seq 100); do
-        echo "$number" >"src/$number.c"
-    done
-    git init -q && commit
-    recent
-    [ "$(wc -w <<<"$OUT")" -eq 80 ] || fail "a first commit has these recent files: $OUT"
-    for number in $(seq 30); do
-        echo "$number" >notes && commit
-    done
-    echo new | tee src/added.c >src/exempt.c && commit
-    mv src/1.c src/moved.c && echo changed >src/2.c && commit
-    echo changed >src/3.c
-    recent
-    [ "$OUT" = "src/added.c src/3.c src/2.c" ] || fail "the recent files are: $OUT"
-fi
 
 finish

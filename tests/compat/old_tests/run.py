@@ -35,7 +35,7 @@ LEFT_OUT = re.compile("|".join([
     r"(sim|store|unit\.(base|cluster|link|sim))\..*",  # Their subjects are internal parts.
     r"simulator\.(regressions|replay|seeds|symbols)",  # So is the program of scripts/sim.
     r"simulator\.delivery",  # Its program drives the test kit's internal fibers.
-    r"(docs|install)\..*|cli\.(figures|scripts|sweep)",  # They test the release's own pages, build and scripts.
+    r"(docs|install)\..*|cli\.(ci|figures|scripts|sweep)",  # They test the release's own pages, build and scripts.
     r"(compat|examples)\..*"]))  # The other checks of `.ci/nightly compat` do their work.
 # A test of the public API may use these internal names as tools. With any other one, it is a test of internals.
 HELPERS = re.compile(r"trp_((clock|memory|random|sockaddr|text|view)_\w+|c?alloc|free|id_make|runtime_options_t"
