@@ -393,9 +393,10 @@ static void an_answer_that_nobody_waits_for_is_counted(void)
         CHECK_ERR(ask_number(asked, 1, ms), TROUPE_ETIMEOUT);
     }
     atomic_store(&may_go_on, true);
+    /* A question whose time is over before the actor's turn is skipped, and counts too. */
     CHECK_EVENTUALLY(stage_stats(&stage).user.dropped[TROUPE_DROP_LATE_REPLY] > 0 &&
                          stage_stats(&stage).user.dropped[TROUPE_DROP_LATE_REPLY] ==
-                             atomic_load(&questions),
+                             atomic_load(&questions) + stage_stats(&stage).expired,
                      STAGE_PATIENCE_MS);
     end();
 }
