@@ -7,7 +7,7 @@ readonly record=.ci/passed.tsv
 
 # inputs_of STAGE: the files and folders that the stage reads. A stage that is not listed may read the whole tree.
 inputs_of() {
-    echo .ci CMakeLists.txt CMakePresets.json cmake include scripts src tools tests/support
+    echo .ci CMakeLists.txt CMakePresets.json clients/dashboard cmake include scripts src tools tests/support
     case $1 in
     sim) echo tests/simulator ;;
     flow) echo tests/simulator 'tests/compat/*/commit' ;;
@@ -16,7 +16,7 @@ inputs_of() {
     release) echo bench tests/sim ;;
     footprint) echo bench/edges tests/footprint ;;
     entities) echo examples/orders tests/entities ;;
-    core | compat) echo tests bench clients examples ;;
+    analysis | core | compat) echo .clang-tidy .cppcheck tests bench clients examples ;;
     memory | threads | arm64) # Some of their tests take programs, bytes or options from a page.
         echo tests bench clients deploy examples
         echo docs/guide/jetstream.md docs/operate/proxies.md docs/reference/options.md docs/reference/wire
@@ -25,12 +25,27 @@ inputs_of() {
     esac
 }
 
+# git_on_inputs STAGE GIT_ARGUMENT...: limits the command to the stage's inputs.
+git_on_inputs() {
+    local inputs
+    read -ra inputs <<<"$(inputs_of "$1" | tr '\n' ' ')"
+    git "${@:2}" -- "${inputs[@]}" ":!$record"
+}
+
 # hash_of STAGE: the hash of the stage's inputs. It fails if one of them has a change that is not committed.
 hash_of() {
-    local inputs
-    read -ra inputs <<<"$(inputs_of "$1" | tr '\n' ' ') :!$record"
-    [ -z "$(git status --porcelain --untracked-files=all -- "${inputs[@]}")" ] || return 1
-    git ls-files --stage -- "${inputs[@]}" | git hash-object --stdin | cut -c 1-16
+    [ -z "$(git_on_inputs "$1" status --porcelain --untracked-files=all)" ] || return 1
+    git_on_inputs "$1" ls-files --stage | git hash-object --stdin | cut -c 1-16
+}
+
+# is_untouched STAGE HASH MARK: whether the inputs have that hash, and none was written after the file MARK. An edit that
+# was taken back may still be in a build.
+is_untouched() {
+    local file
+    [ "$(hash_of "$1")" = "$2" ] || return 1
+    while IFS= read -rd '' file; do
+        [ ! "$file" -nt "$3" ] || return 1
+    done < <(git_on_inputs "$1" ls-files -z)
 }
 
 # is_recorded STAGE HASH

@@ -8,10 +8,16 @@
 
 background_groups=()
 
-# begin_run FOLDER: each stage leaves its log and its result there.
+# begin_run FOLDER: each stage leaves its log and its result there, so only one run may use the folder. Descriptor 8
+# holds the lock. The stages close it, because a server that they leave behind must not keep the next run out.
 begin_run() {
     logs=$1
     mkdir -p "$logs"
+    exec 8>>"$logs/lock"
+    if ! flock --nonblock 8; then
+        echo "Another run is using $logs. Wait for it, or use a second clone." >&2
+        exit 2
+    fi
     rm -rf "$logs/builds"
     trap stop_background EXIT
 }
@@ -19,7 +25,7 @@ begin_run() {
 # in_background COMMAND...: in a process group of its own, which ends with the run.
 in_background() {
     set -m
-    "$@" </dev/null &
+    "$@" </dev/null 8>&- &
     background_groups+=($!)
     set +m
 }
@@ -68,6 +74,7 @@ run_stage() {
     set +e
     (
         set -e
+        exec 8>&-
         has_failed=no
         build_once "$1"
         "stage_${1//-/_}"

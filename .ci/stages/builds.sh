@@ -17,7 +17,7 @@ stage_optimized() {
 }
 
 build_for_core() {
-    configure_and_build strict build/strict troupe troupe-puppet
+    configure_and_build strict build/strict troupe troupe-keyed
     configure strict build/core -DCMAKE_BUILD_TYPE=None -DTROUPE_CORE_ONLY=ON "-DTROUPE_WHOLE_BUILD=$PWD/build/strict"
     build_targets build/core core-tests
 }
@@ -54,5 +54,9 @@ stage_full() {
 }
 
 stage_analysis() {
+    scripts/check cppcheck analyzer
+}
+
+stage_full_analysis() {
     scripts/check --all cppcheck analyzer tidy_cpp
 }

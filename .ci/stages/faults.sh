@@ -38,9 +38,10 @@ build_for_entities() {
     configure_and_build strict build/strict troupe troupe-ledger troupe-accounts
 }
 
+# Without --foreground, timeout would begin a process group that outlives the run.
 stage_entities() {
-    TROUPE_BUILD_DIR=build/strict timeout 1200 python3 tests/entities/books.py
-    TROUPE_BUILD_DIR=build/strict timeout $((${TROUPE_SOAK_SECONDS:-600} + 1800)) python3 tests/entities/faults.py
+    TROUPE_BUILD_DIR=build/strict timeout --foreground 1200 python3 tests/entities/books.py
+    TROUPE_BUILD_DIR=build/strict timeout --foreground $((${TROUPE_SOAK_SECONDS:-600} + 1800)) python3 tests/entities/faults.py
 }
 
 build_for_footprint() {

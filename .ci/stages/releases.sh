@@ -38,7 +38,7 @@ build_old_programs() {
     [ "$1" = 0.1.0 ] || build_old_program "$release" stored tests/compat/programs/stored.troupe
     if [[ $1 != 0.[12].0 ]]; then
         build_old_program "$release" entries
-        [ -e "$release/optimized/tests/troupe-cpp-cases" ] || build_cpp_cases "$release"
+        build_cpp_cases "$release"
     fi
     CMAKE_PREFIX_PATH=$release/prefix CXXFLAGS=-fsanitize=address \
         build_unoptimized "$release/examples" "$release/built-examples" '-g -fsanitize=address'
@@ -77,7 +77,7 @@ build_for_compat() {
 run_beside_release() {
     local log=${logs:?}/compat-$1-$2.log
     if TROUPE_RELEASE_BUILD=$PWD/build/$1/optimized TROUPE_BUILD_DIR=build/strict \
-        timeout 600 python3 scripts/lib/loopback.py python3 "tests/compat/$2.py" >"$log" 2>&1; then
+        timeout --foreground 600 python3 scripts/lib/loopback.py python3 "tests/compat/$2.py" >"$log" 2>&1; then
         echo "$2 with $1: ok"
     else
         tail -n 30 "$log"

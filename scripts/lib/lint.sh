@@ -66,7 +66,8 @@ tidy_one() {
     # With its default of 225000 nodes a function, the analyzer takes three times as long. For a file that the build does
     # not compile, such as an example, clang-tidy borrows the command of a similar file.
     if output=$(clang-tidy --quiet -p build/tidy "--checks=$tidy_checks" "--header-filter=$tidy_headers" \
-        "--extra-arg=-I$PWD/include" --extra-arg=-Wno-ignored-optimization-argument --extra-arg=-Xclang \
+        "--extra-arg=-I$PWD/include" "--extra-arg=-I$PWD/build/tidy/${1%/*}" \
+        --extra-arg=-Wno-ignored-optimization-argument --extra-arg=-Xclang \
         --extra-arg=-analyzer-config --extra-arg=-Xclang --extra-arg=max-nodes=75000 "$1" 2>&1) &&
         [[ $output != *warning:* && $output != *error:* ]]; then
         return 0
@@ -77,7 +78,7 @@ tidy_one() {
 
 # lint_c BUILD CHECKS FILE...: CHECKS changes the list in .clang-tidy.
 lint_c() {
-    local folder=$1 generated
+    local folder=$1 generated contract
     local -x tidy_checks=$2 tidy_headers
     shift 2
     [ $# -gt 0 ] || return 0
@@ -86,6 +87,12 @@ lint_c() {
         build_targets "$folder" "${generated[@]}" || return
     fi
     mkdir -p build/tidy
+    for contract in examples/*/*.troupe; do # The build compiles only some examples.
+        if [[ " $* " = *" ${contract%/*}/"* ]]; then
+            mkdir -p "build/tidy/${contract%/*}"
+            "$folder/troupec" c --out "build/tidy/${contract%/*}" "$contract" || return
+        fi
+    done
     python3 scripts/lib/tidy_commands.py "$folder" >build/tidy/compile_commands.json || return
     tidy_headers="(src|include/troupe|tools)/.*$(linted_files '^(bench|clients|examples|tests)/.*\.h$' | sed 's/^/|/' | tr -d '\n')"
     export -f tidy_one

@@ -79,6 +79,10 @@ lacks CALLS "check "
 lacks CALLS "build/strict"
 ci 2 none run nonsense
 
+# ---- a second run in the same tree would overwrite the results of the first
+CI_HOOKED='check ' CI_HOOK="CI_FAILING=none CI_HOOKED=none bash .ci/run demo; echo \$? >'$WORK/second'" ci 1 'demo *' run demo static
+run 0 grep -qx 2 "$WORK/second"
+
 CI_SKIP="a_case: it needs root" ci 0 none run slow
 has OUT "1 skipped"
 CI_SKIP="a_case: socat is not installed" ci 1 none run slow
@@ -115,7 +119,7 @@ run 1 test -e .ci/passed.tsv
 
 # ---- a stage that waits runs beside the others, and its failure counts
 mkfifo "$WORK/meeting"
-CI_HOOKED='*' CI_HOOK="case \$* in *troupe-ledger*) timeout 60 sh -c 'echo >$WORK/meeting' ;; --all*) timeout 60 cat '$WORK/meeting' || exit 1 ;; esac" \
+CI_HOOKED='*' CI_HOOK="case \$* in *troupe-ledger*) timeout 60 sh -c 'echo >$WORK/meeting' ;; cppcheck*) timeout 60 cat '$WORK/meeting' || exit 1 ;; esac" \
     ci 1 'cmake *troupe-ledger*' nightly entities analysis
 has OUT "replay: TROUPE_TEST_SEED=42 .ci/nightly entities"
 ends_with "1 passed, 1 failed"
@@ -159,6 +163,7 @@ has ERR "not committed"
 commit
 CI_HOOKED='bench growth*' CI_HOOK='echo >>src/new.c' ci 1 none nightly --freeze growth
 git checkout -q src
+CI_HOOKED='bench growth*' CI_HOOK='echo >>src/new.c; git checkout -q src' ci 1 none nightly --freeze growth
 ci 0 none nightly --freeze growth
 ends_with "1 passed, 0 failed"
 
