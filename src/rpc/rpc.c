@@ -146,6 +146,12 @@ static troupe_err_t rpc_register_type(trp_rpc_t *rpc, const char *name, troupe_t
     return trp_types_register(&rpc->runtime->types, &options, ret_type);
 }
 
+/* A cancel or a pull belongs to a call that has a result of its own. */
+static bool rpc_is_no_call(const trp_runtime_t *runtime TRP_UNUSED, trp_view_t request)
+{
+    return request.size >= TRP_REQUEST_SIZE && request.data[0] != TRP_REQUEST_CALL;
+}
+
 static troupe_err_t rpc_register_types(trp_rpc_t *rpc)
 {
     troupe_err_t err = rpc_register_type(rpc, REQUEST_TYPE, &rpc->request_type);
@@ -157,6 +163,7 @@ static troupe_err_t rpc_register_types(trp_rpc_t *rpc)
     }
     if (err == TROUPE_OK) {
         rpc->runtime->types.types[rpc->leave_type.id]->is_poison = true;
+        rpc->runtime->types.types[rpc->request_type.id]->is_housekeeping = rpc_is_no_call;
     }
     if (err == TROUPE_OK) {
         err = trp_types_register_local(&rpc->runtime->types, LOCAL_REQUEST_TYPE,

@@ -37,6 +37,8 @@ typedef enum trp_member_link {
 #define TRP_FLAG_UNREACHABLE 4u /* On the wire only: the sender can't reach the member. */
 #define TRP_FLAGS_KEPT (TRP_FLAG_GONE | TRP_FLAG_READY)
 
+#define TRP_RELAY_UNKNOWN UINT64_MAX
+
 typedef struct trp_member {
     trp_identity_t *identity;           /* One reference. */
     uint64_t uid;                       /* A copy of identity->uid. */
@@ -58,7 +60,9 @@ typedef struct trp_member {
     bool indirect_only; /* Its last probe was answered only through others. */
     bool was_closed;    /* Its last session ended while the network worked, as after a crash. */
     trp_member_link_t link;
-    uint32_t silent_checks;  /* For a guest: checks since its last sign of life. */
+    uint32_t silent_checks; /* For a guest: checks since its last sign of life. */
+    /* For a guest without a session: the server that has relayed the last one, TRP_RELAY_UNKNOWN, or 0. */
+    uint64_t lost_relay;
     uint64_t unlinked_since; /* 0 if it had a session at the last check. */
     uint64_t heard_at;       /* When it last sent anything. */
     uint64_t probe_at;       /* In a small cluster: when its next probe is due. */

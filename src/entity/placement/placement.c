@@ -314,6 +314,9 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
             break;
         case TRP_CONTROL_HEARD:
             peer->needs_status = peer->needs_status && control.id != entities->status_serial;
+            if (peer->is_guest && atomic_load(&entities->phase) == TRP_ENTITIES_WITHDRAWN) {
+                trp_entities_poke(entities); /* The stop waits for this answer. */
+            }
             break;
         case TRP_CONTROL_PING:
             trp_peer_lease_on_ping(entities, peer, control.id);

@@ -61,6 +61,7 @@ typedef enum trp_address_proof {
 /* See relay/detour.h. */
 typedef struct trp_detour {
     trp_address_proof_t address; /* By the last session. */
+    uint64_t relay;              /* The server that has relayed the last session, or 0. */
     bool wants_tunnel;
     uint32_t retry_ms;
     trp_timer_t timer;

@@ -7,11 +7,13 @@
 
 #include <string.h>
 
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/tsan.h"
+#include "net/link/wire/run.h"
 
 /* Bytes that a pool keeps. Further frames are freed. */
 #define FRAME_CACHED_SIZE_MAX ((size_t)96 * TRP_LINK_FRAME_SIZE_MAX)
@@ -130,4 +132,44 @@ trp_frame_t *trp_frame_shrink(trp_frame_pool_t *small, trp_frame_t *frame)
     copy->pool = small;
     frame_give_back(frame);
     return copy;
+}
+
+/* `envelope` stands for one message, or for the first one of a run. */
+static bool frame_is_one_way(const trp_runtime_t *runtime, const trp_envelope_t *envelope,
+                             trp_view_t body)
+{
+    if ((envelope->flags & TRP_ENVELOPE_STANDIN) != 0) {
+        body.size = 0;
+    }
+    const bool has_token = (envelope->flags & TRP_ENVELOPE_TOKEN) != 0;
+    if (envelope->kind == TRP_ENVELOPE_TOPIC) { /* A token asks for a confirmation. */
+        return !has_token &&
+               trp_send_is_one_way(runtime, envelope->sender, 0, envelope->type, body);
+    }
+    if (has_token) { /* It is the size of the headers. */
+        body.size -= trp_min(envelope->token, body.size);
+    }
+    return envelope->kind == TRP_ENVELOPE_USER &&
+           trp_send_is_one_way(runtime, envelope->sender, envelope->target, envelope->type, body);
+}
+
+uint32_t trp_frame_count_one_way(const trp_frame_t *frame, const trp_runtime_t *runtime)
+{
+    trp_view_t rest = {frame->data + TRP_WIRE_FRAME_SIZE, frame->size - TRP_WIRE_FRAME_SIZE};
+    trp_envelope_t envelope;
+    trp_view_t body;
+    uint32_t count = 0;
+    for (const uint8_t *at = rest.data;
+         trp_wire_take_envelope(&rest, &envelope, &body) == TROUPE_OK; at = rest.data) {
+        uint32_t len = 1;
+        if ((envelope.kind & TRP_ENVELOPE_RUN) != 0) {
+            len = trp_wire_run_len(at);
+            envelope = trp_wire_run_envelope(at);
+            body = trp_view_make(at + TRP_WIRE_RUN_SIZE, envelope.size);
+        }
+        if (frame_is_one_way(runtime, &envelope, body)) {
+            count += len;
+        }
+    }
+    return count;
 }

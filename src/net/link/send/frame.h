@@ -26,6 +26,7 @@
 
 typedef struct trp_peer trp_peer_t;
 typedef struct trp_frame trp_frame_t;
+typedef struct trp_runtime trp_runtime_t;
 
 typedef struct trp_frame_pool {
     pthread_mutex_t mutex;
@@ -64,6 +65,9 @@ void trp_frame_pool_fini(trp_frame_pool_t *pool);
 
 /* Every 10 s, frees the frames that were not needed meanwhile. The link thread. */
 void trp_frame_pool_trim(trp_frame_pool_t *pool, uint64_t now);
+
+/* Counts the frame's tells and unconfirmed publishes (trp_send_is_one_way). Any thread. */
+uint32_t trp_frame_count_one_way(const trp_frame_t *frame, const trp_runtime_t *runtime);
 
 /* An empty frame with one reference and space for the header. NULL without memory. Any thread. */
 trp_frame_t *trp_frame_take(trp_frame_pool_t *pool);
