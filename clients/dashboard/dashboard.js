@@ -16,7 +16,7 @@ const HISTORY = 300; // Points of a chart.
 const ROWS = 10;
 const FINDINGS = 5;
 const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "unlinked", "down",
-    "unavailable", "full", "stopped", "failed"]);
+    "unavailable", "full", "stopped", "failed", "away"]);
 
 const exact = new Intl.NumberFormat("en");
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });

@@ -48,11 +48,18 @@ typedef struct troupe_main_options {
     size_t setting_len;
     /* The program's version, for --version and as the default of `node.program_version`; may be NULL. Since 0.4. */
     const char *version;
+    /* The default of the option node.reconnect. With it, a guest keeps its actors in an outage, and `setup` runs only
+     * once. Since 0.8. */
+    bool reconnect;
+    uint8_t reserved[7];
 } troupe_main_options_t;
 
 #define TROUPE_MAIN_OPTIONS_INIT                                                                   \
     {                                                                                              \
-        sizeof(troupe_main_options_t), 0, 0, 0, 0, 0, 0, 0                                         \
+        sizeof(troupe_main_options_t), 0, 0, 0, 0, 0, 0, 0, 0,                                     \
+        {                                                                                          \
+            0                                                                                      \
+        }                                                                                          \
     }
 
 /* troupe_main for a program with threads of its own. Under both functions, a stopped node is freed only when its last

@@ -75,7 +75,8 @@ TROUPE_API troupe_err_t troupe_node_recreate(const troupe_node_options_t *option
 TROUPE_API troupe_node_state_t troupe_node_state(const troupe_node_t *node);
 /* True in TROUPE_NODE_UP: what a readiness probe asks for. */
 TROUPE_API bool troupe_node_is_up(const troupe_node_t *node);
-/* The incarnation: random, another one at each start of a node at the same address. */
+/* The incarnation: random, another one at each start of a node at the same address. It is the `node` of the
+ * references to its actors, and never changes. A guest that has reconnected has another uid in troupe_cluster_self. */
 TROUPE_API uint64_t troupe_node_uid(const troupe_node_t *node);
 /* The address that other nodes dial, "host:port", with the port in fact bound; "" without links. Valid
  * as long as the node. */

@@ -24,6 +24,7 @@
 #include "actor/flow/state.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
+#include "actor/reconnect.h"
 #include "actor/scheduler/groups.h"
 #include "base/log.h"
 #include "base/view.h"
@@ -85,6 +86,7 @@ typedef struct trp_runtime_core {
     _Atomic uint32_t retired_next;
     trp_node_cleanup_t *_Atomic retired[TRP_RETIRED_LEN];
     trp_log_limit_t local_log_limit; /* For objects that cannot leave the node. */
+    trp_reconnect_t reconnect;
 } trp_runtime_core_t;
 
 static inline trp_runtime_core_t *trp_runtime_core(const trp_runtime_t *runtime)

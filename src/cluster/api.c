@@ -36,7 +36,9 @@ troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_mem
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
-    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_member(cluster, uid, ret_member);
+    const trp_runtime_t *runtime = trp_node_runtime(node);
+    const uint64_t newest = trp_uid_outward(runtime, trp_runtime_resolve(runtime, uid));
+    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_member(cluster, newest, ret_member);
 }
 
 /* Looks up the holder of a role. `uid` is 0 if there is none. */

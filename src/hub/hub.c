@@ -158,6 +158,14 @@ static troupe_err_t hub_build_routes(troupe_hub_t *hub)
     return err == TROUPE_OK ? hub_add_handler(hub, &trp_hub_builtin) : err;
 }
 
+static bool hub_is_presence_sync(const trp_runtime_t *runtime TRP_UNUSED, trp_view_t packed)
+{
+    trp_hub_names_t names;
+    trp_hub_cast_t cast;
+    return trp_hub_cast_unpack(packed, &names, &cast) &&
+           troupe_text_equal(cast.action, TRP_HUB_TEXT(TRP_SYNC_MESSAGE_NAME));
+}
+
 static troupe_err_t hub_register_types(troupe_hub_t *hub)
 {
     static const char *const names[TRP_HUB_MAIL_LEN] = {
@@ -180,6 +188,10 @@ static troupe_err_t hub_register_types(troupe_hub_t *hub)
     for (size_t i = 0; err == TROUPE_OK && i < TRP_HUB_MAIL_LEN; i++) {
         options.name = names[i];
         err = troupe_type_register(hub->runtime->node, &options, &hub->types[i]);
+    }
+    if (err == TROUPE_OK) {
+        hub->runtime->types.types[hub->types[TRP_HUB_MAIL_CAST].id]->is_housekeeping =
+            hub_is_presence_sync;
     }
     return err;
 }

@@ -129,8 +129,8 @@ bool trp_nats_find_asker(trp_nats_t *nats, trp_view_t subject, troupe_ref_t *ret
     if (!trp_nats_inbox_read(subject, &inbox)) {
         return false;
     }
-    *ret_asker = inbox.asker;
-    if (inbox.signer == nats->options.uid) { /* The own key never changes. */
+    *ret_asker = (troupe_ref_t){trp_uid_inward(nats->runtime, inbox.asker.node), inbox.asker.id};
+    if (trp_uid_is_same_process(inbox.signer, nats->options.uid)) { /* The own key never changes. */
         return trp_nats_inbox_sign(nats->own.key, inbox.asker) == inbox.signature;
     }
     pthread_mutex_lock(&nats->mutex);

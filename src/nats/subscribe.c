@@ -446,8 +446,11 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
     }
     out.headers.size = client->modes.has_headers ? out.headers.size : 0;
     if (out.reply.size == 0 && trp_id_is_ask(message->sender.id)) {
-        const trp_nats_inbox_t inbox = {
-            d->uid, message->sender, trp_nats_inbox_sign(client->nats->own.key, message->sender)};
+        /* The client may answer through another node. */
+        const troupe_ref_t asker = {trp_uid_outward(d->runtime, message->sender.node),
+                                    message->sender.id};
+        const trp_nats_inbox_t inbox = {trp_runtime_member_uid(d->runtime), asker,
+                                        trp_nats_inbox_sign(client->nats->own.key, asker)};
         out.reply = trp_nats_inbox_write(&inbox, invented);
     }
     trp_buf_t json;

@@ -85,6 +85,7 @@ typedef struct trp_node {
     trp_admin_choice_t admin_choice; /* Set before the start. */
     _Atomic bool awaits_setup;       /* The `setup` of troupe_main has yet to return. */
     _Atomic uint64_t declared;       /* Unfinished work of troupe_node_work_begin. */
+    _Atomic uint64_t reconnects;     /* How often this guest has joined again. */
 } trp_node_t;
 
 /* How a guest without node.bind waits until a seed has a name and a route. */

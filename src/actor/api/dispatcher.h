@@ -91,6 +91,7 @@ struct trp_dispatcher {
     uint64_t kept;
     uint64_t turn_base; /* `taken` minus this is the count of the current activation. */
     trp_slots_t slots;
+    uint64_t member_uid; /* The last membership of which this dispatcher has heard. */
 };
 
 /* The time from which a timer or a timeout counts, so that it is never early. */

@@ -320,7 +320,7 @@ static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
         return TROUPE_EFULL;
     }
     ask->owner = self;
-    ask->target_node = target_node;
+    ask->target_node = trp_runtime_resolve(d->runtime, target_node);
     trp_list_push_back(&extra->asks, &ask->owner_link);
     *ret_ask = ask;
     return TROUPE_OK;

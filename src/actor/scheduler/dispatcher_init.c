@@ -74,6 +74,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
     core->epoll_fd = -1;
     (void)pthread_mutex_init(&core->owner, NULL);
     d->uid = runtime->uid;
+    d->member_uid = runtime->uid;
     d->index = index;
     d->throughput = runtime->options.throughput != 0 ? runtime->options.throughput : TRP_TURN_LEN;
     trp_core(d)->prepared_flags = TRP_CELL_SLOW_BEGIN;

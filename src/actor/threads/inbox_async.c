@@ -114,6 +114,9 @@ static troupe_err_t async_reserve(trp_runtime_t *runtime, async_task_t *task)
     if (trp_runtime_is_closed(runtime, is_local ? TRP_CLOSED_THREADS : TRP_CLOSED_PORTS)) {
         return TROUPE_ESTOPPED;
     }
+    if (!is_local) {
+        TROUPE_TRY(trp_runtime_await_server(runtime, 0));
+    }
     troupe_err_t err = trp_external_wait(runtime, trp_id_dispatcher(task->inbox), task->to, 0);
     if (err == TROUPE_OK && trp_is_throttled(runtime)) {
         err = trp_budget_wait(runtime, task->reserved_size, 0);
@@ -158,6 +161,7 @@ troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
         return err;
     }
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    to.node = trp_runtime_resolve(runtime, to.node);
     const troupe_ref_t own = troupe_inbox_ref(inbox);
     const troupe_ref_t answer_to =
         troupe_ref_is_none(options->answer_to) ? own : options->answer_to;

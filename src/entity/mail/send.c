@@ -302,6 +302,14 @@ troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err = send_prepare(inbox, &to, body, &out, &letter);
+    /* The relay would keep the tell only for a while. A durable topic's worker must not wait for its notices. */
+    if (err == TROUPE_OK && trp_runtime_is_away(trp_inbox_runtime(inbox)) &&
+        !trp_kind_has_topics(to.kind)) {
+        const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+        err = trp_handle_try(trp_inbox_handle(inbox), timeout_ms, trp_runtime_await_server,
+                             trp_inbox_runtime(inbox));
+        timeout_ms = trp_clock_left_ms(deadline_ns);
+    }
     if (err == TROUPE_OK && trp_is_throttled(trp_inbox_runtime(inbox))) {
         const trp_destination_t destination = trp_entity_destination(&to);
         err = trp_external_pace(trp_inbox_runtime(inbox), &destination, 0,

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "hub/presence/replication.h"
+#include "base/uid.h"
 
 #define NEVER UINT64_MAX
 
@@ -160,11 +161,30 @@ static void peer_destroy(trp_replication_t *replication, peer_t *peer)
     trp_free(peer);
 }
 
+/* Sync messages keep the first uid of a guest that reconnects, while the cluster names its newest. */
+static peer_t *peer_find_process(trp_replication_t *replication, uint64_t uid)
+{
+    TRP_TABLE_FOREACH (entry, &replication->peers) {
+        if (trp_uid_is_same_process(peer_of(entry)->origin.uid, uid)) {
+            return peer_of(entry);
+        }
+    }
+    return NULL;
+}
+
 void trp_replication_dismiss(trp_replication_t *replication, uint64_t uid)
 {
-    peer_t *peer = peer_find(replication, uid);
+    peer_t *peer = peer_find_process(replication, uid);
     if (peer != NULL) {
         peer_dismiss(replication, peer);
+    }
+}
+
+void trp_replication_readmit(trp_replication_t *replication, uint64_t uid)
+{
+    peer_t *peer = peer_find_process(replication, uid);
+    if (peer != NULL && peer->is_gone) {
+        peer_destroy(replication, peer);
     }
 }
 

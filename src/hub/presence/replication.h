@@ -70,6 +70,8 @@ void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sy
 
 /* Removes the members of a node that is known to be gone. */
 void trp_replication_dismiss(trp_replication_t *replication, uint64_t uid);
+/* Listens to a dismissed node again, because that node or this one has reconnected. */
+void trp_replication_readmit(trp_replication_t *replication, uint64_t uid);
 
 void trp_replication_tick(trp_replication_t *replication);
 

@@ -100,6 +100,19 @@ static void sync_actor_on_tick(sync_actor_t *sync_actor)
     }
 }
 
+static void sync_actor_on_member(const troupe_hub_t *hub, const troupe_member_event_t *event)
+{
+    const uint64_t uid = event->member.uid;
+    trp_replication_t *replication = trp_presence_lock(hub);
+    if (event->kind == TROUPE_MEMBER_EVENT_JOINED) {
+        trp_replication_readmit(replication, uid);
+    } else if (trp_runtime_resolve(hub->runtime, uid) ==
+               uid) { /* Otherwise the guest is back already. */
+        trp_replication_dismiss(replication, uid);
+    }
+    trp_presence_unlock(hub);
+}
+
 static void sync_actor_take(sync_actor_t *sync_actor, const troupe_message_t *message)
 {
     const troupe_hub_t *hub = sync_actor->hub;
@@ -113,9 +126,7 @@ static void sync_actor_take(sync_actor_t *sync_actor, const troupe_message_t *me
         trp_presence_notify_unwatch(&sync_actor->notify, message->sender);
     } else if (message->type.id == sync_actor->member_event.id &&
                message->size == sizeof(troupe_member_event_t)) {
-        const troupe_member_event_t *event = message->body;
-        trp_replication_dismiss(trp_presence_lock(hub), event->member.uid);
-        trp_presence_unlock(hub);
+        sync_actor_on_member(hub, message->body);
     }
 }
 
@@ -151,7 +162,8 @@ static troupe_err_t sync_actor_follow_cluster(sync_actor_t *sync_actor)
         return TROUPE_OK;
     }
     return troupe_cluster_subscribe(sync_actor->self,
-                                    TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_DOWN) |
+                                    TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_JOINED) |
+                                        TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_DOWN) |
                                         TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_REMOVED));
 }
 

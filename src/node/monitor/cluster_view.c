@@ -175,6 +175,9 @@ static void view_write_member(trp_monitor_t *monitor, trp_json_t *json,
     const char *state = member->is_self && !trp_node_is_working_guest(member)
                             ? troupe_node_state_name(troupe_node_state(&monitor->node->base))
                             : trp_node_member_state(member);
+    if (member->is_self && trp_runtime_is_away(monitor->node->base.runtime)) {
+        state = "away";
+    }
     trp_json_object_begin(json, NULL);
     trp_json_uid(json, "uid", member->uid);
     trp_json_text(json, "address", member->address);

@@ -28,7 +28,7 @@ static const char *readiness_of_state(trp_node_t *node, char out[TRP_READINESS_S
         return "draining";
     }
     if (state == TROUPE_NODE_UP) {
-        return NULL;
+        return trp_runtime_is_away(node->base.runtime) ? "away: no server has a link" : NULL;
     }
     const bool is_waiting = state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED;
     const char *why = is_waiting && node->cluster != NULL

@@ -110,7 +110,8 @@ typedef struct trp_node_record {
     const trp_histogram_t *request_times;
     uint64_t started_ns, names_max, memory_limit;
     uint64_t process_bytes, message_bytes, link_bytes, other_bytes;
-    bool is_up;
+    uint64_t reconnects;
+    bool is_up, is_away;
 } trp_node_record_t;
 
 troupe_err_t trp_snapshot_init(trp_monitor_t *monitor);

@@ -109,7 +109,7 @@ static void confirm_dropped(trp_confirm_t *confirm)
     trp_publication_t what = {
         .sender = confirm->actor, .shared = body, .size = (uint32_t)body->size, .type = body->type};
     if (topic != NULL) {
-        trp_publish_drop(confirm->shard, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
+        trp_publish_dead_letter(confirm->shard, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
     }
 }
 

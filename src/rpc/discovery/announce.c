@@ -236,6 +236,7 @@ void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_ev
     trp_rpc_t *rpc = context;
     if (event->kind == TRP_LINK_EVENT_UP) {
         size_t size = 0;
+        trp_cancelled_remove_node(&rpc->cancelled, event->uid);
         announce_add_peer(&rpc->announce, event->uid);
         uint8_t *data = announce_write(rpc, &size);
         if (data == NULL || !announce_peer(rpc, event->uid, data, size)) {

@@ -97,3 +97,11 @@ void trp_cancelled_add_node(trp_cancelled_t *cancelled, uint64_t node)
     atomic_store_explicit(&cancelled->node_len, len + 1, memory_order_relaxed);
     (void)pthread_mutex_unlock(&cancelled->mutex);
 }
+
+void trp_cancelled_remove_node(trp_cancelled_t *cancelled, uint64_t node)
+{
+    for (uint32_t i = 0; i < TRP_CANCELLED_NODES_MAX; i++) {
+        uint64_t expected = node;
+        (void)atomic_compare_exchange_strong(&cancelled->nodes[i], &expected, UINT64_MAX);
+    }
+}

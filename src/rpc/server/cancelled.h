@@ -41,6 +41,8 @@ void trp_cancelled_fini(trp_cancelled_t *cancelled);
 void trp_cancelled_add(trp_cancelled_t *cancelled, troupe_ref_t caller, uint64_t end_ns);
 /* Marks all calls from a lost node. */
 void trp_cancelled_add_node(trp_cancelled_t *cancelled, uint64_t node);
+/* A guest that has reconnected meets its lost nodes again. */
+void trp_cancelled_remove_node(trp_cancelled_t *cancelled, uint64_t node);
 
 /* The slow path of trp_cancelled_take. */
 bool trp_cancelled_take_mark(trp_cancelled_t *cancelled, troupe_ref_t caller);

@@ -13,6 +13,7 @@
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/tsan.h"
+#include "net/link/topic_hooks.h"
 #include "net/link/wire/run.h"
 
 /* Bytes that a pool keeps. Further frames are freed. */
@@ -135,25 +136,25 @@ trp_frame_t *trp_frame_shrink(trp_frame_pool_t *small, trp_frame_t *frame)
 }
 
 /* `envelope` stands for one message, or for the first one of a run. */
-static bool frame_is_one_way(const trp_runtime_t *runtime, const trp_envelope_t *envelope,
+static bool frame_is_one_way(trp_runtime_t *runtime, const trp_envelope_t *envelope,
                              trp_view_t body)
 {
     if ((envelope->flags & TRP_ENVELOPE_STANDIN) != 0) {
         body.size = 0;
     }
-    const bool has_token = (envelope->flags & TRP_ENVELOPE_TOKEN) != 0;
-    if (envelope->kind == TRP_ENVELOPE_TOPIC) { /* A token asks for a confirmation. */
-        return !has_token &&
+    if (envelope->kind == TRP_ENVELOPE_TOPIC) {
+        /* This bit of the route says that the publish is confirmed, so that its sender gets a result. */
+        return (envelope->flags >> TRP_ENVELOPE_ROUTE_SHIFT & TRP_LINK_ROUTE_NO_TRAILER) == 0 &&
                trp_send_is_one_way(runtime, envelope->sender, 0, envelope->type, body);
     }
-    if (has_token) { /* It is the size of the headers. */
+    if ((envelope->flags & TRP_ENVELOPE_TOKEN) != 0) { /* It is the size of the headers. */
         body.size -= trp_min(envelope->token, body.size);
     }
     return envelope->kind == TRP_ENVELOPE_USER &&
            trp_send_is_one_way(runtime, envelope->sender, envelope->target, envelope->type, body);
 }
 
-uint32_t trp_frame_count_one_way(const trp_frame_t *frame, const trp_runtime_t *runtime)
+uint32_t trp_frame_count_one_way(const trp_frame_t *frame, trp_runtime_t *runtime)
 {
     trp_view_t rest = {frame->data + TRP_WIRE_FRAME_SIZE, frame->size - TRP_WIRE_FRAME_SIZE};
     trp_envelope_t envelope;

@@ -67,7 +67,7 @@ void trp_frame_pool_fini(trp_frame_pool_t *pool);
 void trp_frame_pool_trim(trp_frame_pool_t *pool, uint64_t now);
 
 /* Counts the frame's tells and unconfirmed publishes (trp_send_is_one_way). Any thread. */
-uint32_t trp_frame_count_one_way(const trp_frame_t *frame, const trp_runtime_t *runtime);
+uint32_t trp_frame_count_one_way(const trp_frame_t *frame, trp_runtime_t *runtime);
 
 /* An empty frame with one reference and space for the header. NULL without memory. Any thread. */
 trp_frame_t *trp_frame_take(trp_frame_pool_t *pool);
