@@ -53,6 +53,14 @@ typedef enum cell_when {
     WHEN_ONLY_SERVER_RESTARTS,
     WHEN_DATABASE_IS_AWAY,
     WHEN_LEAVES_WITHOUT_DATABASE,
+    /* From here on, the subject is a guest. It stays a member in the next two events. */
+    WHEN_STALLS_WHILE_SERVER_LEAVES,
+    WHEN_RELAY_RESTARTS, /* It can dial only one server, and that server restarts. */
+    /* From here on, the servers remove it. */
+    WHEN_PAUSES_10_S,
+    WHEN_CUT_OFF_8_S,
+    WHEN_CUT_OFF_40_S,
+    WHEN_CHANGES_ADDRESS,
     WHEN_LEN,
 } cell_when_t;
 
@@ -79,6 +87,7 @@ typedef struct cell_life {
     bool threads_must_end;
     uint64_t ended_ms; /* When its stop began, or it went down; 0: it runs. */
     troupe_err_t stop_error;
+    bool has_lost_cluster; /* Its state has shown that to the program. */
     uint64_t dropped[TROUPE_DROP_LEN];
 } cell_life_t;
 
@@ -94,6 +103,7 @@ typedef struct cell_process {
     bool must_stop;
     bool is_running;
     bool is_ready;
+    uint32_t lives_len;
     cell_life_t *life;
 } cell_process_t;
 
@@ -114,6 +124,7 @@ typedef struct cell {
     bool subject_sends;
     bool partner_is_guest;
     cell_reach_t reach;
+    bool reconnects; /* All guests have node.reconnect. */
 } cell_t;
 
 /* The state of the cell that runs. */

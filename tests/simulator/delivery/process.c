@@ -15,7 +15,8 @@
 #include "testkit/fiber.h"
 #include "testkit/store/store_client.h"
 
-#define PROCESS_BIND_SIZE 24u
+#define PROCESS_ADDRESS_SIZE 24u
+#define PROCESS_EXIT_TIMEOUT 4
 #define PROCESS_POLL_MS 7u
 #define PROCESS_STOP_MS 10000u /* The default of node.stop_timeout_ms. */
 
@@ -26,14 +27,26 @@ static const char *process_seeds(void)
     return cell_run.servers == 1 ? seeds[0] : "10.0.0.1:7000,10.0.0.2:7000,10.0.0.3:7000";
 }
 
+static const char *process_reconnects(void)
+{
+    return cell_run.cell.reconnects ? "true" : "false";
+}
+
 /* Guests behind NAT have the same port too, so that only their uids tell them apart. */
-static void process_format_bind(const cell_process_t *process, char ret_bind[PROCESS_BIND_SIZE])
+static void process_format_address(const cell_process_t *process,
+                                   char ret_address[PROCESS_ADDRESS_SIZE])
 {
     if (process->process.host->is_behind_nat) {
-        (void)trp_text_copy(ret_bind, PROCESS_BIND_SIZE, "172.17.0.2:7000");
+        (void)trp_text_copy(ret_address, PROCESS_ADDRESS_SIZE, "172.17.0.2:7000");
     } else {
-        (void)trp_text_format(ret_bind, PROCESS_BIND_SIZE, "10.0.0.%u:0", process->host + 1);
+        (void)trp_text_format(ret_address, PROCESS_ADDRESS_SIZE, "10.0.0.%u:0", process->host + 1);
     }
+}
+
+/* The test kit has no routes from which a guest could learn its new address. So that guest listens on all addresses. */
+static const char *process_bind(const char *address)
+{
+    return cell_run.cell.when == WHEN_CHANGES_ADDRESS ? "0.0.0.0:7000" : address;
 }
 
 static void life_note_end(cell_life_t *life)
@@ -60,7 +73,10 @@ static void process_log(const troupe_log_record_t *record, void *user)
     }
     troupe_stats_t stats = {.size = sizeof(stats)};
     if (strcmp(record->fields[0].value, "down") == 0) {
+        life->has_lost_cluster = true;
         life_note_end(life);
+    } else if (strcmp(record->fields[0].value, "joining") == 0) {
+        life->has_lost_cluster = true;
     } else if (strcmp(record->fields[0].value, "stopping") == 0) {
         cell_note_error(&cell_run.setup_error, troupe_node_stats(life->node, 5000, &stats));
         for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
@@ -86,6 +102,7 @@ static cell_life_t *life_begin(cell_process_t *process, const troupe_joined_t *m
     *life = (cell_life_t){
         .process = process, .node = member->node, .port = member->port, .inbox = member->inbox};
     process->life = life;
+    process->lives_len++;
     cell_note_error(&cell_run.setup_error, life_start_work(life));
     process->is_ready = true;
     return life;
@@ -149,14 +166,15 @@ static troupe_err_t process_run_server(cell_process_t *process)
 
 static troupe_err_t process_run_joined(cell_process_t *process)
 {
-    char defaults[160];
-    char bind[PROCESS_BIND_SIZE];
+    char defaults[256];
+    char address[PROCESS_ADDRESS_SIZE];
     troupe_joined_t *member = NULL;
-    process_format_bind(process, bind);
-    (void)trp_text_format(defaults, sizeof(defaults),
-                          "{node.bind: '%s', cluster.guest: true, security.insecure: true, "
-                          "admin.socket: none, log.level: info}",
-                          bind);
+    process_format_address(process, address);
+    (void)trp_text_format(
+        defaults, sizeof(defaults),
+        "{node.bind: '%s', node.advertise: '%s', cluster.guest: true, security.insecure: true, "
+        "admin.socket: none, log.level: info, node.reconnect: %s}",
+        process_bind(address), address, process_reconnects());
     TROUPE_TRY(troupe_join(TROUPE_WITH(join, .seeds = process_seeds(), .defaults = defaults,
                                        .log = process_log, .log_user = process),
                            &member));
@@ -231,15 +249,19 @@ static troupe_err_t process_run_main(cell_process_t *process)
     char words[][80] = {"worker",
                         "",
                         "",
+                        "",
+                        "",
                         "--cluster.guest=true",
                         "--security.insecure=true",
                         "--admin.socket=none",
                         "--log.level=off"};
     char *argv[TRP_ARRAY_LEN(words)];
-    char bind[PROCESS_BIND_SIZE];
-    process_format_bind(process, bind);
-    (void)trp_text_format(words[1], sizeof(words[1]), "--node.bind=%s", bind);
+    char address[PROCESS_ADDRESS_SIZE];
+    process_format_address(process, address);
+    (void)trp_text_format(words[1], sizeof(words[1]), "--node.bind=%s", process_bind(address));
     (void)trp_text_format(words[2], sizeof(words[2]), "--cluster.seeds=%s", process_seeds());
+    (void)trp_text_format(words[3], sizeof(words[3]), "--node.reconnect=%s", process_reconnects());
+    (void)trp_text_format(words[4], sizeof(words[4]), "--node.advertise=%s", address);
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         argv[i] = words[i];
     }
@@ -248,7 +270,9 @@ static troupe_err_t process_run_main(cell_process_t *process)
         troupe_main_with((int)TRP_ARRAY_LEN(argv), argv,
                          TROUPE_WITH(main, .setup = main_setup, .before_stop = main_before_stop,
                                      .after_stop = main_after_stop, .user = process));
-    return code == 0 ? TROUPE_OK : TROUPE_EFAILED;
+    const bool has_timed_out =
+        process->life != NULL && process->life->stop_error == TROUPE_ETIMEOUT;
+    return code == (has_timed_out ? PROCESS_EXIT_TIMEOUT : 0) ? TROUPE_OK : TROUPE_EFAILED;
 }
 
 /* ---- processes ------------------------------------------------------------------------------- */

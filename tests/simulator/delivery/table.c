@@ -16,11 +16,14 @@
 #include "base/hash.h"
 #include "cell.h"
 #include "support/check.h"
+#include "testkit/connection.h"
 #include "testkit/fiber.h"
 
 #define TABLE_SAMPLE_ONE_IN 24u
-#define TABLE_CELLS_PER_REACH (16u * WHAT_LEN * WHEN_LEN)
+#define TABLE_FLAG_SETS 32u /* The combinations of a cell's five flags. */
+#define TABLE_CELLS (TABLE_FLAG_SETS * WHAT_LEN * WHEN_LEN * REACH_LEN)
 #define TABLE_POLL_MS 20u
+#define TABLE_RETURN_MS 10000u /* For a guest to finish its mail, and to join again. */
 #define TABLE_PATIENCE_MS 120000u
 #define TABLE_LATE_MAIL_MS                                                                         \
     40000u /* Longer than mail waits for an entity's owner, or an entry for its worker. */
@@ -38,10 +41,29 @@ static const char *const when_names[WHEN_LEN] = {"nothing",
                                                  "server-restarts",
                                                  "only-server-restarts",
                                                  "database-away",
-                                                 "leaves-without-database"};
+                                                 "leaves-without-database",
+                                                 "stalls-while-server-leaves",
+                                                 "relay-restarts",
+                                                 "pauses-10-s",
+                                                 "cut-off-8-s",
+                                                 "cut-off-40-s",
+                                                 "changes-address"};
 static const char *const reach_suffixes[REACH_LEN] = {"", ".hidden", ".both-hidden"};
 
 static char cell_name[128];
+
+static cell_t table_cell(uint32_t index)
+{
+    const uint32_t row = index / TABLE_FLAG_SETS;
+    return (cell_t){.what = row % WHAT_LEN,
+                    .when = row / WHAT_LEN % WHEN_LEN,
+                    .reach = row / WHAT_LEN / WHEN_LEN,
+                    .reconnects = index & 16,
+                    .subject_is_guest = index & 8,
+                    .subject_is_thread = index & 4,
+                    .subject_sends = index & 2,
+                    .partner_is_guest = index & 1};
+}
 
 /* Servants and entities are actors, and entities live on servers. */
 static bool table_has(const cell_t *cell)
@@ -52,6 +74,11 @@ static bool table_has(const cell_t *cell)
     const bool receiver_is_thread = !cell->subject_sends && cell->subject_is_thread;
     if ((is_for_entities && receiver_is_guest) ||
         ((is_for_entities || cell_is_for_a_service(cell)) && receiver_is_thread)) {
+        return false;
+    }
+    const bool hits_guest = cell->when >= WHEN_STALLS_WHILE_SERVER_LEAVES;
+    if ((hits_guest && !cell->subject_is_guest) ||
+        (cell->reconnects && !hits_guest && cell->when != WHEN_ONLY_SERVER_RESTARTS)) {
         return false;
     }
     if (cell->reach == REACH_BOTH_HIDDEN) {
@@ -95,7 +122,8 @@ static cell_process_t *table_server(uint32_t role)
 static cell_process_t *table_assign_roles(const cell_t *cell, uint64_t seed)
 {
     cell_run.servers = cell->when == WHEN_ONLY_SERVER_RESTARTS ? 1 : CELL_SERVERS;
-    if (cell->reach != REACH_OPEN && cell->when == WHEN_SERVER_RESTARTS) {
+    if ((cell->reach != REACH_OPEN && cell->when == WHEN_SERVER_RESTARTS) ||
+        cell->when >= WHEN_STALLS_WHILE_SERVER_LEAVES) {
         cell_run.first_server = (uint8_t)(seed >> 16) % CELL_SERVERS;
     }
     cell_process_t *subject = cell->subject_is_guest ? &cell_run.processes[3] : table_server(1);
@@ -132,6 +160,57 @@ static void table_hide_guests(const cell_t *cell, uint64_t seed)
     }
 }
 
+/* Only the server that restarts takes the subject's connections. */
+static void table_close_servers(const cell_process_t *subject)
+{
+    for (uint32_t role = 0; role + 1 < cell_run.servers; role++) {
+        cell_note_error(&cell_run.setup_error,
+                        troupe_sim_firewall(cell_run.sim, subject->host, table_server(role)->host,
+                                            TROUPE_SIM_DROP));
+    }
+}
+
+static void table_pause(cell_process_t *process, uint64_t ms)
+{
+    process->process.is_frozen = true;
+    cell_sleep(ms);
+    trp_fibers_thaw(&process->process);
+}
+
+static void table_cut_off(const cell_process_t *process, uint64_t ms)
+{
+    cell_note_error(&cell_run.setup_error, troupe_sim_partition(cell_run.sim, &process->host, 1));
+    cell_sleep(ms);
+    cell_note_error(&cell_run.setup_error, troupe_sim_heal(cell_run.sim));
+}
+
+static void table_cause_guest_event(cell_process_t *subject, cell_process_t *last_server)
+{
+    switch (cell_run.cell.when) {
+    case WHEN_STALLS_WHILE_SERVER_LEAVES:
+        last_server->must_stop = true;
+        table_pause(subject, 1500);
+        return;
+    case WHEN_RELAY_RESTARTS:
+        table_stop(last_server);
+        cell_sleep(6000);
+        cell_process_start(last_server);
+        break;
+    case WHEN_PAUSES_10_S:
+        table_pause(subject, 10000);
+        break;
+    case WHEN_CHANGES_ADDRESS:
+        trp_connections_silence_host(subject->process.host);
+        subject->process.host->ip = trp_world_free_ip();
+        table_cut_off(subject, 8000);
+        break;
+    default:
+        table_cut_off(subject, cell_run.cell.when == WHEN_CUT_OFF_8_S ? 8000 : 40000);
+        break;
+    }
+    cell_sleep(TABLE_RETURN_MS);
+}
+
 static void table_set_outage(bool is_out)
 {
     cell_note_error(&cell_run.setup_error,
@@ -142,6 +221,8 @@ static void table_cause_event(cell_process_t *subject)
 {
     cell_process_t *last_server = table_server(cell_run.servers - 1);
     switch (cell_run.cell.when) {
+    case WHEN_NOTHING:
+        break;
     case WHEN_JOINS:
         cell_process_start(subject);
         break;
@@ -150,9 +231,7 @@ static void table_cause_event(cell_process_t *subject)
         table_stop(subject);
         break;
     case WHEN_PAUSES:
-        subject->process.is_frozen = true;
-        cell_sleep(1000);
-        trp_fibers_thaw(&subject->process);
+        table_pause(subject, 1000);
         break;
     case WHEN_SERVER_RESTARTS:
     case WHEN_ONLY_SERVER_RESTARTS:
@@ -170,6 +249,7 @@ static void table_cause_event(cell_process_t *subject)
         cell_sleep(6000);
         break;
     default:
+        table_cause_guest_event(subject, last_server);
         break;
     }
 }
@@ -196,6 +276,9 @@ static void table_run(const cell_t *cell, uint64_t seed)
         trp_world_abort("the simulation cannot be created");
     }
     table_hide_guests(cell, seed);
+    if (cell->when == WHEN_RELAY_RESTARTS) {
+        table_close_servers(subject);
+    }
     for (uint32_t host = 0; host < CELL_HOSTS; host++) {
         cell_process_t *process = &cell_run.processes[host];
         process->host = host;
@@ -232,15 +315,14 @@ int main(int argc, char **argv)
     uint32_t cells = 0;
     uint32_t failed = 0;
     uint32_t excused = 0;
-    for (uint32_t i = 0; i < TABLE_CELLS_PER_REACH * REACH_LEN; i++) {
-        const cell_t cell = {
-            i / 16 % WHAT_LEN,        i / 16 / WHAT_LEN % WHEN_LEN, i & 8, i & 4, i & 2, i & 1,
-            i / TABLE_CELLS_PER_REACH};
+    for (uint32_t i = 0; i < TABLE_CELLS; i++) {
+        const cell_t cell = table_cell(i);
         (void)snprintf(
-            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s%s",
+            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s%s%s",
             cell.subject_is_guest ? "guest" : "server", cell.subject_is_thread ? "thread" : "actor",
             cell.subject_sends ? "to" : "from", cell.partner_is_guest ? "guest" : "server",
-            what_names[cell.what], when_names[cell.when], reach_suffixes[cell.reach]);
+            what_names[cell.what], when_names[cell.when], cell.reconnects ? ".reconnects" : "",
+            reach_suffixes[cell.reach]);
         const uint64_t seed = trp_hash_stable(cell_name, strlen(cell_name), base_seed);
         if (!table_has(&cell) || fnmatch(pattern, cell_name, 0) != 0 ||
             (seed >> 40) % one_in != 0) {

@@ -5,9 +5,11 @@
  *
  * 1. Each accepted message arrives, or the stop of its sender or receiver returns an error. A message with an answer is
  *    accepted if that answer is OK. Publishes are exempt as far as their own node counts them as `no subscriber`.
+ *    A receiver that the servers have removed learns that from its state, and its senders must count what it misses.
  * 2. Without a fault, no call and no stop fails, and no drop is counted.
  * 3. A bystander's calls and its stop do not fail.
- * 4. If both sides still run at the end, messages arrive again. */
+ * 4. If both sides still run at the end, messages arrive again.
+ * 5. A guest loses its cluster only if the event leaves no choice. With node.reconnect, its node never ends. */
 
 #include <stdio.h>
 
@@ -29,8 +31,10 @@ static bool has_fault(void)
 {
     const cell_t *cell = &cell_run.cell;
     const bool needs_database = cell_is_for_entities(cell) || cell->what == WHAT_ENTRY;
-    return cell->when == WHEN_ONLY_SERVER_RESTARTS ||
-           (cell->when >= WHEN_DATABASE_IS_AWAY && needs_database);
+    const bool lacks_database =
+        cell->when == WHEN_DATABASE_IS_AWAY || cell->when == WHEN_LEAVES_WITHOUT_DATABASE;
+    return cell->when == WHEN_ONLY_SERVER_RESTARTS || cell->when >= WHEN_RELAY_RESTARTS ||
+           (lacks_database && needs_database);
 }
 
 /* Whether there is a time in which nobody could take a message. */
@@ -67,11 +71,30 @@ static const char *verdict_excuse(const cell_message_t *message)
     return NULL;
 }
 
+static bool is_receiver_removed(void)
+{
+    const cell_t *cell = &cell_run.cell;
+    /* After a restart of the only server, a sender can be back before the actor to which it holds a reference. */
+    const bool may_miss_mail =
+        cell->when >= WHEN_PAUSES_10_S || (cell->reconnects && cell->what == WHAT_TELL);
+    for (uint32_t i = 0; i < cell_run.lives_len && may_miss_mail; i++) {
+        if (cell_run.lives[i].process->receives && cell_run.lives[i].has_lost_cluster) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *verdict_on_losses(const cell_life_t *sender, const char **ret_excuse)
 {
     const cell_what_t what = cell_run.cell.what;
     const bool is_publish = what == WHAT_PUBLISH || what == WHAT_JOB || what == WHAT_SOLE_JOB;
-    const uint64_t exempt = is_publish ? sender->dropped[TROUPE_DROP_NO_SUBSCRIBER] : 0;
+    uint64_t exempt = is_publish ? sender->dropped[TROUPE_DROP_NO_SUBSCRIBER] : 0;
+    if (is_receiver_removed() && (is_publish || what == WHAT_TELL || what == WHAT_ONE_WAY_CALL)) {
+        exempt += sender->dropped[TROUPE_DROP_LINK_LOST] +
+                  sender->dropped[TROUPE_DROP_NODE_UNREACHABLE] +
+                  sender->dropped[TROUPE_DROP_STALE] + sender->dropped[TROUPE_DROP_UNKNOWN_NODE];
+    }
     uint64_t lost = 0;
     uint64_t first_ms = 0;
     for (uint32_t i = 0; i < cell_run.messages_len; i++) {
@@ -164,9 +187,26 @@ static const char *verdict_on_flow(void)
     return NULL;
 }
 
+static const char *verdict_on_guests(void)
+{
+    const cell_when_t when = cell_run.cell.when;
+    for (uint32_t i = 0; i < cell_run.lives_len; i++) {
+        const cell_life_t *life = &cell_run.lives[i];
+        const uint32_t host = life->process->host;
+        if (life->has_lost_cluster && when != WHEN_ONLY_SERVER_RESTARTS &&
+            !(when >= WHEN_PAUSES_10_S && host == CELL_SERVERS)) {
+            return "a node loses its cluster without need";
+        }
+        if (cell_run.cell.reconnects && host >= CELL_SERVERS && life->process->lives_len > 1) {
+            return "a guest's actors start again";
+        }
+    }
+    return NULL;
+}
+
 const char *cell_judge(const char **ret_excuse)
 {
-    const char *found = NULL;
+    const char *found = verdict_on_guests();
     for (uint32_t i = 0; i < cell_run.lives_len && found == NULL; i++) {
         found = verdict_on_losses(&cell_run.lives[i], ret_excuse);
     }
