@@ -46,6 +46,9 @@ troupe_contract(test_simulator_typed "${PROJECT_SOURCE_DIR}/tests/contracts/kind
 # It looks into the link's outboxes.
 target_include_directories(test_simulator_memory SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}" ${TRP_ZMQ_INCLUDE_DIRS})
 
+target_link_options(test_simulator_reconnect_memory PRIVATE
+                    LINKER:--wrap=malloc,--wrap=calloc,--wrap=posix_memalign,--wrap=realloc,--wrap=free)
+
 # It calls the replacements of ZeroMQ.
 target_include_directories(test_simulator_network SYSTEM PRIVATE ${TRP_ZMQ_INCLUDE_DIRS})
 

@@ -334,6 +334,38 @@ static void a_leave_reports_lost_jobs_but_no_unread_news(void)
     CHECK_OK(troupe_leave(&server));
 }
 
+static void a_leave_reports_a_job_with_a_key_beside_a_plain_subscription(void)
+{
+    troupe_topic_t topic;
+    REQUIRE_OK(join(NULL, SERVER, &server));
+    REQUIRE_OK(join(troupe_node_address(server->node), QUIET, &guest));
+    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "news", NULL));
+    REQUIRE_OK(troupe_inbox_subscribe(guest->inbox, "jobs",
+                                      TROUPE_WITH(subscribe, .group = "workers", .cluster = true)));
+    REQUIRE_OK(troupe_topic_open(server->node, "jobs", 4, NULL, &topic));
+    REQUIRE_OK(troupe_port_publish_confirmed(
+        server->port, topic,
+        TROUPE_WITH(confirm, .to_groups = true, .routing = TROUPE_ROUTING_HASH, .key = 7),
+        TROUPE_TYPE_TEXT, "", 0, NULL));
+    CHECK_ERR(troupe_leave(&guest), TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_leave(&server));
+}
+
+static void the_field_reconnect_is_a_default_that_only_guests_take(void)
+{
+    REQUIRE_OK(troupe_join(TROUPE_WITH(join, .defaults = SERVER, .reconnect = true), &server));
+    CHECK(!in_force(server)->reconnect);
+    const char *const defaults[] = {QUIET, QUIET "node.reconnect: false"};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(defaults); i++) {
+        REQUIRE_OK(troupe_join(TROUPE_WITH(join, .seeds = troupe_node_address(server->node),
+                                           .defaults = defaults[i], .reconnect = true),
+                               &guest));
+        CHECK(in_force(guest)->reconnect == (i == 0));
+        CHECK_OK(troupe_leave(&guest));
+    }
+    CHECK_OK(troupe_leave(&server));
+}
+
 static void options_in_place_have_all_their_sizes(void)
 {
     const troupe_endpoint_options_t *endpoint = TROUPE_WITH(endpoint, .listener.name = "a");
@@ -365,6 +397,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(typed_messages_cross_nodes_that_number_them_differently),
     CHECK_CASE(a_type_whose_name_is_taken_is_not_sent),
     CHECK_CASE(a_leave_reports_lost_jobs_but_no_unread_news),
+    CHECK_CASE(a_leave_reports_a_job_with_a_key_beside_a_plain_subscription),
+    CHECK_CASE(the_field_reconnect_is_a_default_that_only_guests_take),
     CHECK_CASE(options_in_place_have_all_their_sizes),
 };
 

@@ -220,7 +220,38 @@ static void the_stop_reports_a_tell_that_no_entity_took(void)
     stage_end();
 }
 
+static void a_guest_that_is_downed_finishes_its_backlog_too(void)
+{
+    begin(400);
+    start_worker(false, JOBS);
+    REQUIRE_OK(troupe_sim_pause(stage.sim, GUEST, true));
+    stage_sleep(9000);
+    REQUIRE_OK(troupe_sim_pause(stage.sim, GUEST, false));
+    (void)await_down();
+    CHECK_EQ_U64(scene.done, JOBS);
+    CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
+    stage_end();
+}
+
+static void the_stop_reports_a_tell_for_a_crashed_server_but_no_question(void)
+{
+    for (uint32_t tells = 0; tells < 2; tells++) {
+        troupe_letter_t *reply = NULL;
+        begin(0);
+        REQUIRE_OK(troupe_sim_crash(stage.sim, SERVER));
+        CHECK_ERR(troupe_inbox_ask(stage_inbox(GUEST, NULL), scene.echo, TROUPE_TYPE_TEXT, "", 0,
+                                   100, &reply),
+                  TROUPE_ETIMEOUT);
+        REQUIRE_OK(tells > 0 ? stage_tell(GUEST, scene.echo, 1) : TROUPE_OK);
+        CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000),
+                  tells > 0 ? TROUPE_ETIMEOUT : TROUPE_OK);
+        stage_end();
+    }
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_guest_that_is_downed_finishes_its_backlog_too),
+    CHECK_CASE(the_stop_reports_a_tell_for_a_crashed_server_but_no_question),
     CHECK_CASE(an_actor_finishes_its_backlog_although_a_leave_has_less_time),
     CHECK_CASE(a_thread_reads_its_backlog_when_the_node_is_down),
     CHECK_CASE(a_stuck_actor_is_given_up_and_the_stop_says_so),

@@ -295,11 +295,13 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
     trp_entities_t *entities = context;
     trp_control_t control = {0};
     troupe_err_t err = trp_control_read(data, &control);
-    /* A status may come before the event of its session. */
+    /* A status may come before the event of its session. If it comes after its node's removal, no event would end the
+     * new peer. */
     const bool is_status =
         control.kind == TRP_CONTROL_STATUS || control.kind == TRP_CONTROL_WENT_BACK;
-    trp_entity_peer_t *peer =
-        is_status ? trp_peers_add(entities, uid) : trp_peers_find(entities, uid);
+    trp_entity_peer_t *peer = is_status && !trp_entities_is_gone(entities, uid)
+                                  ? trp_peers_add(entities, uid)
+                                  : trp_peers_find(entities, uid);
     if (err == TROUPE_OK && peer != NULL) {
         switch ((trp_control_kind_t)control.kind) {
         case TRP_CONTROL_STATUS:
