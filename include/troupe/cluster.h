@@ -106,7 +106,7 @@ typedef struct troupe_member_event {
 TROUPE_API troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_members,
                                                size_t capacity, size_t *ret_len);
 
-/* One member by its uid. ENODE: unknown uid. */
+/* One member by its uid. An earlier uid of a guest that has reconnected finds its newest membership. ENODE: unknown uid. */
 TROUPE_API troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid,
                                               troupe_member_t *ret_member);
 

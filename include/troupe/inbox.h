@@ -7,6 +7,9 @@
  * epoll loop. Ports and inboxes may be used from any thread, and concurrent calls are serialized.
  * Close them before the node is destroyed. <troupe/topics.h> adds topics.
  *
+ * While a guest with node.reconnect has no server, a publish, a request or a send to another node waits for up to its
+ * timeout, and then returns EUNREACHABLE. With a timeout of 0, it returns EFULL.
+ *
  * Any thread or callback may close a port or an inbox, once. A call that waits on it then returns ESTOPPED, and so does
  * the next call of a thread that has not noticed yet. For that, the node keeps the last 1,024 closed handles. The close
  * also closes the descriptor, so take that out of the event loop first. Since 0.1. */

@@ -7,6 +7,7 @@
 #include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"
+#include "entity/kind.h"
 #include "entity/lane/shard.h"
 #include "entity/state/transaction.h"
 
