@@ -236,9 +236,6 @@ troupe_err_t py_service_call(const py_handle_t *handle, const char *name, troupe
     if (method->request != NULL) {
         request.message = py_fields_to_struct(method->request, fields, &memory);
     }
-    if ((method->flags & TROUPE_METHOD_ONEWAY) != 0) {
-        atomic_store_explicit(&handle->node->has_told, true, memory_order_relaxed);
-    }
     if (PyErr_Occurred() == NULL) {
         err = service_begin(&request,
                             &(py_call_t){handle->node->sender, ask->answer_to, ask->tag, method});
