@@ -418,7 +418,7 @@ def a_voter_rejoins_beside_a_running_job():
         node.run()""", waits=True)
     with join({"cluster.guest": False}, bind="127.0.0.1:0") as node:
         eventually(lambda: node.request("address"))
-        process.send_signal(signal.SIGSTOP)
+        freeze(process.pid)
         eventually(lambda: has_ended(node, "address"))
         taken = queue.Queue()
         node.consume("jobs", "c", taken.put)
