@@ -16,8 +16,7 @@ from collections.abc import Callable, Iterator
 from time import monotonic, sleep
 from typing import Any, Self, overload
 
-from ._errors import (EFULL, ETIMEOUT, GRACE, Error, NotFound, Stopped, Timeout, check_key, check_name,
-                      check_timeout, make_error)
+from ._errors import ETIMEOUT, GRACE, Error, NotFound, Stopped, Timeout, check_key, check_name, check_timeout
 from ._handlers import (Consumer, Handler, Mailbox, Supervisor, check_handler, check_result, clear_own_frames, log,
                         logging_failure)
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REQUEST, TELL, Body, Entry, Headers, Message,
@@ -117,7 +116,7 @@ class Subscription(Mailbox):
                         message.reply(result)
         except BaseException as error:  # Also SystemExit, and the CancelledError of asyncio.run.
             self._report(message, error)
-            while self._node._is_rejoining():  # The rest of the mail would fail too.
+            while self._node._holds_mail_after(error):
                 sleep(PAUSE)
             if isinstance(handler, Supervisor) and handler.instance is not None:
                 with logging_failure("close"):
@@ -149,10 +148,9 @@ class Ref(BaseRef):
     def _route(self, to_actor: int, to_entity: int, timeout: float) -> Route:
         if self.key is not None:
             return to_entity, self.path, None, self.key
-        session = self._node._session
-        if (ref := session.find_ref(self.path)) is None:
-            ref = session.add_ref(self.path, self._node._ask((LOOKUP, self.path, None, ""), EMPTY, timeout))
-        return to_actor, self.path, ref, ""
+        if self._node._reconnects:  # Each attempt to send finds the reference.
+            return to_actor, self.path, None, ""
+        return to_actor, self.path, self._node._find_ref(self.path, timeout), ""
 
 
 class Actor(Ref):
@@ -308,13 +306,37 @@ class Node(BaseNode):
         check_blocking(handler)
         return Consumer(self, topic, name, handler, batch, tries, timeout, window)
 
+    def _find_ref(self, path: str, timeout: float) -> bytes:
+        session = self._session
+        return session.find_ref(path) or session.add_ref(path, self._ask((LOOKUP, path, None, ""), EMPTY, timeout))
+
     def _send(self, route: Route, body: Body, timeout: float, tag: int = 0, answers: Any = None) -> None:
+        if self._reconnects and (answers is not None or route[0] == TELL):
+            return self._send_polling(route, body, timeout, answers)
         left, wait_ms, end = check_timeout(timeout), 0, 0.0
         while not self._native.send(route, body, wait_ms, tag, answers, int(left * 1000) or 1):
             end = end or monotonic() + left
             if (left := end - monotonic()) <= 0:
-                raise make_error(EFULL, f"no room to send to {route[1] or 'the asker'} within {timeout} s")
+                raise self._send_timeout(route, timeout)
             wait_ms = slice_ms(left)
+
+    def _send_polling(self, route: Route, body: Body, timeout: float, answers: Any) -> None:
+        """Spends a long wait, which may be an outage, outside the library.
+
+        The library cannot wait with a question. It would send a tell to the old reference of a server that restarts.
+        """
+        began, left, wait_ms = monotonic(), check_timeout(timeout), 0
+        end = began + left
+        while True:
+            if route[0] in (TELL, ASK):
+                route = route[0], route[1], self._find_ref(route[1], left), ""
+            if self._native.send(route, body, wait_ms, 0, answers, max(int((end - monotonic()) * 1000), 1)):
+                return
+            if (left := end - monotonic()) <= 0:
+                raise self._send_timeout(route, timeout)
+            wait_ms = 1 if monotonic() < began + PAUSE else 0
+            if wait_ms == 0:
+                sleep(min(left, PAUSE))
 
     def _ask(self, route: Route, body: Body, timeout: float) -> Message:
         """After an exception, the inbox is dropped, and so is its late answer."""

@@ -141,7 +141,7 @@ class Mailbox:
             return False
         if self._is_draining:
             return bool(self._saved)
-        if node.state != "up" or session is not node._session:
+        if (node.state != "up" and not node._reconnects) or session is not node._session:
             return True
         # Either the inbox was killed, or the node is going down: its inboxes stop before its state changes.
         self._stopped_at = self._stopped_at or time.monotonic()

@@ -196,7 +196,7 @@ class BaseRef:
 class BaseNode:
     def __init__(self, options: Mapping[str, Any] | None = None, *, bind: str | None = None,
                  seeds: str | list[str] | None = None, file: Path | None = None, types: Iterable[type] = (),
-                 contracts: Path | Iterable[Path] = (), timeout: float = 20) -> None:
+                 contracts: Path | Iterable[Path] = (), timeout: float = 20, reconnect: bool | None = None) -> None:
         """Starts a node. With seeds and no fixed port, it joins as a guest. Without seeds and `bind`, it is local.
 
         options: keys of the configuration, such as {"link.direct": True}. They override `file` and TROUPE_* variables.
@@ -204,6 +204,7 @@ class BaseNode:
         types: ctypes structures, each with the `_name_` and optionally the `_version_` of its type.
         contracts: .troupe files, or files that `troupec describe` has written.
         timeout: the seconds to wait for the cluster.
+        reconnect: short for `node.reconnect`. While a guest has no server, its sends wait instead of raising Stopped.
         """
         self._join_timeout = check_timeout(timeout)
         self._structs = [describe_struct(cls) for cls in types]
@@ -214,6 +215,7 @@ class BaseNode:
         self._threads: set[threading.Thread] = set()
         self._problems: collections.deque[str] = collections.deque(maxlen=3)
         self._is_closing = self._is_inherited = self._was_cut_short = self._has_lost_mail = False
+        self._reconnects = False  # Set at the first join of a guest with node.reconnect.
         self._stop_timeout: float = GRACE
         self._failure: Error | None = None
         self._seed_error: Error | None = None  # Set while a guest cannot start for want of a seed.
@@ -224,7 +226,7 @@ class BaseNode:
         try:
             path = os.environ.get("TROUPE_CONFIG", "") if file is None else file
             self._native = _native.Node(os.fsencode(path), self._wake.fileno())
-            configure(self._native, {} if options is None else options, bind, seeds)
+            configure(self._native, {} if options is None else options, bind, seeds, reconnect)
             self._session = Session(self._native)
             self._try_start()
             close_at_exit(self)
@@ -290,7 +292,16 @@ class BaseNode:
                                         f"are {self._native.option('cluster.seeds') or 'in a file or in DNS'}"))
         self._check_failure()
 
-    def _is_rejoining(self) -> bool:
+    def _send_timeout(self, route: Route, timeout: float) -> Error:
+        lack = "no room"
+        if self._reconnects:  # An outage begins while the state is still up.
+            lack = "no server" if self.state == "joining" else "no server or no room"
+        return make_error(EFULL, f"{lack} to send to {route[1] or 'the asker'} within {timeout} s")
+
+    def _holds_mail_after(self, error: BaseException) -> bool:
+        """Whether a handler that has raised must wait for the cluster, because the rest of its mail would fail too."""
+        if self._reconnects and not isinstance(error, Error):
+            return False
         is_ending = self._is_closing or self._is_inherited or self.state in ("leaving", "left")
         return not is_ending and bool(self._native.obstacle())
 
@@ -363,6 +374,7 @@ class BaseNode:
             poll.register(signals, select.POLLIN)
             while not self._is_closing and self.state not in ("down", "left"):
                 if not is_up and (is_up := self._native.is_up()):
+                    self._reconnects = self._native.note_joined()
                     self._reopen_mailboxes()
                     self._joined.set()
                 poll.poll()

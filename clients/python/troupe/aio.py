@@ -3,7 +3,7 @@
 
 """The node for asyncio, with the names of `troupe`.
 
-    async with troupe.aio.Node(seeds="127.0.0.1:7001") as node:
+    async with troupe.aio.Node(seeds="127.0.0.1:7001", reconnect=True) as node:
         async for message in await node.subscribe("orders"):
             print(message.text)
 
@@ -26,8 +26,8 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Self, overload
 
 from . import _handlers, _message, _native
-from ._errors import (EFULL, ETIMEOUT, GRACE, Error, Failed, Invalid, NotFound, Stopped, Timeout, check_key,
-                      check_name, check_timeout, make_error)
+from ._errors import (ETIMEOUT, GRACE, Error, Failed, Invalid, NotFound, Stopped, Timeout, check_key,
+                      check_name, check_timeout)
 from ._handlers import Mailbox, Supervisor, check_handler, clear_own_frames, log, logging_failure
 from ._message import (ASK, CALL, EMPTY, ENTITY_ASK, ENTITY_TELL, LOOKUP, REPLY, REQUEST, TELL, Body, Entry, Headers,
                        Route, encode, flatten, route_publish)
@@ -254,7 +254,7 @@ class Subscription(Mailbox):
             if not _is_failure(error):
                 raise
             self._report(message, error)
-            while self._node._is_rejoining():  # The rest of the mail would fail too.
+            while self._node._holds_mail_after(error):
                 await asyncio.sleep(PAUSE)
             if isinstance(handler, Supervisor) and handler.instance is not None:
                 with logging_failure("close", _is_failure):
@@ -323,6 +323,8 @@ class Ref(BaseRef):
     async def _route(self, to_actor: int, to_entity: int, timeout: float) -> Route:
         if self.key is not None:
             return to_entity, self.path, None, self.key
+        if self._node._reconnects:  # Each attempt to send finds the reference.
+            return to_actor, self.path, None, ""
         session = self._node._session
         if (ref := session.find_ref(self.path)) is None:
             ref = await self._node._look_up(self.path, check_timeout(timeout))
@@ -514,10 +516,15 @@ class Node(BaseNode):
         if began > self._turn_ends and answers is None and route[0] != REPLY:
             await asyncio.sleep(0)
             self._turn_ends = monotonic() + _TURN
-        while not self._native.send(route, body, 0, tag, answers, int(left * 1000) or 1):
+        while True:
+            if self._reconnects and route[0] in (TELL, ASK):  # The actor's server may restart during the wait.
+                route = route[0], route[1], self._session.find_ref(route[1]) or await self._look_up(route[1], left), ""
+                left = max(began + timeout - monotonic(), 0)
+            if self._native.send(route, body, 0, tag, answers, int(left * 1000) or 1):
+                return
             waited = monotonic() - began
             if (left := timeout - waited) <= 0:
-                raise make_error(EFULL, f"no room to send to {route[1] or 'the asker'} within {timeout} s")
+                raise self._send_timeout(route, timeout)
             await asyncio.sleep(min(0.001 + waited / 4, PAUSE))
 
     async def _ask(self, route: Route, body: Body, timeout: float) -> Message:

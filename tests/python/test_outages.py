@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Guests whose only server crashes, with and without node.reconnect."""
+
+import asyncio
+import logging
+import os
+import queue
+import signal
+import subprocess
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from harness import BUILD, PATIENCE, Count, case, eventually, free_port, freeze, main, raises, script, take, troupe
+
+
+class Server:
+    """A C node that restarts at its address. The harness kills it with the case."""
+
+    def __init__(self):
+        self.address = f"127.0.0.1:{free_port()}"
+        self.counter = f"troupe://{self.address}/user/counter"
+        self.start()
+
+    def start(self):
+        self.process = subprocess.Popen([BUILD / "tests/troupe-python-peer", f"--node.bind={self.address}",
+                                         "--admin.socket=none", "--log.level=error", "--store.url=own.db"])
+
+    def crash(self):
+        self.process.kill()
+        self.process.wait()
+
+
+def sends_of(node, server):
+    """Each takes a timeout. The last two are tells, which count as lost if a crash comes before their receipt."""
+    counter, cart = node.actor(server.counter), node.entity("cart", "ann")
+    return [lambda t: node.publish("news", b"x", timeout=t), lambda t: node.request("count", "", timeout=t),
+            lambda t: counter.ask("get", timeout=t), lambda t: cart.ask("get", timeout=t),
+            lambda t: node.append("log", "", timeout=t),
+            lambda t: counter.tell("add", timeout=t), lambda t: cart.tell("add", timeout=t)]
+
+
+def logged(level):
+    texts, handler = [], logging.Handler(level)
+    handler.emit = lambda record: texts.append(record.getMessage())
+    logging.getLogger("troupe").addHandler(handler)
+    return texts
+
+
+def is_away(node):
+    """The publish cannot be lost, because this node has its only subscriber."""
+    return not node._native.publish("probe", b"")
+
+
+@case
+def sends_wait_for_a_server_and_all_receivers_stay():
+    server, entries, errors = Server(), queue.Queue(), logged(logging.ERROR)
+    with troupe.Node(seeds=server.address, reconnect=True) as node, ThreadPoolExecutor(8) as pool:
+        news, count, sends = node.subscribe("news"), node.spawn("count", Count, topic="count"), sends_of(node, server)
+        node.subscribe("probe", lambda _: None)
+        node.consume("log", "c", entries.put)
+        for send in sends[:-2]:
+            send(PATIENCE)
+        assert entries.get(timeout=PATIENCE).seq == 1 and node.call("bank.teller.deposit", {"cents": 1})
+        server.crash()
+        eventually(lambda: is_away(node))
+        waiting = [pool.submit(send, PATIENCE) for send in sends]  # They begin with the old server's reference.
+        eventually(lambda: node.state == "joining")
+        began, used = time.monotonic(), time.process_time()
+        for send in sends:
+            with raises(troupe.Timeout, "no server"):
+                send(0.15)
+        assert 1 < time.monotonic() - began < 5 and time.process_time() - used < 0.3
+        with raises(troupe.NotFound):
+            node.call("bank.teller.deposit", {"cents": 1})
+        with raises(KeyboardInterrupt):
+            threading.Timer(0.1, os.kill, [os.getpid(), signal.SIGINT]).start()
+            node.publish("news", timeout=3600)
+        node.subscribe("late", lambda _: "here")
+        failing = node.spawn("failing", Count)
+        failing.tell("boom")
+        assert failing.ask("").json() == 1 and count.ask("").json() == 2
+        server.start()
+        assert [future.result() for future in waiting][1].json() == 3 and take(news, 2)
+        assert node.actor(server.counter).ask("get").text == node.entity("cart", "ann").ask("get").text == "1"
+        eventually(lambda: entries.get(timeout=PATIENCE).seq == 2)
+        assert node.call("bank.teller.deposit", {"cents": 2}) == {"cents": 2}
+        with troupe.Node(seeds=server.address) as other:
+            assert other.request("late").text == "here" and other.request("count", "").json() == 4
+    assert errors == ["the handler of failing has raised"], errors
+
+
+@case
+async def tasks_wait_too_with_the_option_from_the_environment():
+    import troupe.aio
+    os.environ["TROUPE_NODE_RECONNECT"] = "true"
+    server = Server()
+    async with troupe.aio.Node(seeds=server.address) as node:
+        news, sends = await node.subscribe("news"), sends_of(node, server)
+        await node.spawn("count", Count, topic="count")
+        await node.subscribe("probe", lambda _: None)
+        for send in sends[:-2]:
+            await send(PATIENCE)
+        server.crash()
+        await asyncio.to_thread(eventually, lambda: is_away(node))
+        waiting = asyncio.gather(*(send(PATIENCE) for send in sends))
+        await asyncio.to_thread(eventually, lambda: node.state == "joining")
+        for send in sends:
+            with raises(troupe.Timeout):
+                await send(0.1)
+        server.start()
+        assert (await waiting)[1].json() == 2 and await news.receive(PATIENCE) and await news.receive(PATIENCE)
+        assert (await node.actor(server.counter).ask("get")).text == "1"
+
+
+@case
+def a_job_that_ends_in_an_outage_is_acknowledged_afterwards():
+    server, entries, may_end = Server(), queue.Queue(), threading.Event()
+    with troupe.Node(seeds=server.address, reconnect=True) as node:
+        node.consume("jobs", "c", lambda entry: (entries.put(entry.seq), may_end.wait()), timeout=3600, window=1)
+        assert node.append("jobs", "") == entries.get(timeout=PATIENCE)
+        server.process.terminate()
+        server.process.wait()
+        eventually(lambda: node.state == "joining")
+        may_end.set()
+        time.sleep(1)  # Longer than one run of an idle consumer.
+        server.start()
+        assert node.append("jobs", "", timeout=PATIENCE) == entries.get(timeout=PATIENCE) == 2
+
+
+@case
+def an_idle_worker_closes_without_an_error_after_a_crash():
+    server = Server()
+    workers = [script(f"""
+        with troupe.Node(seeds={server.address!r}, reconnect={reconnect}) as node:
+            node.consume("orders", "shipping", print)
+            node.subscribe("prices", print, queue="q")
+            print(node.append("other", ""))
+            node.run()""", waits=True) for reconnect in (False, True, False, True)]
+    node = troupe.Node(seeds=server.address, reconnect=True)
+    server.crash()
+    time.sleep(0.5)  # Each consumer sends to the dead server.
+    for worker in workers[:2]:
+        worker.terminate()
+    eventually(lambda: node.state == "joining")
+    for worker in workers[2:]:
+        worker.terminate()
+    codes = [worker.wait(PATIENCE) for worker in workers]
+    assert codes == [0] * 4, codes
+    with ThreadPoolExecutor() as pool:
+        waiting = [pool.submit(send, 3600) for send in sends_of(node, server)]
+        node.close()
+        assert all(isinstance(future.exception(PATIENCE), troupe.Stopped) for future in waiting), waiting
+
+
+@case
+def a_close_reports_a_publish_that_was_lost_at_a_rejoin():
+    address = f"127.0.0.1:{free_port()}"
+    server = script(f"node = troupe.Node(bind={address!r}); print(node.subscribe('t', print)); node.run()", waits=True)
+    node = troupe.Node(seeds=address)
+    freeze(server.pid)
+    node.publish("t", "lost")
+    server.kill()
+    eventually(lambda: node.state == "joining")
+    with raises(troupe.Timeout, "messages were lost"):
+        node.close()
+
+
+@case
+async def before_the_first_join_a_publish_is_refused():
+    import troupe.aio
+    node = troupe.aio.Node(seeds=f"127.0.0.1:{free_port()}", reconnect=True)
+    with raises(troupe.Stopped):
+        await node.publish("t", b"")
+    await node.close()
+
+
+main()
