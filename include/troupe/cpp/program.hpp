@@ -89,7 +89,12 @@ public:
     /* As troupe::run. */
     template <class F> int run(int argc, char **argv, F setup)
     {
-        troupe_main_options_t options = TROUPE_MAIN_OPTIONS_INIT;
+        return run(argc, argv, troupe_main_options_t TROUPE_MAIN_OPTIONS_INIT, std::move(setup));
+    }
+    /* This object's settings and version replace those of `options`. Since 0.8. */
+    template <class F, size_t = sizeof(troupe_main_options_t)>
+    int run(int argc, char **argv, troupe_main_options_t options, F setup)
+    {
         /* Copies, because the library leaves pointers into its configuration in them. */
         std::vector<binding> bindings = bindings_;
         for (size_t i = 0; i < bindings.size(); i++) {

@@ -96,6 +96,12 @@ struct Caller {
     }
 };
 
+/* Unlike a lambda, a function pointer gives both builds the same template argument. */
+int run_program(int argc, char **argv, void (*setup)(troupe::node &))
+{
+    return troupe::program().run(argc, argv, setup);
+}
+
 void run()
 {
     troupe::node node;
