@@ -24,7 +24,7 @@
 #include "actor/flow/state.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
-#include "actor/reconnect.h"
+#include "actor/reconnect_state.h"
 #include "actor/scheduler/groups.h"
 #include "base/log.h"
 #include "base/view.h"

@@ -10,6 +10,7 @@ TROUPE_BUILD_DIR today's."""
 import contextlib
 import json
 import os
+import signal
 import subprocess
 import sys
 import tempfile
@@ -146,6 +147,36 @@ def a_server_of_the_release_outlives_its_guests():
         wait(30, "the server to be alone", lambda: server.members() == alone)
 
 
+def a_guest_reconnects_to_a_server_of_the_release():
+    def subscribe(node):
+        node.ask("spawn subscriber")
+        node.ask(f"subscribe subscriber {hexed('news')} cluster")
+        node.wait_event(event="ack")
+
+    def expect_return(count):
+        wait(30, "the guest's return", lambda: guest.log().count("node.back") == count)
+        for node in fleet.nodes:
+            node.ask(f"confirm subscriber {hexed('news')}")
+            assert node.wait_event(event="published")["subscribers"] == 2
+
+    with Fleet(2, Puppets) as fleet:
+        server, guest = fleet.nodes
+        server.program, server.seeds = OLD / "tests" / "troupe-puppet", []
+        guest.seeds = [server.address]
+        guest.options = {**guest.options, "cluster.guest": "true", "node.reconnect": "true"}
+        for node in fleet.nodes:
+            node.start().wait_event(event="up")
+            subscribe(node)
+        guest.signal(signal.SIGSTOP)
+        wait(30, "the guest's removal", lambda: guest.address not in server.members())
+        guest.signal(signal.SIGCONT)
+        expect_return(1)
+        server.kill()
+        server.start().wait_event(event="up")
+        subscribe(server)
+        expect_return(2)
+
+
 def a_plain_node_prefers_the_version_that_the_release_takes():
     class Program(Node):
         def launch(self, flags, log):
@@ -202,6 +233,8 @@ if OLD.parent.name != "0.1.0":
 if OLD.parent.name not in ("0.1.0", "0.2.0", "0.3.0"):
     CASES.append(a_server_of_the_release_outlives_its_guests)
     CASES.append(encrypted_direct_lanes_open_in_both_directions)
+if OLD.parent.name not in ("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"):
+    CASES.append(a_guest_reconnects_to_a_server_of_the_release)
 if OLD.parent.name == "0.5.0":
     CASES.append(a_plain_node_prefers_the_version_that_the_release_takes)
 

@@ -31,12 +31,14 @@ static const char *readiness_of_state(trp_node_t *node, char out[TRP_READINESS_S
         return trp_runtime_is_away(node->base.runtime) ? "away: no server has a link" : NULL;
     }
     const bool is_waiting = state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED;
+    const bool is_away = state == TROUPE_NODE_JOINING && trp_runtime_is_away(node->base.runtime);
     const char *why = is_waiting && node->cluster != NULL
                           ? trp_cluster_visit_seeds(trp_node_cluster_driver(node->cluster),
                                                     readiness_skip_seed, NULL)
                           : NULL;
-    (void)trp_text_format(out, TRP_READINESS_SIZE, "%s%s%s", troupe_node_state_name(state),
-                          why != NULL ? ": " : "", why != NULL ? why : "");
+    (void)trp_text_format(out, TRP_READINESS_SIZE, "%s%s%s",
+                          is_away ? "away" : troupe_node_state_name(state), why != NULL ? ": " : "",
+                          why != NULL ? why : "");
     return out;
 }
 

@@ -11,8 +11,8 @@
  *
  * Thread rule: the system dispatcher writes, and any thread reads. */
 
-#ifndef TROUPE_ACTOR_RECONNECT_H
-#define TROUPE_ACTOR_RECONNECT_H
+#ifndef TROUPE_ACTOR_RECONNECT_STATE_H
+#define TROUPE_ACTOR_RECONNECT_STATE_H
 
 #include "base/space_wait.h"
 
@@ -27,7 +27,5 @@ typedef struct trp_reconnect {
     trp_space_wait_t senders; /* The threads that wait while this guest is away. */
     trp_guest_uid_t *_Atomic guests[TRP_RECONNECT_BUCKETS];
 } trp_reconnect_t;
-
-void trp_reconnect_fini(trp_reconnect_t *reconnect);
 
 #endif

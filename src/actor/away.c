@@ -1,0 +1,50 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Lets threads wait while this guest has no server. */
+
+#include "actor/api/threads.h"
+#include "actor/runtime.h"
+
+static bool away_must_wait(void *context)
+{
+    const trp_runtime_t *runtime = context;
+    return (atomic_load(&runtime->closed) & (TRP_CLOSED_AWAY | TRP_CLOSED_PORTS)) ==
+           TRP_CLOSED_AWAY;
+}
+
+troupe_err_t trp_runtime_await_server(void *context, uint64_t deadline_ns)
+{
+    trp_runtime_t *runtime = context;
+    if (!away_must_wait(runtime) || trp_external_is_inside(runtime)) {
+        return TROUPE_OK; /* A callback that uses a port is treated as an actor. */
+    }
+    if (trp_runtime_is_inherited(runtime)) {
+        return TROUPE_EINVAL;
+    }
+    if (deadline_ns == 0) {
+        return TROUPE_EFULL;
+    }
+    const troupe_err_t err = trp_space_wait_block(&trp_runtime_core(runtime)->reconnect.senders,
+                                                  away_must_wait, runtime, deadline_ns);
+    return err == TROUPE_OK ? TROUPE_OK : TROUPE_EUNREACHABLE;
+}
+
+static void away_on_back(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    d->member_uid = TRP_PAYLOAD(uint64_t, payload, size);
+}
+
+void trp_runtime_set_away(trp_runtime_t *runtime, bool is_away)
+{
+    if (is_away) {
+        trp_runtime_close(runtime, TRP_CLOSED_AWAY);
+        return;
+    }
+    const uint64_t uid = trp_runtime_member_uid(runtime);
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        (void)!trp_runtime_post(runtime, i, away_on_back, &uid, sizeof(uid));
+    }
+    atomic_fetch_and(&runtime->closed, (uint8_t)~TRP_CLOSED_AWAY);
+    trp_space_wait_tell(&trp_runtime_core(runtime)->reconnect.senders);
+}
