@@ -82,7 +82,8 @@ static troupe_err_t join(person_t *person, const char *address, const char *seed
     char defaults[512];
     snprintf(defaults, sizeof(defaults), "{cluster.name: chat, cluster.guest: %s, node.bind: '%s'}",
              seed != NULL ? "true" : "false", address);
-    return troupe_join(TROUPE_WITH(join, .seeds = seed, .defaults = defaults), &person->member);
+    return troupe_join(TROUPE_WITH(join, .seeds = seed, .defaults = defaults, .reconnect = true),
+                       &person->member);
 }
 
 static troupe_err_t spawn_chatter(person_t *person, const char *name, troupe_ref_t owner)
@@ -135,7 +136,7 @@ static troupe_err_t talk(person_t *ada, person_t *ben)
 
 /* ---- one node in a terminal ------------------------------------------------------------------ */
 
-/* If the cluster downs the node, the next line fails with ESTOPPED. The example rejoin makes a new node instead. */
+/* If the founder restarts, a guest comes back by itself. Lines that are typed meanwhile reach no other node. */
 static troupe_err_t chat(person_t *person, const char *name, const char *address, const char *seed)
 {
     char line[256];

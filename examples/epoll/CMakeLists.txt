@@ -10,5 +10,5 @@ target_link_libraries(epoll PRIVATE troupe::troupe)
 set_target_properties(epoll PROPERTIES C_STANDARD 11 C_STANDARD_REQUIRED ON)
 
 enable_testing()
-add_test(NAME epoll COMMAND epoll)
-set_tests_properties(epoll PROPERTIES PASS_REGULAR_EXPRESSION "5 ticks of the timer, 5 of the actor")
+find_program(TROUPE_TOOL troupe)
+add_test(NAME epoll COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/test.sh" $<TARGET_FILE:epoll> "${TROUPE_TOOL}")

@@ -1,154 +1,181 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A service with an event loop of its own that takes a node in. The loop waits for a timer of its own
- * and for an inbox, whose descriptor is readable while messages wait; nothing of the service's
- * structure has to change. */
+/* A service with its own event loop, which joins a cluster as a guest. It prints the topic "news", and publishes the
+ * ticks of a timer. The loop blocks only in epoll_wait.
+ *
+ *     troupe node --node.bind=127.0.0.1:7001
+ *     epoll 127.0.0.1:7001
+ *     troupe sub ticks
+ *     troupe pub news hello
+ *
+ * Restart the server, and the service comes back. The loop needs no code for that: the descriptors and the subscription
+ * stay, and an outage looks like a slow receiver. */
 
-#include <stdint.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
+#include <sys/signalfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <troupe/troupe.h>
 
-#define TICKS 5
+#define TICK_NS 200000000
+/* Without a bound, a flood of messages would keep the loop from its other descriptors. */
+#define MESSAGES_PER_TURN_MAX 64
 
-static void must_sys(int result, const char *what)
+typedef struct service {
+    troupe_joined_t *member;
+    int epoll_fd;
+    int signal_fd;
+    int timer_fd;
+    int port_fd; /* The port owns it. */
+    uint64_t ticks_due;
+    uint64_t ticks_sent;
+} service_t;
+
+static int must_sys(int result, const char *what)
 {
     if (result < 0) {
         perror(what);
         exit(EXIT_FAILURE);
     }
+    return result;
 }
 
-/* ---- an actor that sends to the inbox every 10 ms --------------------------------------------------- */
-
-typedef struct ticker {
-    troupe_ref_t inbox;
-} ticker_t;
-
-static troupe_err_t ticker_init(troupe_actor_t *self, void *state, const void *args)
+static void service_watch(const service_t *service, int operation, int fd, uint32_t events)
 {
-    ticker_t *ticker = state;
-    ticker->inbox = *(const troupe_ref_t *)args;
-    return troupe_timer_every(self, 1, 10, TROUPE_TYPE_BYTES, NULL, 0);
+    struct epoll_event event = {.events = events, .data.fd = fd};
+    must_sys(epoll_ctl(service->epoll_fd, operation, fd, &event), "epoll_ctl");
 }
 
-static troupe_err_t ticker_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+/* Opens the descriptors that the service would also have without a node. */
+static void service_open(service_t *service)
 {
-    ticker_t *ticker = state;
-    (void)message; /* Only the timer sends. */
-    return troupe_tell(self, ticker->inbox, TROUPE_TYPE_TEXT, "tick", 4);
+    sigset_t signals;
+    sigemptyset(&signals);
+    sigaddset(&signals, SIGINT);
+    sigaddset(&signals, SIGTERM);
+    must_sys(sigprocmask(SIG_BLOCK, &signals, NULL), "sigprocmask");
+    service->signal_fd = must_sys(signalfd(-1, &signals, SFD_CLOEXEC), "signalfd");
+
+    const struct itimerspec period = {{0, TICK_NS}, {0, TICK_NS}};
+    service->timer_fd =
+        must_sys(timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK), "timerfd_create");
+    must_sys(timerfd_settime(service->timer_fd, 0, &period, NULL), "timerfd_settime");
+
+    service->epoll_fd = must_sys(epoll_create1(EPOLL_CLOEXEC), "epoll_create1");
+    service_watch(service, EPOLL_CTL_ADD, service->signal_fd, EPOLLIN);
+    service_watch(service, EPOLL_CTL_ADD, service->timer_fd, EPOLLIN);
 }
 
-static const troupe_behavior_t ticker_behavior = {
-    .size = sizeof(troupe_behavior_t),
-    .name = "ticker",
-    .state_size = sizeof(ticker_t),
-    .init = ticker_init,
-    .receive = ticker_receive,
-};
-
-/* ---- the service's loop ------------------------------------------------------------------------------ */
-
-typedef struct service {
-    int epoll_fd;
-    int timer_fd;
-    troupe_inbox_t *inbox;
-    unsigned timer_ticks;
-    unsigned actor_ticks;
-} service_t;
-
-static void service_watch(service_t *service, int fd)
+static void service_close(const service_t *service)
 {
-    struct epoll_event event = {.events = EPOLLIN, .data.fd = fd};
-    must_sys(epoll_ctl(service->epoll_fd, EPOLL_CTL_ADD, fd, &event), "epoll_ctl");
+    close(service->epoll_fd);
+    close(service->timer_fd);
+    close(service->signal_fd);
 }
 
-static void service_open(service_t *service, troupe_inbox_t *inbox)
-{
-    struct itimerspec every_7_ms = {{0, 7000000}, {0, 7000000}};
-    service->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-    service->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-    must_sys(service->epoll_fd, "epoll_create1");
-    must_sys(service->timer_fd, "timerfd_create");
-    must_sys(timerfd_settime(service->timer_fd, 0, &every_7_ms, NULL), "timerfd_settime");
-    service->inbox = inbox;
-    service_watch(service, service->timer_fd);
-    service_watch(service, troupe_inbox_fd(service->inbox));
-}
-
+/* The port's descriptor is readable whenever the port may send, so the loop watches it only while ticks are due. */
 static void service_on_timer(service_t *service)
 {
     uint64_t expirations = 0;
-    if (read(service->timer_fd, &expirations, sizeof(expirations)) == sizeof(expirations) &&
-        service->timer_ticks < TICKS) {
-        service->timer_ticks += 1;
+    if (read(service->timer_fd, &expirations, sizeof(expirations)) == sizeof(expirations)) {
+        service->ticks_due += expirations;
+        service_watch(service, EPOLL_CTL_MOD, service->port_fd, EPOLLIN);
     }
 }
 
-/* Takes all that waits: with a time-out of 0 the inbox never blocks. */
-static void service_on_inbox(service_t *service)
+static troupe_err_t service_send(service_t *service)
 {
-    troupe_letter_t *letter = NULL;
-    while (troupe_inbox_receive(service->inbox, 0, &letter) == TROUPE_OK) {
-        if (service->actor_ticks < TICKS) {
-            service->actor_ticks += 1;
+    for (int i = 0; i < MESSAGES_PER_TURN_MAX; i++) {
+        if (service->ticks_sent == service->ticks_due) {
+            service_watch(service, EPOLL_CTL_MOD, service->port_fd, 0);
+            break;
         }
-        troupe_letter_free(&letter);
+        char text[32];
+        int size = snprintf(text, sizeof(text), "tick %" PRIu64, service->ticks_sent + 1);
+        troupe_err_t err = troupe_port_publish(service->member->port, "ticks", TROUPE_TYPE_TEXT,
+                                               text, (size_t)size, 0);
+        if (err == TROUPE_EFULL) {
+            /* A subscriber is behind, or the guest is away. The descriptor says when to try again. */
+            printf("%s waits\n", text);
+            break;
+        }
+        TROUPE_TRY(err);
+        service->ticks_sent += 1;
     }
-}
-
-static void service_run(service_t *service)
-{
-    while (service->timer_ticks < TICKS || service->actor_ticks < TICKS) {
-        struct epoll_event events[8];
-        int len = epoll_wait(service->epoll_fd, events, 8, 10000);
-        must_sys(len, "epoll_wait");
-        if (len == 0) {
-            fprintf(stderr, "nothing happens\n");
-            exit(EXIT_FAILURE);
-        }
-        for (int i = 0; i < len; i++) {
-            if (events[i].data.fd == service->timer_fd) {
-                service_on_timer(service);
-            } else {
-                service_on_inbox(service);
-            }
-        }
-    }
-}
-
-static troupe_err_t count_ticks(const troupe_joined_t *member)
-{
-    const troupe_ref_t inbox = troupe_inbox_ref(member->inbox);
-    TROUPE_TRY(troupe_node_spawn(member->node, &ticker_behavior,
-                                 TROUPE_WITH(spawn, .args = &inbox, .args_size = sizeof(inbox)),
-                                 NULL));
-
-    service_t service = {0};
-    service_open(&service, member->inbox);
-    service_run(&service);
-    printf("%u ticks of the timer, %u of the actor\n", service.timer_ticks, service.actor_ticks);
-    close(service.timer_fd);
-    close(service.epoll_fd);
     return TROUPE_OK;
 }
 
-int main(void)
+/* If letters are left, the inbox's descriptor stays readable, and a later turn takes them. */
+static troupe_err_t service_receive(const service_t *service)
 {
-    troupe_joined_t *member = NULL;
-    if (troupe_join(NULL, &member) != TROUPE_OK) { /* Without seeds, the node runs alone. */
+    for (int i = 0; i < MESSAGES_PER_TURN_MAX; i++) {
+        troupe_letter_t *letter = NULL;
+        troupe_err_t err = troupe_inbox_receive(service->member->inbox, 0, &letter);
+        if (err == TROUPE_EAGAIN) {
+            break;
+        }
+        TROUPE_TRY(err);
+        const troupe_message_t *message = troupe_letter_message(letter);
+        if (message->type.id == TROUPE_TYPE_TEXT.id) {
+            printf("news: %.*s\n", (int)message->size, (const char *)message->body);
+        }
+        troupe_letter_free(&letter);
+    }
+    return TROUPE_OK;
+}
+
+/* Runs until a signal arrives. If several descriptors are ready, epoll reports them in turn. */
+static troupe_err_t service_run(service_t *service)
+{
+    TROUPE_TRY(troupe_inbox_subscribe(service->member->inbox, "news", NULL));
+    TROUPE_TRY(troupe_port_fd(service->member->port, &service->port_fd));
+    service_watch(service, EPOLL_CTL_ADD, troupe_inbox_fd(service->member->inbox), EPOLLIN);
+    service_watch(service, EPOLL_CTL_ADD, service->port_fd, 0);
+    for (;;) {
+        struct epoll_event event;
+        int len = epoll_wait(service->epoll_fd, &event, 1, -1);
+        if (len < 0 && errno == EINTR) {
+            continue; /* The process was paused. */
+        }
+        must_sys(len, "epoll_wait");
+        if (event.data.fd == service->signal_fd) {
+            return TROUPE_OK;
+        }
+        if (event.data.fd == service->timer_fd) {
+            service_on_timer(service);
+        } else if (event.data.fd == service->port_fd) {
+            TROUPE_TRY(service_send(service));
+        } else {
+            TROUPE_TRY(service_receive(service));
+        }
+    }
+}
+
+int main(int argc, char **argv)
+{
+    if (argc != 2) {
+        fprintf(stderr, "usage: epoll SEED\n");
         return EXIT_FAILURE;
     }
-    troupe_err_t err = count_ticks(member);
+    setlinebuf(stdout);
+    service_t service = {0};
+    service_open(&service);
+    troupe_err_t err =
+        troupe_join(TROUPE_WITH(join, .seeds = argv[1], .reconnect = true), &service.member);
+    if (err == TROUPE_OK) {
+        err = service_run(&service);
+    }
     if (err != TROUPE_OK) {
         fprintf(stderr, "%s\n", troupe_err_text(err));
     }
-    troupe_err_t leave_err = troupe_leave(&member);
+    service_close(&service);
+    troupe_err_t leave_err = troupe_leave(&service.member);
     return err == TROUPE_OK && leave_err == TROUPE_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -3,6 +3,7 @@
 
 /* A service that stays in its cluster. After a long pause or a split the others may have given its node up:
  * its actors are stopped then, and the service makes a new node with all that belongs to one.
+ * Only a server needs this. A guest sets `reconnect` instead, as the example epoll does.
  *
  *     rejoin                    beside a node in this process, which gives it up once and then lets it leave
  *     rejoin ADDRESS [SEED]     one node of a real cluster; try `kill -STOP`, wait 10 s, `kill -CONT`
