@@ -11,7 +11,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import FULL, Fleet, Node, Puppets, are_whole, balanced, run, wait  # noqa: E402
-from netns import Network, enter, why_not  # noqa: E402
+from netns import Network, command, enter, why_not  # noqa: E402
 from skips import Skip  # noqa: E402
 
 SHORT_CUT_S = 3
@@ -97,10 +97,31 @@ def the_smaller_side_of_a_long_cut_gives_up_and_comes_back():
         assert fleet[1].process.poll() is None and "node.rejoins" in fleet[1].log()
 
 
+def a_guest_rejoins_after_its_address_has_vanished_and_returned():
+    with network_of(2, Node, **{"cluster.blackout_ms": 3000}) as (network, (server, guest)):
+        def is_member():
+            own = guest.info()
+            return own.get("state") == "up" and own["uid"] in [row[0] for row in server.members().values()]
+
+        guest.process.terminate()
+        guest.process.wait(30)
+        guest.starts += 1
+        with open(f"{guest.folder}/n1.{guest.starts}.log", "wb") as log:  # Unlike start(), this sets no node.bind.
+            guest.launch(["--cluster.guest=true", f"--cluster.seeds={server.address}", f"--admin.socket={guest.admin}",
+                          *(f"--{key}={value}" for key, value in guest.options.items())], log)
+        wait(15, "the guest has joined", is_member)
+        command(*guest.prefix, "ip", "addr", "flush", "dev", "eth0")
+        wait(40, "the guest has given up", lambda: "node.rejoins" in guest.log())
+        wait(15, "its new node runs without a network", lambda: guest.info().get("state") == "joining")
+        command(*guest.prefix, "ip", "addr", "add", f"{network.host(1)}/24", "dev", "eth0")
+        wait(30, "the guest is back", is_member)
+
+
 CASES = [
     a_node_that_is_cut_off_for_three_seconds_stays_and_gets_all,
     two_that_are_cut_off_from_each_other_only_stay_and_get_all,
     the_smaller_side_of_a_long_cut_gives_up_and_comes_back,
+    a_guest_rejoins_after_its_address_has_vanished_and_returned,
 ]
 
 enter()

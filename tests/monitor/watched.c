@@ -155,9 +155,12 @@ static troupe_err_t sign_in(troupe_actor_t *self, void *state, troupe_call_t *ca
     return TROUPE_EPERM;
 }
 
-/* The singleton is durable if the node has a store. */
-static troupe_err_t offer_clock(troupe_node_t *node)
+/* The singleton is durable if the node has a store. A guest cannot host it. */
+static troupe_err_t offer_clock(troupe_node_t *node, troupe_config_t *config)
 {
+    if (troupe_config_node_options(config)->guest) {
+        return TROUPE_OK;
+    }
     static const troupe_behavior_t clock = {.size = sizeof(troupe_behavior_t),
                                             .name = "clock",
                                             .receive = subscriber_receive,
@@ -184,14 +187,13 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     const troupe_serve_options_t serve_options = TROUPE_SERVE_OPTIONS_INIT;
     const troupe_servant_t servant = bank_teller_servant(&methods, NULL);
     troupe_hub_t *hub = NULL;
-    (void)config;
     (void)user;
     options.name = "shop";
     return troupe_monitor_add_check(node, "database", check_database, NULL) ||
                    add_metric(node, "shop_orders_total", paid) ||
                    add_metric(node, "shop_carts", paid) ||
                    add_metric(node, "shop_orders_total", odd) ||
-                   troupe_hub_open(node, &hub_options, &hub) || offer_clock(node) ||
+                   troupe_hub_open(node, &hub_options, &hub) || offer_clock(node, config) ||
                    troupe_serve(node, &servant, &serve_options, &(troupe_ref_t){0}) ||
                    troupe_node_spawn(node, &control, &options, NULL)
                ? TROUPE_EINVAL
