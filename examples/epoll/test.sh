@@ -47,6 +47,7 @@ start_server "$address"
 exchange after
 
 kill "$service"
-wait "$service"
+# If a tick was in flight when the server stopped, the service reports that loss with its exit code.
+wait "$service" || grep -q "node.tells_lost count=1 " "$scratch/output"
 kill "$server"
 wait "$server"

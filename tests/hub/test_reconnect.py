@@ -5,21 +5,27 @@
 """A hub on a guest with node.reconnect keeps its clients in an outage, and then works with other hubs again."""
 
 import contextlib
+import json
 import os
 import signal
+import subprocess
 import sys
+import tempfile
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import free_port, run, wait  # noqa: E402
+from fleet import TOOL, free_port, run, wait  # noqa: E402
 from hubgate import Hubgate  # noqa: E402
 from rawsocket import check  # noqa: E402
 
 GROUP = {"group": "presence:lobby"}
+SCRATCH = tempfile.TemporaryDirectory(prefix="troupe-hub-")
+GUEST_SOCKET = f"{SCRATCH.name}/guest.sock"
 
 
 @contextlib.contextmanager
 def guest_of(address):
-    with Hubgate({"cluster.seeds": address, "cluster.guest": "true", "node.reconnect": "true"}) as guest:
+    with Hubgate({"cluster.seeds": address, "cluster.guest": "true", "node.reconnect": "true",
+                  "admin.socket": GUEST_SOCKET}) as guest:
         yield guest
         check(guest.log().count("node.back"), 1, "reconnects")
     # Unlike troupe_main, this program exits with 0 after a stop that has timed out, so the log must tell.
@@ -38,6 +44,13 @@ def await_presence(client, *users):
          lambda: sorted(each["user"] for each in client.call("@presence", GROUP)["members"]) == sorted(users))
 
 
+def await_acknowledgements():
+    """An outage counts the guest's unacknowledged messages as lost, even if they have arrived."""
+    command = [TOOL, "links", "--json", "--socket", GUEST_SOCKET]
+    wait(30, "the guest's link is empty",
+         lambda: not any(link["queue_bytes"] for link in json.loads(subprocess.check_output(command))))
+
+
 def check_together(**clients):
     """All see each other, and each one's broadcast reaches all and is confirmed."""
     for client in clients.values():
@@ -53,6 +66,7 @@ def a_hub_goes_on_after_a_pause_has_downed_its_guest():
     with Hubgate({"node.bind": "127.0.0.1:0"}) as server, guest_of(server.node_address) as guest:
         with member(server, "ann") as ann, member(guest, "bob") as bob:
             check_together(ann=ann, bob=bob)
+            await_acknowledgements()
             guest.process.send_signal(signal.SIGSTOP)
             wait(60, "the guest is removed", lambda: "member_removed" in server.log())
             await_presence(ann, "ann")
@@ -68,6 +82,7 @@ def a_hub_goes_on_after_its_server_has_restarted():
         with guest_of(server.node_address) as guest, member(guest, "bob") as bob:
             with member(server, "ann") as ann:
                 check_together(ann=ann, bob=bob)
+            await_acknowledgements()
             servers.close()
             wait(30, "the guest is away", lambda: "node.away" in guest.log())
             # No other node hears of this join. That is no lost message, so the guest's stop must succeed.

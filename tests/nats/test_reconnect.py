@@ -3,7 +3,9 @@
 
 """The clients of a guest with node.reconnect keep their connections and subscriptions in an outage."""
 
-from harness import Client, Message, Node, equal, pub, run, sync
+import json
+
+from harness import Client, Message, Node, equal, pub, run, sync, until
 
 from fleet import free_port
 
@@ -38,6 +40,8 @@ def cluster():
     guest = Node("--cluster.guest=true", "--node.reconnect=true", seed=server)
     ann, bob = subscriber(server, "ann"), subscriber(guest, "bob")
     check_both_ways(server, ann, guest, bob)
+    # An outage counts unacknowledged publishes as lost, even if they have arrived, and the guest then exits with 4.
+    until(lambda: not any(link["queue_bytes"] for link in json.loads(guest.tool("links", "--json"))))
     return server, ann, guest, bob
 
 
