@@ -42,9 +42,9 @@ void trp_driver_check_away(trp_cluster_t *cluster)
     const bool is_served = trp_cluster_core_is_served(cluster->core);
     const bool is_leaving = cluster->is_leaving;
     pthread_mutex_unlock(&cluster->mutex);
-    cluster->was_served |= is_served;
-    if (cluster->was_served && !is_leaving && is_served == trp_runtime_is_away(cluster->runtime)) {
-        trp_runtime_set_away(cluster->runtime, !is_served);
+    if (is_served != cluster->is_served && !is_leaving) {
+        cluster->is_served = is_served;
+        cluster->options.hooks.on_served(cluster->options.hooks.context, cluster->d, is_served);
     }
 }
 

@@ -30,8 +30,9 @@ typedef struct trp_rpc_options {
 
 /* Registers hooks with the runtime and the link, before either starts. EEXIST: a type name is taken; ENOMEM. */
 troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rpc);
-/* Withdraws this node's services from its peers before it stops. Does not wait. */
-void trp_rpc_begin_drain(trp_rpc_t *rpc);
+/* Withdraws this node's services from its peers before it stops. Does not wait.
+ * Returns whether other nodes can have called this one. */
+bool trp_rpc_begin_drain(trp_rpc_t *rpc);
 /* Waits until the started calls of other nodes are answered, and refuses later ones. ETIMEOUT: some remain;
  * ECANCELED: `is_canceled` was set. */
 troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns, const _Atomic bool *is_canceled);

@@ -28,6 +28,7 @@ static struct scene {
     uint32_t servers;
     uint32_t guest; /* The first one. Its port is stage.ports[0]. */
     bool uses_names;
+    bool has_typo; /* Nodes start with a wrong cluster name. */
     troupe_split_policy_t policy;
     troupe_ref_t counters[8];
     uint32_t starts[8];
@@ -53,6 +54,11 @@ static inline void scene_configure(uint32_t index, troupe_node_options_t *option
     options->split_policy = scene.policy;
     options->guest = index >= scene.servers;
     options->reconnect = true;
+    if (scene.has_typo) {
+        options->cluster_name = "typo";
+        options->store_url = NULL; /* The store would refuse that name. */
+        options->store_create = NULL;
+    }
     if (index == scene.guest) {
         options->log = scene_log;
     }

@@ -91,6 +91,20 @@ static void only_the_guests_behind_that_server_are_spared(void)
     }
 }
 
+static void a_guest_that_has_crashed_before_its_relay_stops_is_not_spared(void)
+{
+    for (uint32_t relay = 0; relay < SERVERS; relay++) {
+        begin(relay);
+        const uint64_t uid = troupe_node_uid(stage_node(RELAYED));
+        REQUIRE_OK(troupe_sim_crash(stage.sim, RELAYED));
+        stage_sleep(1500);
+        REQUIRE_OK(troupe_sim_stop(stage.sim, relay));
+        stage_sleep(5000);
+        CHECK(!is_member((relay + 1) % SERVERS, uid));
+        stage_end();
+    }
+}
+
 static void a_guest_stops_waiting_when_its_seed_names_another_cluster(void)
 {
     for (uint32_t i = 0; i < 4 * SERVERS; i++) {
@@ -112,6 +126,7 @@ static void a_guest_stops_waiting_when_its_seed_names_another_cluster(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_guest_stays_a_member_until_it_finds_another_server),
     CHECK_CASE(only_the_guests_behind_that_server_are_spared),
+    CHECK_CASE(a_guest_that_has_crashed_before_its_relay_stops_is_not_spared),
     CHECK_CASE(a_guest_stops_waiting_when_its_seed_names_another_cluster),
 };
 

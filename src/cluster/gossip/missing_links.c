@@ -7,6 +7,8 @@
 
 #define MISSING_LINKS_CHECK_MS 500u
 #define MISSING_LINKS_LONG_MS 10000u /* A broken or silent connection is replaced well before. */
+/* A guest without a server can stay reachable through other guests. A subscription must not time out over it. */
+#define MISSING_LINKS_GUEST_MS 4000u
 /* The link takes longer than this to give up a silent connection, so one that ends sooner was closed by the peer. */
 #define MISSING_LINKS_CLOSED_MS 2000u
 
@@ -21,7 +23,7 @@ static trp_member_link_t missing_links_judge(const trp_cluster_core_t *core,
         return TRP_MEMBER_ABSENT;
     }
     const uint32_t long_ms =
-        trp_member_is_guest(member) ? TRP_CLUSTER_SYNC_MAX_MS : MISSING_LINKS_LONG_MS;
+        trp_member_is_guest(member) ? MISSING_LINKS_GUEST_MS : MISSING_LINKS_LONG_MS;
     return now - member->unlinked_since >= trp_clock_from_ms(long_ms) ? TRP_MEMBER_UNLINKED
                                                                       : TRP_MEMBER_LINKED;
 }

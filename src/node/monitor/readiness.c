@@ -28,7 +28,9 @@ static const char *readiness_of_state(trp_node_t *node, char out[TRP_READINESS_S
         return "draining";
     }
     if (state == TROUPE_NODE_UP) {
-        return trp_runtime_is_away(node->base.runtime) ? "away: no server has a link" : NULL;
+        return trp_runtime_is_away(node->base.runtime)
+                   ? "away: it waits for a server, or for the other guests"
+                   : NULL;
     }
     const bool is_waiting = state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED;
     const bool is_away = state == TROUPE_NODE_JOINING && trp_runtime_is_away(node->base.runtime);

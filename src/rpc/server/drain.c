@@ -92,7 +92,7 @@ static bool drain_is_done(trp_rpc_t *rpc, uint64_t deadline_ns, const _Atomic bo
     return is_quiet;
 }
 
-void trp_rpc_begin_drain(trp_rpc_t *rpc)
+bool trp_rpc_begin_drain(trp_rpc_t *rpc)
 {
     for (uint32_t i = 0; i < rpc->runtime->len; i++) {
         (void)!trp_runtime_post(rpc->runtime, i, trp_session_windows_flush_orphans, NULL, 0);
@@ -104,6 +104,7 @@ void trp_rpc_begin_drain(trp_rpc_t *rpc)
     if (is_needed) {
         drain_ask(rpc);
     }
+    return is_needed;
 }
 
 troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns, const _Atomic bool *is_canceled)

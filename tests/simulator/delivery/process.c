@@ -270,9 +270,14 @@ static troupe_err_t process_run_main(cell_process_t *process)
         troupe_main_with((int)TRP_ARRAY_LEN(argv), argv,
                          TROUPE_WITH(main, .setup = main_setup, .before_stop = main_before_stop,
                                      .after_stop = main_after_stop, .user = process));
+    if (code == 0 && process->life != NULL && cell_run.cell.when >= WHEN_RELAY_RESTARTS) {
+        process->life->stop_error =
+            TROUPE_OK; /* A supervisor sees only the code, so no loss may hide behind it. */
+    }
     const bool has_timed_out =
         process->life != NULL && process->life->stop_error == TROUPE_ETIMEOUT;
-    return code == (has_timed_out ? PROCESS_EXIT_TIMEOUT : 0) ? TROUPE_OK : TROUPE_EFAILED;
+    return code == 0 || (code == PROCESS_EXIT_TIMEOUT && has_timed_out) ? TROUPE_OK
+                                                                        : TROUPE_EFAILED;
 }
 
 /* ---- processes ------------------------------------------------------------------------------- */

@@ -256,8 +256,9 @@ static void table_cause_event(cell_process_t *subject)
 
 static bool table_awaits_mail(void)
 {
-    const bool may_be_late =
-        cell_is_for_entities(&cell_run.cell) || cell_run.cell.what == WHAT_ENTRY;
+    const bool may_be_late = cell_is_for_entities(&cell_run.cell) ||
+                             cell_run.cell.what == WHAT_ENTRY ||
+                             cell_run.cell.when == WHEN_RELAY_RESTARTS;
     for (uint32_t i = 0; may_be_late && i < cell_run.messages_len; i++) {
         if (cell_run.messages[i].result == TROUPE_OK && cell_run.messages[i].arrivals == 0) {
             return true;
@@ -276,12 +277,14 @@ static void table_run(const cell_t *cell, uint64_t seed)
         trp_world_abort("the simulation cannot be created");
     }
     table_hide_guests(cell, seed);
+    for (uint32_t host = 0; host < CELL_HOSTS; host++) {
+        cell_run.processes[host].host = host;
+    }
     if (cell->when == WHEN_RELAY_RESTARTS) {
         table_close_servers(subject);
     }
     for (uint32_t host = 0; host < CELL_HOSTS; host++) {
         cell_process_t *process = &cell_run.processes[host];
-        process->host = host;
         const bool has_role =
             host < cell_run.servers || process->sends || process->receives || process->is_bystander;
         if (has_role && (process != subject || cell->when != WHEN_JOINS)) {

@@ -99,8 +99,10 @@ static void ship_open(ship_t *ship)
     memset(&options, 0, sizeof(options));
     options.runtime = ship->node.runtime;
     options.link = ship->link;
-    options.hooks = (trp_cluster_hooks_t){ship, ship_on_event, ship_on_stop, ship_on_refused,
-                                          NULL, NULL,          NULL,         NULL};
+    options.hooks = (trp_cluster_hooks_t){.context = ship,
+                                          .on_event = ship_on_event,
+                                          .on_stop = ship_on_stop,
+                                          .on_refused = ship_on_refused};
     options.core.uid = ship->uid;
     options.core.name = "ship";
     options.core.roles = ship->roles;

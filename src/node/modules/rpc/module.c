@@ -470,7 +470,10 @@ static troupe_err_t rpc_open_endpoint(trp_node_t *node)
 static troupe_err_t rpc_refuse_work(trp_node_t *node, uint64_t deadline_ns)
 {
     (void)deadline_ns;
-    trp_rpc_begin_drain(node->modules.rpc);
+    /* A caller's word that it is done takes the control lane, and so can overtake its last one-way calls. */
+    if (trp_rpc_begin_drain(node->modules.rpc)) {
+        trp_pubsub_expect_mail(node->pubsub);
+    }
     return TROUPE_OK;
 }
 
