@@ -12,6 +12,8 @@
 #ifndef TROUPE_NODE_OUTAGE_H
 #define TROUPE_NODE_OUTAGE_H
 
+#include <troupe/cluster.h>
+
 #include "base/map.h"
 #include "node/node_private.h"
 

@@ -70,7 +70,18 @@ def a_guest_whose_stop_leaves_jobs_undone_exits_with_4():
         assert stop(guest) == 4
 
 
+def a_subscriber_whose_stop_only_waits_in_vain_for_its_server_exits_with_0():
+    with server_and_guest(**{"node.stop_timeout_ms": 1500}) as (server, guest):
+        guest.order("subscriber worker jobs 0")
+        server.tool("pub", "jobs", "first", "--confirm", "--wait", "20s")
+        server.signal(signal.SIGSTOP)
+        code = stop(guest)
+        server.signal(signal.SIGCONT)
+        assert code == 0 and "step=publishes" in guest.log(), guest.log()
+
+
 sys.exit(run([
+    a_subscriber_whose_stop_only_waits_in_vain_for_its_server_exits_with_0,
     readiness_the_dashboard_and_the_metrics_show_that_a_guest_is_away,
     a_guest_that_has_dropped_publishes_while_away_exits_with_4,
     a_guest_whose_stop_leaves_jobs_undone_exits_with_4,
