@@ -453,7 +453,7 @@ class BaseNode:
         if not self._ended.wait(timeout + GRACE) or self._was_cut_short:
             self._was_cut_short = False
             self._threads.clear()
-            raise self._explain(Timeout("the close was cut short, so messages or work may be lost"))
+            raise self._explain(Timeout("messages or work may be lost, in an outage or a close that was cut short"))
         for thread in self._threads.copy():
             thread.join(end - time.monotonic())
         if self._has_lost_mail:
