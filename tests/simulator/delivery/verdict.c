@@ -18,6 +18,8 @@
 #define VERDICT_FLIGHT_MS                                                                          \
     100u /* The longest way of a message, with the rest of its sender's callback. */
 #define VERDICT_BACKLOG_MS 400u /* The same, with its wait in the receiver's mailbox. */
+#define VERDICT_DIAL_MS                                                                            \
+    250u /* A dial to a hidden guest delays the first messages, and so the rest. */
 
 static char problem[160];
 
@@ -63,8 +65,10 @@ static const char *verdict_excuse(const cell_message_t *message)
     const bool is_only_for_it = what == WHAT_PUBLISH || what == WHAT_CONFIRMED ||
                                 what == WHAT_TELL || what == WHAT_ONE_WAY_CALL ||
                                 (what == WHAT_SOLE_JOB && !calls_leave);
+    const uint64_t backlog_ms =
+        VERDICT_BACKLOG_MS + (cell_run.cell.reach != REACH_OPEN ? VERDICT_DIAL_MS : 0);
     if (process->closes_first && is_only_for_it &&
-        message->sent_ms + VERDICT_BACKLOG_MS >= receiver->ended_ms) {
+        message->sent_ms + backlog_ms >= receiver->ended_ms) {
         return "a program that closes its inbox, or ends its actor, declines the mail that only it "
                "could take";
     }
