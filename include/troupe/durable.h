@@ -153,7 +153,7 @@ typedef struct troupe_consumer_options {
     uint64_t start_seq; /* Where the consumer begins if it is new; 0: at the oldest entry. */
     /* How many entries may be unfinished, those that wait for a retry included. 1 keeps the order. 0: 1,024. */
     uint32_t window;
-    uint32_t batch_len;      /* Entries that a worker takes at a time; 0: 64. */
+    uint32_t batch_len;      /* Entries that a worker takes at a time; 0: by its speed. */
     uint32_t ack_timeout_ms; /* For a worker to handle one entry; 0: 30,000. */
     /* Failures that make an entry a dead letter: at most 254, or TROUPE_CONSUMER_TRIES_UNLIMITED; 0: 5. */
     uint32_t tries_max;

@@ -105,7 +105,7 @@ troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t
 
 /* ---- from threads ---------------------------------------------------------------------------- */
 
-static bool client_may_retry(troupe_err_t err)
+bool trp_durable_may_retry(troupe_err_t err)
 {
     return err == TROUPE_ETIMEOUT || err == TROUPE_EUNREACHABLE || err == TROUPE_ENODE ||
            err == TROUPE_ENOACTOR || err == TROUPE_ESTOPPED || err == TROUPE_EFAILED ||
@@ -143,7 +143,7 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
         err =
             troupe_inbox_entity_ask(inbox, troupe_entity(client->kind, client->topic), client->type,
                                     out.data, out.size, (uint32_t)timeout_ms, &answer->letter);
-        err = client_may_retry(err) ? client_sleep(client, inbox, deadline_ns) : err;
+        err = trp_durable_may_retry(err) ? client_sleep(client, inbox, deadline_ns) : err;
     }
     trp_buf_fini(&out);
     client->misses = 0;

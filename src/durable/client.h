@@ -57,6 +57,8 @@ uint32_t trp_durable_client_miss(trp_durable_client_t *client);
 /* From an actor: counts a miss, and sends the actor an empty message when it is time to try again. */
 troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t *client);
 
+/* Whether a request that has failed so may succeed later. */
+bool trp_durable_may_retry(troupe_err_t err);
 /* From a thread: asks the topic until it answers or refuses. Frees the letter that `answer` has from an earlier call. A
  * FETCH that is in flight is not cut short by the deadline. */
 troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_t *inbox,

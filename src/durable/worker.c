@@ -21,11 +21,14 @@
 #include "base/number.h"
 #include "base/sized.h"
 #include "durable/client.h"
+#include "durable/repeater.h"
 #include "entity/mail/send.h"
 #include "entity/state.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
 
+/* Without `batch_len`, a worker takes as many entries as it handles in this time, and at most this number. */
+#define WORKER_BATCH_NS (250 * TRP_NS_PER_MS)
 #define WORKER_BATCH_LEN 64u
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
 #define WORKER_WAIT_MS 2000u
@@ -42,6 +45,8 @@ typedef struct worker {
     trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
     uint32_t pause_ms;  /* How long the worker may hold entries without a timeout. */
     uint64_t went_back; /* The result of worker_went_back before the last FETCH. */
+    uint64_t busy_ns; /* The handlers' time for this batch. A slow store must not shrink batches. */
+    uint64_t busy_since_ns;
     bool is_ending;
     bool has_waited; /* The handler of an entry has held the parent. */
     bool is_retired; /* The node stops, or the parent moves. The child takes no more entries. */
@@ -67,7 +72,9 @@ typedef struct worker_commit {
 /* A topic of release 0.2 stores no options, so the frame also has a value for those that are not given. */
 static uint64_t worker_flags(const troupe_consumer_options_t *options)
 {
-    return TRP_DURABLE_UNWRAPS | (options->window != 0 ? TRP_DURABLE_HAS_WINDOW : 0) |
+    return TRP_DURABLE_UNWRAPS | TRP_DURABLE_REPEATS |
+           (options->batch_len == 0 ? TRP_DURABLE_BY_SPEED : 0) |
+           (options->window != 0 ? TRP_DURABLE_HAS_WINDOW : 0) |
            (options->ack_timeout_ms != 0 ? TRP_DURABLE_HAS_ACK_TIMEOUT : 0) |
            (options->tries_max != 0 ? TRP_DURABLE_HAS_TRIES : 0) |
            (options->backoff_ms != 0 ? TRP_DURABLE_HAS_BACKOFF : 0) |
@@ -96,12 +103,13 @@ static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
         .op = TRP_DURABLE_FETCH,
         .id = worker->client.id,
         .seq = options->start_seq,
-        .len = trp_min(trp_or(options->batch_len, WORKER_BATCH_LEN), TRP_DURABLE_BATCH_LEN),
+        .len = trp_min(trp_or(options->batch_len, 1), TRP_DURABLE_BATCH_LEN),
         .window = trp_or(options->window, TROUPE_CONSUMER_WINDOW_MAX),
         .ack_timeout_ms = trp_or(options->ack_timeout_ms, TRP_DURABLE_ACK_TIMEOUT_MS),
         .tries_max = trp_min(trp_or(options->tries_max, TRP_DURABLE_TRIES), TRP_DURABLE_TRIES_MAX),
         .backoff_ms = trp_or(options->backoff_ms, TRP_DURABLE_BACKOFF_MS),
-        .flags = worker_flags(options)};
+        .flags = worker_flags(options) |
+                 (trp_entities_of(node)->self.is_guest ? TRP_DURABLE_ON_GUEST : 0)};
     return TROUPE_OK;
 }
 
@@ -128,6 +136,32 @@ static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
         (uint32_t)trp_min(answer->ack_timeout_ms / TRP_DURABLE_BATCH_PART + 1, WORKER_OLD_TOPIC_MS);
     worker->fetch.serial++;
     worker->fetch.generation = answer->seq;
+    worker->busy_ns = 0;
+}
+
+/* How much longer the handlers may take before the rest of the batch goes back. `worker` may be NULL. */
+static uint64_t worker_time_left(const worker_t *worker)
+{
+    return worker != NULL && (worker->fetch.flags & TRP_DURABLE_BY_SPEED) != 0
+               ? WORKER_BATCH_NS - trp_min(worker->busy_ns, WORKER_BATCH_NS)
+               : UINT64_MAX;
+}
+
+/* Slow entries go one by one, so that no worker holds a backlog while others are idle. */
+static void worker_size_next_batch(worker_t *worker)
+{
+    trp_view_t verdicts = trp_buf_view(&worker->verdicts);
+    uint64_t len = 0;
+    uint64_t seq = 0;
+    bool is_done = false;
+    if ((worker->fetch.flags & TRP_DURABLE_BY_SPEED) == 0) {
+        return;
+    }
+    while (trp_durable_take_verdict(&verdicts, &seq, &is_done)) {
+        len += seq != 0;
+    }
+    worker->fetch.len =
+        trp_max(trp_min(len * WORKER_BATCH_NS / (worker->busy_ns + 1), WORKER_BATCH_LEN), 1);
 }
 
 /* If this number rises, the database may have lost the entries that were fetched before. */
@@ -140,14 +174,17 @@ static uint64_t worker_went_back(troupe_node_t *node)
 
 /* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. A slow worker
  * leaves the rest of its batch, so that its verdicts arrive in time. EEND: `fn` has ended the worker. ENOMEM: an entry
- * could not be decoded, and the rest of the batch is left. EVERSION: the same, because an older topic gives no lease. */
+ * could not be decoded, and the rest of the batch is left. EVERSION: the same, because an older topic gives no lease.
+ * `worker` is NULL for a batch that was forwarded to another dispatcher. */
 static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t *batch,
-                                  uint64_t went_back, trp_durable_delivery_t *delivery,
+                                  const worker_t *worker, trp_durable_delivery_t *delivery,
                                   trp_buf_t *verdicts)
 {
+    const uint64_t went_back = worker != NULL ? worker->went_back : worker_went_back(node);
     const uint32_t timeout_ms = trp_or((uint32_t)batch->ack_timeout_ms, TRP_DURABLE_ACK_TIMEOUT_MS);
     const uint64_t until_ns =
-        trp_clock_now() + trp_clock_from_ms(timeout_ms) / TRP_DURABLE_BATCH_PART;
+        trp_clock_now() +
+        trp_min(worker_time_left(worker), trp_clock_from_ms(timeout_ms) / TRP_DURABLE_BATCH_PART);
     trp_view_t items = batch->items;
     trp_durable_entry_t entry;
     troupe_err_t result = TROUPE_OK;
@@ -182,12 +219,16 @@ static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t
 
 /* ---- a thread -------------------------------------------------------------------------------- */
 
-/* A FETCH without an answer may still wait for the topic, which would hand entries to a worker that has gone. */
+/* A FETCH without an answer may still wait for the topic, which would hand entries to a worker that has gone.
+ * Verdicts must outlast an outage, or finished entries would time out and come again. */
 static void worker_give_back(worker_t *worker, troupe_inbox_t *inbox)
 {
     worker->is_ending = true;
     const trp_durable_frame_t frame = worker_frame(worker, 0);
     (void)!trp_durable_client_tell(&worker->client, inbox, &frame);
+    if (frame.items.size > 0) {
+        trp_durable_repeat(&worker->client, inbox, &frame);
+    }
 }
 
 static troupe_err_t worker_progress(void *context)
@@ -256,8 +297,11 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
         }
         worker_note_answer(worker, &answer.frame);
         if (answer.frame.items.size > 0) {
-            handled = worker_handle(worker->client.node, &answer.frame, worker->went_back,
-                                    &delivery, &worker->verdicts);
+            worker->busy_since_ns = trp_clock_now();
+            handled = worker_handle(worker->client.node, &answer.frame, worker, &delivery,
+                                    &worker->verdicts);
+            worker->busy_ns = trp_clock_now() - worker->busy_since_ns;
+            worker_size_next_batch(worker);
             if (handled == TROUPE_EVERSION) {
                 worker_pause(worker);
                 worker->is_ending = trp_clock_now() >= deadline_ns;
@@ -389,7 +433,7 @@ static bool worker_find_rest(const worker_t *worker, trp_durable_frame_t *ret_fr
     uint64_t last = 0;
     size_t len = 0;
     bool is_done = false;
-    if (trp_clock_now() >= worker->batch_until_ns ||
+    if (trp_clock_now() >= worker->batch_until_ns || worker_time_left(worker) == 0 ||
         trp_durable_read_frame(trp_buf_view(&worker->batch), ret_frame) != TROUPE_OK) {
         return false;
     }
@@ -436,6 +480,7 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
         return worker_ask_parent(self, worker, rest);
     }
     trp_buf_fini(&worker->batch);
+    worker_size_next_batch(worker);
     if (handled == TROUPE_EVERSION) {
         return troupe_timer_once(self, WORKER_PAUSE_TIMER, worker->pause_ms, worker->client.type,
                                  NULL, 0);
@@ -621,6 +666,7 @@ static void worker_record(troupe_actor_t *self, troupe_ref_t asker, trp_view_t v
     if (worker == NULL || worker->commit != NULL || self->dispatcher->current != self) {
         return;
     }
+    worker->busy_ns += trp_clock_now() - worker->busy_since_ns;
     if (!trp_cell_is_stateful(self)) {
         worker_set_verdicts(worker, verdicts);
         return;
@@ -716,6 +762,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     worker_t *worker = worker_find(self->dispatcher, message->sender);
     if (worker != NULL) {
         worker->is_unread = false;
+        worker->busy_since_ns = trp_clock_now();
     } else if (worker_is_near(self->dispatcher, message->sender) &&
                trp_ask_owner(self->dispatcher, message->sender.id) == NULL) {
         return true; /* The topic has taken the entries back. */
@@ -730,8 +777,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     parent.delivery.topic = handler.subject;
     parent.delivery.consumer = handler.action;
     self->dispatcher->handler = &handler;
-    const uint64_t went_back = worker != NULL ? worker->went_back : worker_went_back(node);
-    const troupe_err_t err = worker_handle(node, &frame, went_back, &parent.delivery, &verdicts);
+    const troupe_err_t err = worker_handle(node, &frame, worker, &parent.delivery, &verdicts);
     self->dispatcher->handler = handler_before;
     if (parent.has_failed) {
         (void)!troupe_reply_error(self, TROUPE_EFAILED);

@@ -131,6 +131,34 @@ def a_job_that_ends_in_an_outage_is_acknowledged_afterwards():
         assert node.append("jobs", "", timeout=PATIENCE) == entries.get(timeout=PATIENCE) == 2
 
 
+def run_job_through_a_crash(reconnect):
+    server, entries, may_end = Server(), queue.Queue(), threading.Event()
+    with troupe.Node(seeds=server.address, reconnect=reconnect) as node:
+        for _ in range(2):
+            node.consume("jobs", "c", lambda entry: (entries.put(entry.seq), may_end.wait()), timeout=3600, window=1)
+        assert node.append("jobs", "") == entries.get(timeout=PATIENCE)
+        time.sleep(0.2)  # The next commit then has the lease.
+        node.append("jobs", "")
+        server.crash()
+        server.start()
+        try:
+            with raises(queue.Empty):
+                entries.get(timeout=16)  # The topic gives a guest 10 s to return.
+        finally:
+            may_end.set()
+        assert entries.get(timeout=PATIENCE) == 2
+
+
+@case
+def a_guest_that_reconnects_keeps_its_running_job():
+    run_job_through_a_crash(reconnect=True)
+
+
+@case
+def a_guest_that_rejoins_keeps_its_running_job():
+    run_job_through_a_crash(reconnect=False)
+
+
 @case
 def an_idle_worker_closes_without_an_error_after_a_crash():
     server = Server()

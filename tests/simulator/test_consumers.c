@@ -232,6 +232,7 @@ static void the_entries_of_a_node_that_is_down_do_not_wait_for_their_timeout(voi
     publish(node, 1, 10);
     consumer.ack_timeout_ms = 600000;
     consumer.tries_max = 1;
+    consumer.batch_len = 64;
     const uint32_t other = 1 - find_owner();
     spawn_hoarder(other);
     CHECK_OK(troupe_sim_crash(sim, other));

@@ -317,6 +317,7 @@ static void a_crash_of_the_topic_fails_no_batch_of_another_node(void)
 {
     troupe_node_t *node = begin(check_seed());
     consumer.tries_max = 1;
+    consumer.batch_len = 64;
     publish(node, 1, 3);
     CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, crash_in_batch, node));
     troupe_sim_destroy(&sim);

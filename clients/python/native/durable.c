@@ -14,6 +14,7 @@
 #define DURABLE_IDLE_MS 500u
 #define DURABLE_SETTLE_MS 10000u /* For one try, */
 #define DURABLE_PAUSE_MS 20      /* and between two. */
+#define DURABLE_RENEW_MS 60000u  /* The topic may have to wait for its database. */
 
 PyObject *py_producer_open(PyObject *node, PyObject *args)
 {
@@ -37,6 +38,9 @@ typedef struct py_consumer {
     bool is_late;    /* The incarnation has ended during a handler, and the thread stays outside. */
     troupe_lease_t lease; /* These two are for that handler's entry. An id of 0: no verdict. */
     troupe_lease_verdict_t verdict;
+    struct py_consumer *next_busy; /* These three are valid during a handler. */
+    const troupe_entry_t *entry;
+    uint64_t leased_in; /* The node's count of stops when the lease was taken or renewed. */
 } py_consumer_t;
 
 static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *entry)
@@ -50,9 +54,18 @@ static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *ent
         return NULL;
     }
     node->jobs++;
+    consumer->entry = entry;
+    consumer->leased_in = node->stops;
+    consumer->next_busy = node->busy;
+    node->busy = consumer;
     py_node_leave(node);
     PyObject *verdict = PyObject_CallObject(consumer->handler, args);
     Py_DECREF(args);
+    py_consumer_t **link = &node->busy;
+    while (*link != consumer) {
+        link = &(*link)->next_busy;
+    }
+    *link = consumer->next_busy;
     consumer->is_late =
         node->stops != consumer->stops || py_node_is_lost(node) || !py_node_enter(node);
     if (!consumer->is_late) {
@@ -114,6 +127,43 @@ static void durable_settle(const py_consumer_t *consumer)
     if (node->is_running && node->stops != consumer->stops) {
         troupe_node_work_end(node->node);
     }
+}
+
+/* The consumer may end while this waits, so its names are copied. */
+static void durable_renew(py_node_t *node, py_consumer_t *consumer)
+{
+    char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    const troupe_consumer_options_t options = {
+        .size = sizeof(options), .topic = topic, .name = name};
+    troupe_lease_t lease;
+    (void)snprintf(topic, sizeof(topic), "%s", consumer->options.topic);
+    (void)snprintf(name, sizeof(name), "%s", consumer->options.name);
+    consumer->leased_in = node->stops;
+    if (troupe_entry_keep(consumer->entry, &lease) == TROUPE_OK && py_node_enter(node)) {
+        troupe_node_t *incarnation = node->node;
+        PyThreadState *thread = PyEval_SaveThread();
+        (void)!troupe_consumer_settle(incarnation, &options, lease, TROUPE_LEASE_WORKING,
+                                      DURABLE_RENEW_MS);
+        PyEval_RestoreThread(thread);
+        py_node_leave(node);
+    }
+}
+
+PyObject *py_renew_leases(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    py_node_t *node = (py_node_t *)object;
+    const uint64_t stops = node->stops;
+    py_consumer_t *consumer = node->busy;
+    while (consumer != NULL && node->is_running && node->stops == stops) {
+        if (consumer->leased_in == stops) {
+            consumer = consumer->next_busy;
+        } else {
+            durable_renew(node, consumer);
+            consumer = node->busy;
+        }
+    }
+    return py_none();
 }
 
 PyObject *py_consume(PyObject *node, PyObject *args)

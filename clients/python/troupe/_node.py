@@ -376,6 +376,8 @@ class BaseNode:
                 if not is_up and (is_up := self._native.is_up()):
                     self._reconnects = self._native.note_joined()
                     self._reopen_mailboxes()
+                    if self._joined.is_set():
+                        self._start_thread("leases", self._native.renew_leases)
                     self._joined.set()
                 poll.poll()
                 self._forward_log()

@@ -482,7 +482,7 @@ class Node(BaseNode):
                 tries: int = 0, timeout: float = 0, window: int = 0) -> Consumer:
         """Works for a durable topic's consumer. If the handler raises, the entry comes again.
 
-        The worker takes `batch` entries at a time (0: 64). After `tries` failures (0: 5), an entry is a dead letter.
+        It takes `batch` entries at a time (0: by its speed). After `tries` failures (0: 5), an entry is a dead letter.
         A handler has `timeout` seconds (0: 30), and then another worker gets its entry. At most `window` entries
         (0: 1,024) are unfinished, so 1 keeps the order. Except for `batch`, 0 keeps what the consumer has stored.
         """

@@ -154,6 +154,10 @@ static troupe_err_t consumer_apply(trp_durable_topic_t *topic, trp_cursor_t *cur
         consumer_fail(topic, cursor, slot, settlement, is_held, is_blamed);
     } else if (verdict == TROUPE_LEASE_WORKING) {
         slot->due_ns = trp_max(slot->due_ns, trp_cursor_deadline(topic, cursor, slot->node == 0));
+        if (is_held && slot->is_unclaimed && slot->is_on_guest) {
+            slot->node = troupe_sender(topic->self).node;
+            trp_cursor_keep(topic, cursor, slot);
+        }
     } else if (is_held && verdict == CONSUMER_KEEP) {
         slot->worker = lease.id;
         trp_cursor_keep(topic, cursor, slot);

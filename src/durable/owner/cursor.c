@@ -5,6 +5,7 @@
 
 #include "durable/owner/cursor.h"
 
+#include <troupe/cluster.h>
 #include <troupe/timer.h>
 
 #include "base/clock.h"
@@ -22,6 +23,8 @@
 /* How often to check for workers whose node is down, and for room in the store. */
 #define CURSOR_LOOK_NS (100 * TRP_NS_PER_MS)
 #define CURSOR_SAVE_NS (100 * TRP_NS_PER_MS) /* A new lease waits this long for another write. */
+/* After a restart of all servers, guests have this long to return to their entries. */
+#define CURSOR_CLAIM_NS (10 * TRP_NS_PER_S)
 /* Once a callback has written this many bytes, further dead letters wait. */
 #define CURSOR_ROWS_SIZE_MAX ((size_t)2 * 1024 * 1024)
 
@@ -112,6 +115,7 @@ troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &topic->cursors) {
         trp_cursor_t *cursor = TRP_CURSOR_OF(link);
+        cursor->claims_until_ns = troupe_now(topic->self) + CURSOR_CLAIM_NS;
         if (err == TROUPE_OK) {
             err = trp_window_restore_records(topic, &cursor->window, trp_buf_view(&cursor->recent),
                                              trp_buf_view(&cursor->archive));
@@ -407,11 +411,28 @@ static troupe_err_t cursor_bury(trp_durable_topic_t *topic, trp_cursor_t *cursor
     return err;
 }
 
+/* A node that was a member only of an earlier cluster is never reported down. A guest that has reconnected is found by its
+ * old uid, and one that has rejoined renews its lease. False: the time for both is over. */
+static bool cursor_await_claim(const trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                               trp_window_slot_t *slot)
+{
+    troupe_member_t member;
+    if (troupe_cluster_member(troupe_actor_node(topic->self), slot->node, &member) == TROUPE_OK) {
+        slot->node = member.uid;
+        slot->is_unclaimed = false;
+    }
+    return !slot->is_unclaimed || troupe_now(topic->self) < cursor->claims_until_ns;
+}
+
 /* Fails the entries of workers that are late or whose node is down. True: a worker of another node holds the entry. */
 static bool cursor_check_worker(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                                 trp_window_slot_t *slot, uint64_t *alive)
 {
     const bool is_remote = slot->node != 0 && !cursor_is_local(topic, slot);
+    if (is_remote && slot->is_unclaimed && !cursor_await_claim(topic, cursor, slot)) {
+        trp_cursor_give_back(topic, cursor, slot);
+        return false;
+    }
     if (is_remote && slot->node != *alive && trp_journal_is_gone(topic->self, slot->node)) {
         if (!trp_journal_has_left(topic->self, slot->node)) {
             trp_cursor_fail(topic, cursor, slot, TRP_WINDOW_NODE_LOST, false);
@@ -505,6 +526,18 @@ static uint64_t cursor_share(const trp_durable_topic_t *topic, trp_cursor_t *cur
     return (len + cursor->recent_len - 1) / cursor->recent_len;
 }
 
+/* The entry becomes a lease, so that a running job outlasts this node. If only its worker's speed has parted it from a
+ * backlog, it still counts as one of a batch: the loss of that worker does not make it a dead letter. */
+static void cursor_send_alone(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                              const trp_cursor_waiter_t *waiter, trp_window_slot_t *slot)
+{
+    slot->is_alone = (waiter->flags & TRP_DURABLE_BY_SPEED) == 0 || slot->failures > 0 ||
+                     slot->seq == cursor->window.high;
+    if ((waiter->flags & TRP_DURABLE_REPEATS) != 0 && !cursor_is_local(topic, slot)) {
+        trp_cursor_keep(topic, cursor, slot);
+    }
+}
+
 /* Writes the answer with the entries that are due, up to one that is not loaded. An entry that has failed goes alone, so
  * that it cannot take others with it if it crashes its worker. Pulls are exempt, since their batches are merged. */
 static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t *cursor,
@@ -547,6 +580,8 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         slot->due_ns = deadline_ns;
         slot->is_alone = false;
         slot->is_kept = false;
+        slot->is_on_guest = (waiter->flags & TRP_DURABLE_ON_GUEST) != 0;
+        slot->is_unclaimed = false;
         slot->entry->failures = slot->failures;
         slot->entry->missed = slot->seq == window->missed_at ? window->missed : 0;
         err = trp_durable_answer_add(topic, slot->entry, waiter->flags);
@@ -558,7 +593,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         }
     }
     if (len == 1) {
-        last->is_alone = true;
+        cursor_send_alone(topic, cursor, waiter, last);
     }
     *ret_len = len;
     return err;

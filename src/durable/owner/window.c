@@ -18,8 +18,9 @@
 /* A record's flags. Release 0.4 takes any flag of a held entry for WINDOW_ALONE. */
 enum {
     WINDOW_ALONE = 1 << 0,
-    WINDOW_BATCHED = 1 << 1, /* The entry is held, but not kept. */
-    WINDOW_DOOMED = 1 << 2,
+    WINDOW_BATCHED = 1 << 1,  /* The entry is held, but not kept. */
+    WINDOW_DOOMED = 1 << 2,   /* Only if the entry is not held. */
+    WINDOW_ON_GUEST = 1 << 2, /* Only if it is kept. */
     WINDOW_CAUSE_SHIFT = 3,
     WINDOW_CAUSE_MASK = 3,
     WINDOW_RUN_SHIFT = 5, /* The rest counts the following entries that share the record. */
@@ -204,7 +205,8 @@ static troupe_err_t window_put_record(trp_buf_t *out, const trp_window_slot_t *s
         return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     }
     const uint64_t flags =
-        is_stopping ? slot->is_alone : run | (slot->is_kept ? 0 : WINDOW_BATCHED);
+        (is_stopping ? slot->is_alone : run | (slot->is_kept ? 0 : WINDOW_BATCHED)) |
+        (slot->is_kept && slot->is_on_guest ? WINDOW_ON_GUEST : 0);
     const uint64_t numbers[] = {slot->seq, slot->worker, slot->node, slot->serial, left_ms, flags};
     return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
 }
@@ -299,6 +301,8 @@ static troupe_err_t window_take_records(const trp_durable_topic_t *topic, trp_wi
         taken.is_alone = (flags & WINDOW_ALONE) != 0;
         taken.is_kept = (flags & WINDOW_BATCHED) == 0;
         taken.is_doomed = (flags & WINDOW_DOOMED) != 0 && taken.worker == 0;
+        taken.is_on_guest = (flags & WINDOW_ON_GUEST) != 0 && taken.worker != 0;
+        taken.is_unclaimed = taken.worker != 0;
         taken.cause = (uint8_t)(flags >> WINDOW_CAUSE_SHIFT & WINDOW_CAUSE_MASK);
         for (; err == TROUPE_OK && seq <= trp_min(last, topic->entries.last); seq++) {
             err = trp_window_reach(window, seq);
@@ -338,12 +342,13 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
         }
         const bool is_lost =
             has_crashed && slot->node == owner && owner != troupe_self(topic->self).node;
+        const bool is_awaited = slot->is_on_guest && !trp_journal_is_gone(topic->self, slot->node);
         if (is_lost) {
             slot->failures += slot->failures < UINT32_MAX - 1;
             slot->cause = TRP_WINDOW_NODE_LOST;
         }
         if (is_lost || !slot->is_kept ||
-            (slot->node != 0 && !trp_journal_is_alive(topic->self, slot->node))) {
+            (slot->node != 0 && !is_awaited && !trp_journal_is_alive(topic->self, slot->node))) {
             slot->worker = 0;
             slot->due_ns = 0;
         }

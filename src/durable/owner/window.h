@@ -44,8 +44,11 @@ typedef struct trp_window_slot {
     bool is_archived; /* The archive has its record. Whoever changes the record clears this. */
     bool is_alone;    /* It was the only entry of its batch. */
     bool is_kept;     /* The worker has a lease, so the copy of the entry may have been dropped. */
-    bool is_doomed;   /* It is to become a dead letter. */
-    bool is_done;     /* The next trp_window_compact removes the slot. */
+    bool is_on_guest; /* The worker can outlive the cluster. */
+    bool
+        is_unclaimed; /* An earlier owner gave it to a node that this one has not yet seen as a member. */
+    bool is_doomed;             /* It is to become a dead letter. */
+    bool is_done;               /* The next trp_window_compact removes the slot. */
     trp_durable_entry_t *entry; /* A copy, in one allocation; NULL: it is only in the store. */
 } trp_window_slot_t;
 
