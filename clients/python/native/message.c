@@ -75,11 +75,33 @@ typedef struct py_content {
     troupe_ref_t sender; /* For a signal, the actor that has ended. */
     uint64_t tag;
     troupe_err_t error;
+    py_node_t *asked; /* The node that counts this request as unanswered, or NULL. */
+    uint64_t stops;   /* That node's count when the request came. */
 } py_content_t;
+
+void py_message_settle(PyObject *message)
+{
+    py_content_t *self = (py_content_t *)message;
+    if (self->asked != NULL && self->asked->stops == self->stops) {
+        self->asked->unanswered--;
+        py_node_declare_answers(self->asked);
+    }
+    Py_CLEAR(self->asked);
+}
+
+bool py_message_sender(PyObject *object, troupe_ref_t *ret_sender)
+{
+    if (!Py_IS_TYPE(object, (PyTypeObject *)py_module.message_type)) {
+        return false;
+    }
+    *ret_sender = ((py_content_t *)object)->sender;
+    return true;
+}
 
 static void content_free(PyObject *object)
 {
     const py_content_t *self = (py_content_t *)object;
+    py_message_settle(object);
     Py_XDECREF(self->data);
     Py_XDECREF(self->type);
     Py_XDECREF(self->headers);
@@ -159,6 +181,12 @@ PyObject *py_message_new(const py_handle_t *from, PyObject *owner, troupe_letter
     if (self->data == NULL) {
         Py_DECREF(&self->base);
         return NULL;
+    }
+    if (troupe_ref_is_ask(self->sender) && from->node->is_running) {
+        self->asked = (py_node_t *)Py_NewRef(&from->node->base);
+        self->stops = from->node->stops;
+        from->node->unanswered++;
+        py_node_declare_answers(from->node);
     }
     return &self->base;
 }

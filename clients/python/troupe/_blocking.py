@@ -179,7 +179,7 @@ class Node(BaseNode):
             raise
 
     def close(self, timeout: float = CLOSE_TIMEOUT) -> None:
-        """Lets the handlers finish their mail, delivers what was sent, and leaves the cluster.
+        """Lets the handlers finish their mail, awaits deferred answers, delivers what was sent, and leaves the cluster.
 
         Without `timeout`, it may take `node.stop_timeout_ms`. Raises Timeout if that was cut short; the node is closed
         all the same. In a handler, it does not wait.

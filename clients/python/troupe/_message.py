@@ -24,7 +24,7 @@ from ._errors import (EBODY, EFAILED, ESTOPPED, ETYPE, Invalid, Stopped, check_i
 
 T = TypeVar("T")
 Headers = Mapping[str, str] | None
-Route = tuple[int, str, object, str]  # The operation, a name, a reference or a handle, and a key.
+Route = tuple[int, str, object, str]  # The operation, a name, a target (reference, handle or message), and a key.
 Body = tuple[object, str | None, tuple[str, ...]]  # The data, its type, and the headers' names and values in turn.
 EMPTY: Body = (b"", None, ())
 NOBODY = bytes(16)
@@ -92,9 +92,9 @@ class Message(Content):
 
     def reply(self, body: Any = b"", *, headers: Headers = None, type: str | None = None, timeout: float = 30) -> Any:
         """Answers the sender, now or later. With `troupe.aio`, await the result."""
-        if (sender := self._sender) == NOBODY:
+        if self._sender == NOBODY:
             raise Invalid("the message has no sender to reply to")
-        return self._node._send((REPLY, "", sender, ""), encode(body, headers, type), timeout)
+        return self._node._send((REPLY, "", self, ""), encode(body, headers, type), timeout)
 
     def refuse(self, text: str) -> None:
         """Makes the asker raise Failed with the text. Unlike an exception, this leaves an actor its state.
@@ -104,7 +104,7 @@ class Message(Content):
         text = check_text("text", text).encode(errors="replace").decode().replace("\0", "")
         if self._is_request:
             with contextlib.suppress(Stopped):  # The request has failed with the node.
-                self._node._native.send((REFUSAL, text, self._sender, ""), EMPTY, 0)
+                self._node._native.send((REFUSAL, text, self, ""), EMPTY, 0)
 
     def _checked(self, target: str) -> Self:
         if self._error:

@@ -42,6 +42,7 @@ V = TypeVar("V")
 PAUSE = 0.02  # Between two looks at a node that rejoins, or for a service.
 SEED_PAUSE = 0.5  # Between two looks for a seed that has no name or no route yet.
 DISCOVERY = 2  # A new member may need this long to hear of a service.
+LEAVE_TIMEOUT = 10  # The default of cluster.leave_timeout_ms.
 PRODUCERS_MAX = 64
 LOG_LINE_SIZE = 8192
 LOG_BATCH = 1000
@@ -71,6 +72,10 @@ def in_background(function: Callable[[], T]) -> Future[T]:
 
     threading.Thread(target=run, name="troupe", daemon=True).start()
     return future
+
+
+def has_green_threads() -> bool:
+    return bool((monkey := sys.modules.get("gevent.monkey")) and monkey.is_module_patched("threading"))
 
 
 @functools.cache
@@ -331,7 +336,7 @@ class BaseNode:
         return [mailbox for ref in self._mailboxes.copy() if (mailbox := ref()) and not mailbox._is_closed]
 
     def _start_thread(self, name: str, function: Callable[[], None]) -> None:
-        if (monkey := sys.modules.get("gevent.monkey")) and monkey.is_module_patched("threading"):
+        if has_green_threads():
             warn_of_gevent()
 
         def run() -> None:
@@ -368,7 +373,7 @@ class BaseNode:
 
     def _follow(self) -> str:
         """Returns the state when this incarnation must end."""
-        poll, is_up = select.poll(), False
+        poll, is_up, is_leaving = select.poll(), False, False
         poll.register(self._log, select.POLLIN)
         with open(self._session.watcher.dup(), "rb", buffering=0) as signals:
             poll.register(signals, select.POLLIN)
@@ -379,6 +384,9 @@ class BaseNode:
                     if self._joined.is_set():
                         self._start_thread("leases", self._native.renew_leases)
                     self._joined.set()
+                if not is_leaving and (is_leaving := self.state == "leaving"):
+                    option = self._native.option("cluster.leave_timeout_ms")
+                    self._await_answers(int(option) / 1000 if option else LEAVE_TIMEOUT)
                 poll.poll()
                 self._forward_log()
                 try:
@@ -424,6 +432,9 @@ class BaseNode:
             self._has_lost_mail |= any(mailbox._saved for mailbox in self._open_mailboxes())
             self._native.destroy()
             self._forward_log()
+            if unanswered := self._native.await_answers(False):
+                self._forward_record([("time", ""), ("level", "warn"), ("room", "node"), ("event", "node.unanswered"),
+                                      ("requests", str(unanswered))])
         self._wake.close()
         self._log.close()
         running.discard(self)
@@ -436,6 +447,24 @@ class BaseNode:
         option = self._native.option("node.stop_timeout_ms") if timeout is CLOSE_TIMEOUT else None
         return check_timeout(int(option) / 1000 if option else timeout)
 
+    def _await_answers(self, timeout: float) -> None:
+        """Bounds the wait of a stop or a leave for the requests that the program holds.
+
+        A program may keep a request that it never answers. So the wait ends early enough for the stop to succeed.
+        """
+        def give_up() -> None:
+            self._ended.wait(patience)
+            self._native.await_answers(False)
+
+        patience = min(timeout / 2, timeout - GRACE)
+        can_answer = self.state != "joining" and not has_green_threads()
+        self._native.await_answers(awaits := can_answer and patience > 0)
+        if awaits:
+            try:
+                in_background(give_up)
+            except RuntimeError:  # Python 3.12 starts no thread at exit.
+                give_up()
+
     def _begin_close(self, timeout: float, closer: object) -> None:
         """The stop would wait for the unread messages of subscriptions that nobody is going to read."""
         if self._is_closing:
@@ -447,6 +476,7 @@ class BaseNode:
         self._stop_timeout, self._is_closing = timeout, True
         with contextlib.suppress(OSError):
             self._wake.send(b"{}")
+        self._await_answers(timeout)
 
     def _finish_close(self, timeout: float) -> None:
         if self._is_inherited or threading.current_thread() in (self._owner, *self._threads.copy()):
