@@ -5,6 +5,7 @@
 
 import asyncio
 import itertools
+import logging.handlers
 import resource
 import time
 
@@ -147,6 +148,66 @@ async def an_actor_restarts_although_its_close_awaits_a_cancelled_task():
         with raises(troupe.Failed):
             await actor.ask("boom")
         assert (await actor.ask()).json() == 1
+
+
+@case
+async def a_cancelled_handler_is_logged_and_gets_the_next_message():
+    class Job:
+        async def receive(self, message):
+            if message.json() % 2:
+                running.put_nowait(asyncio.current_task())
+                await asyncio.Event().wait()
+            return message.json()
+
+    async def revoke():
+        (task := await asyncio.wait_for(running.get(), 10)).cancel()
+        with raises(asyncio.CancelledError):
+            await task
+
+    running, records = asyncio.Queue(), logging.handlers.BufferingHandler(100)
+    records.setLevel(logging.ERROR)
+    logging.getLogger("troupe").addHandler(records)
+    for reconnect in False, True:
+        async with troupe.aio.Node(seeds=SEED, reconnect=reconnect) as node:
+            await node.subscribe("handler", Job().receive, queue="q")
+            await node.spawn("actor", Job, topic="actor")
+            for topic in "handler", "actor":
+                asks = asyncio.gather(*(node.request(topic, number) for number in range(7)), return_exceptions=True)
+                for _ in range(3):
+                    await revoke()
+                answers = await asks
+                assert sum(answer.json() for answer in answers[::2]) == 12
+                assert all(isinstance(answer, troupe.Failed) for answer in answers[1::2])
+            await node.append("jobs", 1)
+            with node.consume("jobs", "c", Job().receive):
+                task = await running.get()
+            task.cancel()
+    assert [record.exc_info[0] for record in records.buffer] == [asyncio.CancelledError] * 14
+
+
+@case
+def a_shutdown_ends_running_and_idle_handlers():
+    for in_job, in_main, code in (("pass", "pass", 0), ("raise SystemExit(7)", "await forever()", 7),
+                                  ("os.kill(os.getpid(), 2)", "await forever()", -2),
+                                  ("pass", "for t in others: t.cancel(); await asyncio.wait([t])", 0),
+                                  ("pass", "[t.cancel() for t in others]; await node.close()", 0)):
+        process = script(f"""
+            async def forever():
+                await asyncio.Event().wait()
+            async def main():
+                async def job(_):
+                    has_begun.set()
+                    {in_job}
+                    await forever()
+                node, has_begun = troupe.aio.Node({{"node.stop_timeout_ms": 600000}}), asyncio.Event()
+                await node.subscribe("idle", job)
+                await node.subscribe("busy", job)
+                ask = asyncio.create_task(node.request("busy"))
+                await has_begun.wait()
+                others = asyncio.all_tasks() - {{asyncio.current_task()}}
+                {in_main}
+            asyncio.run(main())""")
+        assert process.wait(PATIENCE) == code, (in_job, in_main)
 
 
 if __name__ == "__main__":

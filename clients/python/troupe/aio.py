@@ -168,6 +168,8 @@ class Subscription(Mailbox):
     _turn_ends = 0.0
     _polled: _native.Handle | None = None
     _readable: _Readable
+    _node: Node
+    _task: asyncio.Task[None]  # Runs `_serve`.
 
     async def receive(self, timeout: float | None = None) -> Message:
         """Takes the next message. Raises Timeout, or Stopped after a close. A cancellation loses no message."""
@@ -232,17 +234,40 @@ class Subscription(Mailbox):
         self.close()
 
     async def _serve(self, handler: Handler) -> None:
+        """The handler runs in a second task, which is replaced if the program cancels it to revoke a job.
+
+        A shutdown cancels this task too, and so ends the subscription. A task for each message would be much slower.
+        """
+        messages = aiter(self)
         try:
-            async for message in self:
+            while True:
+                worker = self._node._start_task(self._work(handler, messages))
+                try:
+                    return await worker
+                except asyncio.CancelledError:
+                    if self._task.cancelling():
+                        raise
+                except (KeyboardInterrupt, SystemExit):  # The worker has already raised it out of the loop.
+                    return
+        finally:
+            self._end()
+
+    async def _work(self, handler: Handler, messages: AsyncIterator[Message]) -> None:
+        try:
+            async for message in messages:
                 await self._handle(handler, message)
                 del message  # Its view would stay alive during the wait.
             if isinstance(handler, Supervisor):
                 await _resolve(handler.close())
         except Exception:
             log.exception("the actor %s ends", self._name)
-        finally:
-            self.close()
-            self._inbox.count_work(False)
+        except (KeyboardInterrupt, SystemExit):  # The loop may never run again.
+            self._end()
+            raise
+
+    def _end(self) -> None:
+        self.close()
+        self._inbox.count_work(False)
 
     async def _handle(self, handler: Handler, message: Message) -> None:
         try:
@@ -250,10 +275,15 @@ class Subscription(Mailbox):
             if result is not None and message._is_request:
                 with contextlib.suppress(Stopped):  # A rejoin must not cost an actor its state.
                     await message.reply(result)
-        except BaseException as error:
-            if not _is_failure(error):
-                raise
+        except (KeyboardInterrupt, SystemExit) as error:  # Its traceback holds the request, which would delay the exit.
+            with contextlib.suppress(Error):
+                message.refuse(repr(error))
+            raise
+        except (Exception, asyncio.CancelledError) as error:
             self._report(message, error)
+            is_cancelled = not _is_failure(error)
+            if is_cancelled and self._task.cancelling():
+                raise
             while self._node._holds_mail_after(error):
                 await asyncio.sleep(PAUSE)
             if isinstance(handler, Supervisor) and handler.instance is not None:
@@ -261,6 +291,8 @@ class Subscription(Mailbox):
                     await _resolve(handler.close())
                 with logging_failure("start", _is_failure):
                     handler.restart()
+            if is_cancelled:  # Whoever has cancelled this task may be awaiting its end.
+                raise
 
 
 class Consumer(_handlers.Consumer):
@@ -293,6 +325,7 @@ class Consumer(_handlers.Consumer):
             await _resolve(self._handler(entry))
             return True
         except asyncio.CancelledError:
+            log.exception("the consumer %s of %s has raised", self._name, self._topic)
             return None if task.cancelling() else False
         finally:
             self._tasks.discard(task)
@@ -495,9 +528,13 @@ class Node(BaseNode):
             subscription.close()
             raise
         if handler is not None:
-            self._tasks.add(task := asyncio.create_task(subscription._serve(handler)))
-            task.add_done_callback(self._tasks.discard)
+            subscription._task = self._start_task(subscription._serve(handler))
         return subscription
+
+    def _start_task(self, work: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
+        self._tasks.add(task := asyncio.create_task(work))
+        task.add_done_callback(self._tasks.discard)
+        return task
 
     async def _look_up(self, path: str, timeout: float) -> bytes:
         """Tasks that come together share one lookup, because a node has only so many open."""
