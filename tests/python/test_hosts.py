@@ -11,6 +11,7 @@ import os
 import re
 import signal
 import socket
+import sqlite3
 import subprocess
 import sys
 import threading
@@ -26,13 +27,18 @@ class Page:
         self.port = free_port()
         self.text = (SOURCE / "docs/guide/python-hosts.md").read_text()
         self.text = re.sub(r"\b8000\b", str(self.port), self.text).replace("127.0.0.1:7001", SEED)
+        self.save("")
+
+    def save(self, folder):
         for name, code in re.findall(r"^<!-- file: (\S+) -->\n```python\n(.*?)^```", self.text, re.M | re.S):
-            Path(name).write_text(code)
+            if name.startswith(folder):
+                Path(name).parent.mkdir(parents=True, exist_ok=True)
+                Path(name).write_text(code)
 
     def start(self, word, without=None):
         words = re.search(f"^    python3 (.*{word}.*)", self.text, re.M)[1].split()
         return subprocess.Popen([sys.executable, *(word for word in words if word != without)], text=True,
-                                stdout=subprocess.PIPE if word == "shipper" else subprocess.DEVNULL,
+                                stdout=subprocess.PIPE if "ship" in word else subprocess.DEVNULL,
                                 env={**os.environ, "HOME": os.getcwd()})
 
     def post(self, order):
@@ -64,7 +70,7 @@ def stop(process):
 
 
 @contextlib.contextmanager
-def steady_orders(page):
+def steady_orders(page, worker="shipper"):
     """Yields a function that waits for further orders. At the end, each order must have been shipped exactly once."""
     def post():
         for number in itertools.count():
@@ -80,12 +86,12 @@ def steady_orders(page):
     taken, is_over, ledger = [], threading.Event(), []
     with join() as node:
         node.subscribe("shipped", lambda message: ledger.append(message.json()["id"]))
-        shipper, client = page.start("shipper"), threading.Thread(target=post, daemon=True)
+        shipper, client = page.start(worker), threading.Thread(target=post, daemon=True)
         client.start()
         go_on()
         assert page.post({"id": "long", "seconds": 2}) and "shipping long\n" in shipper.stdout
         stop(shipper)
-        shipper = page.start("shipper")
+        shipper = page.start(worker)
         yield go_on
         go_on()
         is_over.set()
@@ -192,6 +198,28 @@ def gunicorn_outlasts_a_cluster_that_is_away_when_a_worker_starts():
     os.kill(peer, signal.SIGCONT)
     eventually(lambda: page.post({"id": "first"}))
     stop(server)
+
+
+@case
+def django_loses_no_order_while_it_and_its_worker_restart():
+    need_module("django"), need_module("gunicorn")
+    page = Page()
+    os.mkdir("project")
+    os.chdir("project")
+    assert page.start("startproject").wait() == 0
+    page.save("shop/")
+    with open("shop/settings.py", "a") as settings:
+        settings.write('INSTALLED_APPS += ["shop"]\n')
+    assert page.start("makemigrations").wait() == page.start("migrate").wait() == 0
+    server = page.start("shop.wsgi")
+    with steady_orders(page, "manage.py ship") as go_on:
+        stop(server)
+        server = page.start("shop.wsgi")
+        go_on()
+    stop(server)
+    with contextlib.closing(sqlite3.connect("db.sqlite3")) as database:
+        orders, shipped = database.execute("SELECT count(*), sum(is_shipped) FROM shop_order").fetchone()
+    assert orders == shipped > 60
 
 
 @case
