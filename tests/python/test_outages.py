@@ -13,6 +13,7 @@ import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 from harness import BUILD, PATIENCE, Count, case, eventually, free_port, freeze, main, raises, script, take, troupe
 
@@ -204,6 +205,70 @@ async def before_the_first_join_a_publish_is_refused():
     with raises(troupe.Stopped):
         await node.publish("t", b"")
     await node.close()
+
+
+@case
+async def appends_with_ids_go_on_through_a_restart_and_a_crash():
+    import troupe.aio
+
+    async def produce(topic, append):
+        seqs = []
+        while not is_over:
+            seqs.append(await append(topic, "", id=str(len(seqs)), timeout=PATIENCE))
+            await asyncio.sleep(0.01)
+        seqs.append(await append(topic, "", id="last", timeout=PATIENCE))
+        assert seqs == list(range(1, len(seqs) + 1))
+
+    server = Server()
+    blocking = [troupe.Node(seeds=server.address, reconnect=reconnect) for reconnect in (False, True)]
+    async with (troupe.aio.Node(seeds=server.address) as rejoining,
+                troupe.aio.Node(seeds=server.address, reconnect=True) as reconnecting):
+        appends = [rejoining.append, reconnecting.append, *(partial(asyncio.to_thread, n.append) for n in blocking)]
+        for end in signal.SIGTERM, signal.SIGKILL:
+            is_over = False
+            producers = asyncio.gather(*(produce(f"{end}-{i}", append) for i, append in enumerate(appends)))
+            await asyncio.sleep(0.3)
+            server.process.send_signal(end)
+            await asyncio.to_thread(server.process.wait)
+            server.start()
+            is_over = True
+            await producers
+    for node in blocking:
+        node.close()
+
+
+@case
+def a_handlers_append_goes_on_through_a_restart():
+    def store(message):
+        has_ended.wait()
+        seqs.put(node.append("log", "", id=message.text))
+
+    server, seqs, has_ended = Server(), queue.Queue(), threading.Event()
+    with troupe.Node(seeds=server.address) as node:
+        node.subscribe("orders", store)
+        for number in range(5):
+            node.publish("orders", number)
+        server.process.terminate()
+        server.process.wait()
+        has_ended.set()
+        server.start()
+        assert [seqs.get(timeout=20) for _ in range(5)] == [1, 2, 3, 4, 5]
+
+
+@case
+def an_append_waits_only_with_an_id_and_until_its_timeout_or_a_close():
+    server = Server()
+    node = troupe.Node(seeds=server.address)
+    server.process.terminate()
+    eventually(lambda: node.state == "joining")
+    with ThreadPoolExecutor() as pool:
+        waiting, began = pool.submit(node.append, "log", "", id="a", timeout=3600), time.monotonic()
+        for id, timeout in ("", PATIENCE), ("b", 0.5):
+            with raises(troupe.Stopped, "rejoining"):
+                node.append("log", "", id=id, timeout=timeout)
+        waited = time.monotonic() - began
+        node.close()
+        assert isinstance(waiting.exception(PATIENCE), troupe.Stopped) and 0.4 < waited < 5
 
 
 main()

@@ -291,9 +291,20 @@ class Node(BaseNode):
 
     def append(self, topic: str, body: Any, *, id: str = "", headers: Headers = None, type: str | None = None,
                timeout: float = 10) -> int:
-        """Stores an entry of a durable topic, and returns its number. An `id` that was seen lately stores nothing."""
-        answer = self._ask(self._session.route_append(topic, id), encode(body, headers, type), timeout)
-        return self._session.read_receipt(topic, answer)
+        """Stores an entry of a durable topic, and returns its number. An `id` that was seen lately stores nothing.
+
+        With an `id`, the append goes on through a rejoin, within `timeout`.
+        """
+        encoded, end = encode(body, headers, type), monotonic() + check_timeout(timeout)
+        while True:
+            try:
+                answer = self._ask(self._session.route_append(topic, id), encoded, timeout)
+                return self._session.read_receipt(topic, answer)
+            except Stopped:
+                timeout = round(end - monotonic() - PAUSE, 3)
+                if not id or timeout <= 0 or not self._may_rejoin():
+                    raise
+            sleep(PAUSE)
 
     def consume(self, topic: str, name: str, handler: Callable[[Entry], Any], *, batch: int = 0,
                 tries: int = 0, timeout: float = 0, window: int = 0) -> Consumer:

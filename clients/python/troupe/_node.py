@@ -307,8 +307,12 @@ class BaseNode:
         """Whether a handler that has raised must wait for the cluster, because the rest of its mail would fail too."""
         if self._reconnects and not isinstance(error, Error):
             return False
+        return self._may_rejoin() and bool(self._native.obstacle())
+
+    def _may_rejoin(self) -> bool:
+        """Whether the caller can wait for a rejoin. A log handler cannot, because it runs on the owner's thread."""
         is_ending = self._is_closing or self._is_inherited or self.state in ("leaving", "left")
-        return not is_ending and bool(self._native.obstacle())
+        return not is_ending and threading.current_thread() is not self._owner
 
     def _check_offered(self, route: Route, code: int) -> None:
         """After an ask has failed. Mail waits for a member that offers its kind, so it fails only by a timeout."""

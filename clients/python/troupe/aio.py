@@ -104,7 +104,7 @@ class _Answers:
     def __init__(self, node: Node) -> None:
         self.node, self.session, self.loop = node, node._session, asyncio.get_running_loop()
         self.inbox = node._native.open_inbox()
-        self.tags = itertools.count(1)
+        self.tags, self.has_stopped = itertools.count(1), False
         self.waiters: dict[int, asyncio.Future[Message | Stopped | None]] = {}
         self.fd = self.inbox.dup()
         self.close_fd = weakref.finalize(self, os.close, self.fd)
@@ -118,6 +118,7 @@ class _Answers:
         except Stopped as error:
             self.loop.remove_reader(self.fd)
             self.close_fd()
+            self.has_stopped = True
             for waiter in self.waiters.values():
                 _wake(waiter, Stopped(str(error)))
 
@@ -507,9 +508,20 @@ class Node(BaseNode):
 
     async def append(self, topic: str, body: Any, *, id: str = "", headers: Headers = None, type: str | None = None,
                      timeout: float = 10) -> int:
-        """Stores an entry of a durable topic, and returns its number. An `id` that was seen lately stores nothing."""
-        answer = await self._ask(self._session.route_append(topic, id), encode(body, headers, type), timeout)
-        return self._session.read_receipt(topic, answer)
+        """Stores an entry of a durable topic, and returns its number. An `id` that was seen lately stores nothing.
+
+        With an `id`, the append goes on through a rejoin, within `timeout`.
+        """
+        encoded, end = encode(body, headers, type), monotonic() + check_timeout(timeout)
+        while True:
+            try:
+                answer = await self._ask(self._session.route_append(topic, id), encoded, timeout)
+                return self._session.read_receipt(topic, answer)
+            except Stopped:
+                timeout = round(end - monotonic() - PAUSE, 3)
+                if not id or timeout <= 0 or not self._may_rejoin():
+                    raise
+            await asyncio.sleep(PAUSE)
 
     def consume(self, topic: str, name: str, handler: Callable[[Entry], Any], *, batch: int = 0,
                 tries: int = 0, timeout: float = 0, window: int = 0) -> Consumer:
@@ -569,6 +581,8 @@ class Node(BaseNode):
         if answers is None or answers.session is not self._session or answers.loop is not loop:
             answers = self._answers = _Answers(self)
         await self._send(route, body, timeout, tag := next(answers.tags), answers.inbox)
+        if answers.has_stopped:  # A node that is going down stops its inboxes before it refuses sends.
+            raise Stopped(self._native.obstacle() or "the node has had to rejoin its cluster")
         waiter = answers.waiters[tag] = loop.create_future()
         timer = loop.call_later(timeout + GRACE, _wake, waiter)
         try:
