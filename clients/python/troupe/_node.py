@@ -386,7 +386,7 @@ class BaseNode:
                     self._reconnects = self._native.note_joined()
                     self._reopen_mailboxes()
                     if self._joined.is_set():
-                        self._start_thread("leases", self._native.renew_leases)
+                        in_background(self._native.renew_leases)
                     self._joined.set()
                 if not is_leaving and (is_leaving := self.state == "leaving"):
                     option = self._native.option("cluster.leave_timeout_ms")
