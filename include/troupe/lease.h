@@ -31,6 +31,10 @@ typedef enum troupe_lease_verdict {
  * callbacks; EVERSION: the topic's node is of an older release; EINVAL. Since 0.4. */
 TROUPE_API troupe_err_t troupe_entry_keep(const troupe_entry_t *entry, troupe_lease_t *ret_lease);
 
+/* Gives the lease, but does not keep the entry. With it, a job that outlives its node can give verdicts through the next
+ * node. Fails as troupe_entry_keep. Since 0.8. */
+TROUPE_API troupe_err_t troupe_entry_lease(const troupe_entry_t *entry, troupe_lease_t *ret_lease);
+
 /* From a thread: gives the verdict on a kept entry of the consumer with the topic and name of `options`, and returns
  * after its commit. A verdict counts even after the lease's timeout. EINVAL, ETHREAD, ETIMEOUT. Since 0.4. */
 TROUPE_API troupe_err_t troupe_consumer_settle(troupe_node_t *node,

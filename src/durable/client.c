@@ -339,17 +339,26 @@ troupe_err_t troupe_entry_progress(const troupe_entry_t *entry)
     return delivery->progress != NULL ? delivery->progress(delivery->worker) : TROUPE_EPERM;
 }
 
-troupe_err_t troupe_entry_keep(const troupe_entry_t *entry, troupe_lease_t *ret_lease)
+troupe_err_t troupe_entry_lease(const troupe_entry_t *entry, troupe_lease_t *ret_lease)
 {
     if (entry == NULL || ret_lease == NULL) {
         return TROUPE_EINVAL;
     }
-    trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
+    const trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
     if (delivery->batch == NULL || delivery->batch->id == 0) {
-        delivery->lacks_lease = true;
         return delivery->batch == NULL ? TROUPE_EPERM : TROUPE_EVERSION;
     }
-    delivery->is_kept = true;
     *ret_lease = (troupe_lease_t){entry->seq, delivery->batch->id, delivery->batch->seq};
     return TROUPE_OK;
+}
+
+troupe_err_t troupe_entry_keep(const troupe_entry_t *entry, troupe_lease_t *ret_lease)
+{
+    const troupe_err_t err = troupe_entry_lease(entry, ret_lease);
+    if (err != TROUPE_EINVAL) {
+        trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
+        delivery->is_kept = err == TROUPE_OK;
+        delivery->lacks_lease = err != TROUPE_OK;
+    }
+    return err;
 }

@@ -79,9 +79,8 @@ enum {
     TRP_DURABLE_BLAMES_ALL =
         1 << 6,                /* The worker does not know which entry of its batch has failed. */
     TRP_DURABLE_DEAD = 1 << 7, /* A TRIM or a PURGE is for the dead letters. */
-    TRP_DURABLE_REPEATS = 1 << 8,   /* The worker repeats its verdicts until they are answered. */
-    TRP_DURABLE_ON_GUEST = 1 << 9,  /* The worker can outlive the cluster. */
-    TRP_DURABLE_BY_SPEED = 1 << 10, /* The program has not chosen `len`. */
+    TRP_DURABLE_ON_GUEST = 1 << 8, /* The worker can outlive the cluster. */
+    TRP_DURABLE_BY_SPEED = 1 << 9, /* The program has not chosen `len`. */
 };
 
 /* Fields that an op does not use are zero. */

@@ -47,6 +47,7 @@ typedef struct worker {
     uint64_t went_back; /* The result of worker_went_back before the last FETCH. */
     uint64_t busy_ns; /* The handlers' time for this batch. A slow store must not shrink batches. */
     uint64_t busy_since_ns;
+    bool has_batch; /* The last answer had entries. */
     bool is_ending;
     bool has_waited; /* The handler of an entry has held the parent. */
     bool is_retired; /* The node stops, or the parent moves. The child takes no more entries. */
@@ -72,8 +73,7 @@ typedef struct worker_commit {
 /* A topic of release 0.2 stores no options, so the frame also has a value for those that are not given. */
 static uint64_t worker_flags(const troupe_consumer_options_t *options)
 {
-    return TRP_DURABLE_UNWRAPS | TRP_DURABLE_REPEATS |
-           (options->batch_len == 0 ? TRP_DURABLE_BY_SPEED : 0) |
+    return TRP_DURABLE_UNWRAPS | (options->batch_len == 0 ? TRP_DURABLE_BY_SPEED : 0) |
            (options->window != 0 ? TRP_DURABLE_HAS_WINDOW : 0) |
            (options->ack_timeout_ms != 0 ? TRP_DURABLE_HAS_ACK_TIMEOUT : 0) |
            (options->tries_max != 0 ? TRP_DURABLE_HAS_TRIES : 0) |
@@ -137,6 +137,23 @@ static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
     worker->fetch.serial++;
     worker->fetch.generation = answer->seq;
     worker->busy_ns = 0;
+    worker->has_batch = answer->items.size > 0;
+}
+
+/* A single entry may be a slow job, so the worker asks for a lease on it. The topic cannot make one by itself, because its
+ * answer may never arrive. False: the answer does not have exactly one entry. */
+static bool worker_make_receipt(const worker_t *worker, trp_view_t entries,
+                                trp_durable_frame_t *ret_frame)
+{
+    trp_durable_entry_t entry;
+    if (!trp_durable_take_entry(&entries, &entry) || entries.size > 0) {
+        return false;
+    }
+    *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_PROGRESS,
+                                       .name = trp_view_from_string(worker->name),
+                                       .id = worker->fetch.id,
+                                       .seq = entry.seq};
+    return true;
 }
 
 /* How much longer the handlers may take before the rest of the batch goes back. `worker` may be NULL. */
@@ -226,7 +243,7 @@ static void worker_give_back(worker_t *worker, troupe_inbox_t *inbox)
     worker->is_ending = true;
     const trp_durable_frame_t frame = worker_frame(worker, 0);
     (void)!trp_durable_client_tell(&worker->client, inbox, &frame);
-    if (frame.items.size > 0) {
+    if (worker->has_batch) {
         trp_durable_repeat(&worker->client, inbox, &frame);
     }
 }
@@ -296,7 +313,11 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
             break;
         }
         worker_note_answer(worker, &answer.frame);
-        if (answer.frame.items.size > 0) {
+        trp_durable_frame_t receipt;
+        if (worker_make_receipt(worker, answer.frame.items, &receipt)) {
+            (void)!trp_durable_client_tell(&worker->client, inbox, &receipt);
+        }
+        if (worker->has_batch) {
             worker->busy_since_ns = trp_clock_now();
             handled = worker_handle(worker->client.node, &answer.frame, worker, &delivery,
                                     &worker->verdicts);
@@ -512,6 +533,10 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
     if (worker->is_stuck) {
         return troupe_timer_once(self, WORKER_PAUSE_TIMER, worker->pause_ms, worker->client.type,
                                  NULL, 0);
+    }
+    trp_durable_frame_t receipt;
+    if (worker_make_receipt(worker, frame.items, &receipt)) {
+        (void)!trp_durable_client_send(self, &worker->client, &receipt, NULL);
     }
     worker->timeout_ms = (uint32_t)frame.ack_timeout_ms;
     worker->batch_until_ns = trp_clock_now() + trp_clock_from_ms((uint32_t)frame.ack_timeout_ms) /

@@ -161,6 +161,20 @@ def a_guest_that_rejoins_keeps_its_running_job():
 
 
 @case
+def a_job_that_ends_just_before_a_rejoin_runs_once():
+    server, entries, may_end = Server(), queue.Queue(), threading.Event()
+    with troupe.Node(seeds=server.address) as node:
+        node.consume("jobs", "c", lambda entry: (entries.put(entry.seq), may_end.wait()), timeout=3600, window=1)
+        assert node.append("jobs", "") == entries.get(timeout=PATIENCE)
+        node.append("jobs", "")
+        server.crash()
+        may_end.set()
+        time.sleep(0.5)
+        server.start()
+        assert entries.get(timeout=PATIENCE) == 2
+
+
+@case
 def an_idle_worker_closes_without_an_error_after_a_crash():
     server = Server()
     workers = [script(f"""

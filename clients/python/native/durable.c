@@ -27,6 +27,13 @@ PyObject *py_producer_open(PyObject *node, PyObject *args)
                          topic);
 }
 
+/* A worker's newest entry. It outlives the incarnation, in a bytearray of the worker. */
+typedef struct py_job {
+    troupe_lease_t lease; /* An id of 0: none. */
+    troupe_lease_verdict_t verdict;
+    uint64_t told_in; /* The node's count of stops when the topic was last told of it. */
+} py_job_t;
+
 typedef struct py_consumer {
     py_node_t *node;
     troupe_node_t *incarnation;
@@ -36,11 +43,8 @@ typedef struct py_consumer {
     PyThreadState *thread;
     bool is_working; /* From the first entry on, a stop waits for the acknowledgements. */
     bool is_late;    /* The incarnation has ended during a handler, and the thread stays outside. */
-    troupe_lease_t lease; /* These two are for that handler's entry. An id of 0: no verdict. */
-    troupe_lease_verdict_t verdict;
-    struct py_consumer *next_busy; /* These three are valid during a handler. */
-    const troupe_entry_t *entry;
-    uint64_t leased_in; /* The node's count of stops when the lease was taken or renewed. */
+    py_job_t job;
+    struct py_consumer *next_busy;
 } py_consumer_t;
 
 static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *entry)
@@ -54,8 +58,8 @@ static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *ent
         return NULL;
     }
     node->jobs++;
-    consumer->entry = entry;
-    consumer->leased_in = node->stops;
+    consumer->job = (py_job_t){.told_in = node->stops};
+    (void)!troupe_entry_lease(entry, &consumer->job.lease);
     consumer->next_busy = node->busy;
     node->busy = consumer;
     py_node_leave(node);
@@ -88,23 +92,22 @@ static troupe_err_t durable_on_entry(const troupe_entry_t *entry, void *context)
         err = verdict == Py_True ? TROUPE_OK : TROUPE_EFAILED;
     }
     Py_XDECREF(verdict);
-    if (consumer->is_late && err != TROUPE_ECANCELED) {
-        consumer->verdict = err == TROUPE_OK ? TROUPE_LEASE_DONE : TROUPE_LEASE_RETRY;
-        (void)!troupe_entry_keep(entry, &consumer->lease);
-        err = TROUPE_ECANCELED;
+    consumer->job.verdict = err == TROUPE_OK ? TROUPE_LEASE_DONE : TROUPE_LEASE_RETRY;
+    if (err == TROUPE_ECANCELED) {
+        consumer->job.lease.id = 0;
     }
     if (consumer->is_late && consumer->node->stops == consumer->stops) {
         troupe_node_work_end(consumer->incarnation);
     }
     consumer->thread = PyEval_SaveThread();
-    return err;
+    return consumer->is_late ? TROUPE_ECANCELED : err;
 }
 
 /* Gives a late verdict through the next incarnation. Otherwise a finished job would time out, and run again. */
 static void durable_settle(const py_consumer_t *consumer)
 {
     py_node_t *node = consumer->node;
-    troupe_err_t err = consumer->lease.id != 0 ? TROUPE_ESTOPPED : TROUPE_OK;
+    troupe_err_t err = consumer->job.lease.id != 0 ? TROUPE_ESTOPPED : TROUPE_OK;
     while ((err == TROUPE_ESTOPPED || err == TROUPE_ETIMEOUT) && node->node != NULL &&
            !node->closes_without_cluster) {
         const bool has_joined =
@@ -112,8 +115,8 @@ static void durable_settle(const py_consumer_t *consumer)
         troupe_node_t *next = has_joined && py_node_enter(node) ? node->node : NULL;
         PyThreadState *thread = PyEval_SaveThread();
         if (next != NULL) {
-            err = troupe_consumer_settle(next, &consumer->options, consumer->lease,
-                                         consumer->verdict, DURABLE_SETTLE_MS);
+            err = troupe_consumer_settle(next, &consumer->options, consumer->job.lease,
+                                         consumer->job.verdict, DURABLE_SETTLE_MS);
         }
         if (err != TROUPE_OK) {
             (void)poll(NULL, 0, DURABLE_PAUSE_MS);
@@ -136,11 +139,11 @@ static void durable_renew(py_node_t *node, py_consumer_t *consumer)
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     const troupe_consumer_options_t options = {
         .size = sizeof(options), .topic = topic, .name = name};
-    troupe_lease_t lease;
+    const troupe_lease_t lease = consumer->job.lease;
     (void)snprintf(topic, sizeof(topic), "%s", consumer->options.topic);
     (void)snprintf(name, sizeof(name), "%s", consumer->options.name);
-    consumer->leased_in = node->stops;
-    if (troupe_entry_keep(consumer->entry, &lease) == TROUPE_OK && py_node_enter(node)) {
+    consumer->job.told_in = node->stops;
+    if (py_node_enter(node)) {
         troupe_node_t *incarnation = node->node;
         PyThreadState *thread = PyEval_SaveThread();
         (void)!troupe_consumer_settle(incarnation, &options, lease, TROUPE_LEASE_WORKING,
@@ -156,7 +159,7 @@ PyObject *py_renew_leases(PyObject *object, PyObject *Py_UNUSED(args))
     const uint64_t stops = node->stops;
     py_consumer_t *consumer = node->busy;
     while (consumer != NULL && node->is_running && node->stops == stops) {
-        if (consumer->leased_in == stops) {
+        if (consumer->job.told_in == stops) {
             consumer = consumer->next_busy;
         } else {
             durable_renew(node, consumer);
@@ -166,21 +169,40 @@ PyObject *py_renew_leases(PyObject *object, PyObject *Py_UNUSED(args))
     return py_none();
 }
 
+/* The verdict on the last entry may have been lost with an earlier incarnation. A repeated one changes nothing. */
+static troupe_err_t durable_run(py_consumer_t *consumer)
+{
+    py_job_t *job = &consumer->job;
+    if (job->lease.id != 0 && job->told_in != consumer->stops) {
+        const troupe_err_t err = troupe_consumer_settle(
+            consumer->incarnation, &consumer->options, job->lease, job->verdict, DURABLE_SETTLE_MS);
+        if (err == TROUPE_ETIMEOUT || err == TROUPE_ESTOPPED) {
+            return err;
+        }
+        job->lease.id = 0;
+    }
+    return troupe_consumer_run(consumer->incarnation, &consumer->options, DURABLE_IDLE_MS,
+                               durable_on_entry, consumer);
+}
+
 PyObject *py_consume(PyObject *node, PyObject *args)
 {
     py_consumer_t consumer = {.node = (py_node_t *)node, .options = TROUPE_CONSUMER_OPTIONS_INIT};
     troupe_consumer_options_t *options = &consumer.options;
-    if (!PyArg_ParseTuple(args, "ssIIIIO", &options->topic, &options->name, &options->batch_len,
+    PyObject *last_job = NULL;
+    if (!PyArg_ParseTuple(args, "ssIIIIOY", &options->topic, &options->name, &options->batch_len,
                           &options->tries_max, &options->ack_timeout_ms, &options->window,
-                          &consumer.handler) ||
+                          &consumer.handler, &last_job) ||
         !py_node_enter(consumer.node)) {
         return NULL;
+    }
+    if (PyByteArray_Size(last_job) == sizeof(consumer.job)) {
+        memcpy(&consumer.job, PyByteArray_AsString(last_job), sizeof(consumer.job));
     }
     consumer.incarnation = consumer.node->node;
     consumer.stops = consumer.node->stops;
     consumer.thread = PyEval_SaveThread();
-    const troupe_err_t err = troupe_consumer_run(consumer.incarnation, options, DURABLE_IDLE_MS,
-                                                 durable_on_entry, &consumer);
+    const troupe_err_t err = durable_run(&consumer);
     if (consumer.is_working && !consumer.is_late) {
         troupe_node_work_end(consumer.incarnation);
     }
@@ -190,8 +212,9 @@ PyObject *py_consume(PyObject *node, PyObject *args)
     } else {
         py_node_leave(consumer.node);
     }
-    if (PyErr_Occurred() != NULL) {
+    if (PyErr_Occurred() != NULL || PyByteArray_Resize(last_job, sizeof(consumer.job)) != 0) {
         return NULL;
     }
+    memcpy(PyByteArray_AsString(last_job), &consumer.job, sizeof(consumer.job));
     return err == TROUPE_ETIMEOUT ? py_none() : py_node_result(consumer.node, err, options->topic);
 }

@@ -202,9 +202,10 @@ class Consumer:
         return self._is_closed or self._node._is_closing
 
     def _run(self) -> None:
+        last_job = bytearray()
         while not self._is_over():
             try:
-                self._node._native.consume(self._topic, self._name, *self._options, self._handle)
+                self._node._native.consume(self._topic, self._name, *self._options, self._handle, last_job)
             except Error as error:
                 if not isinstance(error, Stopped):
                     log.error("the consumer %s of %s cannot read: %s", self._name, self._topic, error)

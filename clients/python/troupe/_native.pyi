@@ -83,5 +83,5 @@ class Node:
     def open_producer(self, topic: str, /) -> Handle: ...
     def renew_leases(self) -> None: ...
     def consume(self, topic: str, name: str, batch: int, tries: int, timeout_ms: int, window: int,
-                handler: Callable[[Entry, int, int, str], bool | None], /) -> None:
+                handler: Callable[[Entry, int, int, str], bool | None], last_job: bytearray, /) -> None:
         """Returns when the topic is idle. True acknowledges an entry, False fails it, and None gives it back."""

@@ -384,6 +384,9 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
     if (!is_new) {
         consumer_void_lost_work(topic, cursor);
     }
+    if (frame->op == TRP_DURABLE_PROGRESS && frame->seq != 0) {
+        return is_new ? TROUPE_OK : trp_cursor_lease(topic, cursor, frame->id, frame->seq);
+    }
     if (frame->op == TRP_DURABLE_PROGRESS) {
         if (!is_new) {
             consumer_note_progress(topic, cursor, frame->id);

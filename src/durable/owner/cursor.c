@@ -332,17 +332,23 @@ static bool cursor_is_local(const trp_durable_topic_t *topic, const trp_window_s
     return slot->node == topic->self->dispatcher->uid;
 }
 
+static void cursor_mark_kept(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                             trp_window_slot_t *slot)
+{
+    slot->is_kept = true;
+    slot->is_archived = false;
+    if (cursor->save_ns == 0) {
+        cursor->save_ns = troupe_now(topic->self) + CURSOR_SAVE_NS;
+    }
+}
+
 /* Only an entry's last try is stored at once. A commit for each lease would slow a client that pulls one by one. */
 void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                      trp_window_slot_t *slot)
 {
     TRP_ASSERT(slot->worker != 0);
-    slot->is_kept = true;
-    slot->is_archived = false;
+    cursor_mark_kept(topic, cursor, slot);
     cursor->window.is_changed |= slot->failures + 1 >= cursor->window.options.tries_max;
-    if (cursor->save_ns == 0) {
-        cursor->save_ns = troupe_now(topic->self) + CURSOR_SAVE_NS;
-    }
     if (cursor->window.loaded_size > CURSOR_LOADED_SIZE_MAX / 2) {
         trp_window_unload(&cursor->window, slot);
     }
@@ -526,18 +532,6 @@ static uint64_t cursor_share(const trp_durable_topic_t *topic, trp_cursor_t *cur
     return (len + cursor->recent_len - 1) / cursor->recent_len;
 }
 
-/* The entry becomes a lease, so that a running job outlasts this node. If only its worker's speed has parted it from a
- * backlog, it still counts as one of a batch: the loss of that worker does not make it a dead letter. */
-static void cursor_send_alone(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
-                              const trp_cursor_waiter_t *waiter, trp_window_slot_t *slot)
-{
-    slot->is_alone = (waiter->flags & TRP_DURABLE_BY_SPEED) == 0 || slot->failures > 0 ||
-                     slot->seq == cursor->window.high;
-    if ((waiter->flags & TRP_DURABLE_REPEATS) != 0 && !cursor_is_local(topic, slot)) {
-        trp_cursor_keep(topic, cursor, slot);
-    }
-}
-
 /* Writes the answer with the entries that are due, up to one that is not loaded. An entry that has failed goes alone, so
  * that it cannot take others with it if it crashes its worker. Pulls are exempt, since their batches are merged. */
 static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t *cursor,
@@ -592,8 +586,10 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
             break;
         }
     }
+    /* If only its worker's speed parts an entry from a backlog, the loss of that worker makes no dead letter of it. */
     if (len == 1) {
-        cursor_send_alone(topic, cursor, waiter, last);
+        last->is_alone = (waiter->flags & TRP_DURABLE_BY_SPEED) == 0 || last->failures > 0 ||
+                         last->seq == window->high;
     }
     *ret_len = len;
     return err;
@@ -661,6 +657,17 @@ static troupe_err_t cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor
     cursor->window.is_changed |= cursor->save_ns != 0;
     cursor->save_ns = 0;
     return trp_window_save(topic, &cursor->window, cursor->gauge.consumer, false);
+}
+
+troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker,
+                              uint64_t seq)
+{
+    trp_window_slot_t *slot = trp_window_find(&cursor->window, seq);
+    if (slot == NULL || worker == 0 || slot->worker != worker || cursor_is_local(topic, slot)) {
+        return TROUPE_OK;
+    }
+    cursor_mark_kept(topic, cursor, slot);
+    return cursor_save(topic, cursor);
 }
 
 /* Timeouts set the timer only while a worker waits. Otherwise the next request handles them. */

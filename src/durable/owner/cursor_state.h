@@ -77,6 +77,9 @@ troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Marks a held entry as kept. If memory is short, drops the copy, so that kept entries can fill the whole window. */
 void trp_cursor_keep(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                      trp_window_slot_t *slot);
+/* The worker has begun that entry. Unless it ends soon, it is stored as a lease, and so outlasts this node. */
+troupe_err_t trp_cursor_lease(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t worker,
+                              uint64_t seq);
 /* Takes the entry from its worker without a failure. It is due at once. */
 void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                           trp_window_slot_t *slot);

@@ -40,15 +40,14 @@ typedef struct trp_window_slot {
     uint64_t serial; /* The serial of the FETCH that took the entry. */
     uint64_t spent;  /* The last lease whose worker has reported a failure. */
     uint32_t failures;
-    uint8_t cause;    /* A trp_window_cause_t, for the last failure. */
-    bool is_archived; /* The archive has its record. Whoever changes the record clears this. */
-    bool is_alone;    /* It was the only entry of its batch. */
-    bool is_kept;     /* The worker has a lease, so the copy of the entry may have been dropped. */
-    bool is_on_guest; /* The worker can outlive the cluster. */
-    bool
-        is_unclaimed; /* An earlier owner gave it to a node that this one has not yet seen as a member. */
-    bool is_doomed;             /* It is to become a dead letter. */
-    bool is_done;               /* The next trp_window_compact removes the slot. */
+    uint8_t cause;     /* A trp_window_cause_t, for the last failure. */
+    bool is_archived;  /* The archive has its record. Whoever changes the record clears this. */
+    bool is_alone;     /* It was the only entry of its batch. */
+    bool is_kept;      /* The worker has a lease, so the copy of the entry may have been dropped. */
+    bool is_on_guest;  /* The worker can outlive the cluster. */
+    bool is_unclaimed; /* It was restored, and its node is not yet known as a member. */
+    bool is_doomed;    /* It is to become a dead letter. */
+    bool is_done;      /* The next trp_window_compact removes the slot. */
     trp_durable_entry_t *entry; /* A copy, in one allocation; NULL: it is only in the store. */
 } trp_window_slot_t;
 
