@@ -190,6 +190,27 @@ static void misuse_is_refused_and_a_seek_ends_a_lease(void)
     troupe_sim_destroy(&sim);
 }
 
+static troupe_err_t give_up_by_lease(const troupe_entry_t *entry, void *node)
+{
+    CHECK_ERR(troupe_entry_lease(entry, NULL), TROUPE_EINVAL);
+    CHECK_OK(troupe_entry_lease(entry, &leases[entry->seq]));
+    if (entry->seq == 2) {
+        settle(node, 2, TROUPE_LEASE_GIVE_UP);
+    }
+    return TROUPE_OK;
+}
+
+static void a_lease_takes_verdicts_without_keeping_its_entry(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.window = 1;
+    publish(node, 1, 2);
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 2000, give_up_by_lease, node), TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_durable_read_dead(node, TOPIC, 0, PATIENCE_MS, note, &seen));
+    CHECK(seen.len == 1 && seen.last.origin_seq == 2);
+    troupe_sim_destroy(&sim);
+}
+
 static troupe_err_t keep_any(const troupe_entry_t *entry, void *context)
 {
     CHECK_OK(troupe_entry_keep(entry, &leases[entry->seq == 1 ? 1 : 2]));
@@ -351,6 +372,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_slow_callback_can_give_up),
     CHECK_CASE(a_crash_of_the_topic_fails_no_batch_of_another_node),
     CHECK_CASE(an_entry_stays_given_up_through_a_move),
+    CHECK_CASE(a_lease_takes_verdicts_without_keeping_its_entry),
     CHECK_CASE(large_kept_entries_fill_the_window),
     CHECK_CASE(an_orderly_stop_of_a_worker_fails_no_entry),
     CHECK_CASE(each_kept_entry_has_its_own_verdict_and_timeout),
