@@ -5,7 +5,6 @@
 
 #include "durable/owner/cursor.h"
 
-#include <troupe/cluster.h>
 #include <troupe/timer.h>
 
 #include "base/clock.h"
@@ -422,9 +421,9 @@ static troupe_err_t cursor_bury(trp_durable_topic_t *topic, trp_cursor_t *cursor
 static bool cursor_await_claim(const trp_durable_topic_t *topic, const trp_cursor_t *cursor,
                                trp_window_slot_t *slot)
 {
-    troupe_member_t member;
-    if (troupe_cluster_member(troupe_actor_node(topic->self), slot->node, &member) == TROUPE_OK) {
-        slot->node = member.uid;
+    const uint64_t member = trp_journal_find_member(topic->self, slot->node);
+    if (member != 0) {
+        slot->node = member;
         slot->is_unclaimed = false;
     }
     return !slot->is_unclaimed || troupe_now(topic->self) < cursor->claims_until_ns;

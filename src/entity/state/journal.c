@@ -5,6 +5,8 @@
 
 #include "entity/state/journal.h"
 
+#include <troupe/cluster.h>
+
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/timers.h"
@@ -83,6 +85,14 @@ bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node)
     return node == self->dispatcher->uid ||
            (entities->link != NULL && trp_link_peer(entities->link, node, &peer) == TROUPE_OK &&
             peer.state != TRP_LINK_DEAD && !trp_entities_is_gone(entities, node));
+}
+
+uint64_t trp_journal_find_member(const troupe_actor_t *self, uint64_t node)
+{
+    troupe_member_t member;
+    return troupe_cluster_member(self->dispatcher->runtime->node, node, &member) == TROUPE_OK
+               ? member.uid
+               : 0;
 }
 
 troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,

@@ -28,6 +28,8 @@ bool trp_journal_has_left(const troupe_actor_t *self, uint64_t node);
 
 /* Whether the node is this one, or a peer that is not known to have ended. */
 bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node);
+/* The uid under which the node is a member now, which is a new one if it has reconnected; 0: none. */
+uint64_t trp_journal_find_member(const troupe_actor_t *self, uint64_t node);
 
 /* Takes a page. The rows (fence/rows.h) are valid for the call. An error fails the entity. */
 typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, trp_view_t rows,
