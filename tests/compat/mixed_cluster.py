@@ -216,10 +216,18 @@ def encrypted_direct_lanes_open_in_both_directions():
         with cluster((OLD, NEW), **{"link.direct": "true", "security.secret_key_file": f"{folder}/key",
                                     "security.allowed_keys_file": f"{folder}/key.pub"}) as nodes:
             for sender, receiver in (nodes, nodes[::-1]):
-                wait(20, "a direct lane", lambda: sender.links()[receiver.address]["lane"] == "direct")
                 sender.ask("spawn sender")
-                sender.ask(f"tell sender {receiver.ask('spawn receiver')['ref']} {MESSAGES} 100000")
-                wait(20, "all messages", lambda: receiver.counts("receiver")["received"] == MESSAGES)
+                ref, sent = receiver.ask("spawn receiver")["ref"], 0
+
+                def send_burst():  # Since 0.7.0, a lane is open only while its link is busy.
+                    nonlocal sent
+                    sender.ask(f"tell sender {ref} {MESSAGES} 100000")
+                    sent += MESSAGES
+                    wait(20, "all messages", lambda: receiver.counts("receiver")["received"] == sent)
+                    return sender.links()[receiver.address]["lane"] == "direct"
+
+                wait(20, "a direct lane", send_burst)
+                assert send_burst()
 
 
 CASES = [
