@@ -203,14 +203,16 @@ static void the_job_of_a_dead_worker_comes_again(void)
 
 static void the_crash_of_a_worker_makes_no_dead_letter_of_a_backlog(void)
 {
-    begin(1, (struct jobs){.job_ms = 2000, .tries_max = 1}, 3);
-    spawn_worker(1);
-    stage_sleep(1000);
-    REQUIRE_OK(troupe_sim_crash(stage.sim, scene.guest + 1));
-    spawn_worker(0);
-    stage_sleep(20000);
-    CHECK_EQ_U64(jobs.ended, 3);
-    stage_end();
+    for (uint64_t job = 0; job < 3; job++) {
+        begin(1, (struct jobs){.job_ms = 2000, .tries_max = 1}, 3);
+        spawn_worker(1);
+        stage_sleep(job * 2000 + 1000);
+        REQUIRE_OK(troupe_sim_crash(stage.sim, scene.guest + 1));
+        spawn_worker(0);
+        stage_sleep(20000);
+        CHECK_EQ_U64(jobs.ended, 3);
+        stage_end();
+    }
 }
 
 static troupe_err_t lose_servers(const troupe_entry_t *entry TRP_UNUSED, void *context TRP_UNUSED)

@@ -453,6 +453,56 @@ static void the_values_for_a_lost_node_are_dropped(void)
     stage_end();
 }
 
+/* With default options, publishes `len` KB on that many topics in turn, `step_len` in each step. A lossless subscriber
+ * would cause waits of 4.4 s. Returns the publishes that the viewer's link has not taken. */
+static uint64_t feed_topics_and_stop(uint32_t topics_len, uint32_t len, uint32_t step_len)
+{
+    static troupe_topic_t topics[20000];
+    stage_begin(3, 1024 * MIB);
+    REQUIRE_OK(troupe_sim_delay(stage.sim, SOURCE, FAR, 10));
+    REQUIRE_OK(troupe_sim_break_connection(stage.sim, SOURCE,
+                                           FAR)); /* The link forgets that it was short. */
+    troupe_inbox_t *viewer = view("prices.*", &latest);
+    stage_sleep(3000);
+    REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 1000000));
+    for (uint32_t i = 0; i < topics_len; i++) {
+        char name[32];
+        const int size = snprintf(name, sizeof(name), "prices.%u", i);
+        REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), name, (size_t)size, NULL, &topics[i]));
+    }
+    for (uint32_t i = 0; i < len; i++) {
+        CHECK_OK(troupe_port_publish_with(stage.ports[SOURCE], topics[i % topics_len], NULL,
+                                          TROUPE_TYPE_BLOB, zeros, 1000, 5000));
+        if (i % step_len == 0) {
+            stage_sleep(STEP_MS);
+        }
+    }
+    CHECK_OK(troupe_port_flush(stage.ports[SOURCE], 5000));
+    const uint64_t dropped = drops(TROUPE_DROP_SLOW_SUBSCRIBER);
+    CHECK_OK(troupe_node_stop(stage_node(SOURCE), 10000));
+    const uint64_t got = take(viewer).len;
+    CHECK_EQ_U64(got + troupe_inbox_dropped(viewer), len);
+    stage_end();
+    return dropped;
+}
+
+static void a_viewer_of_thousands_of_topics_delays_no_more_than_a_lossless_subscriber(void)
+{
+    (void)feed_topics_and_stop(5000, 17000, 40);
+    (void)feed_topics_and_stop(16000, 16000, 16000);
+}
+
+static void a_stop_succeeds_if_the_last_values_arrive_in_time(void)
+{
+    (void)feed_topics_and_stop(3000, 16000, 40);
+}
+
+static void a_burst_below_the_parking_mark_passes_whole(void)
+{
+    CHECK_EQ_U64(feed_topics_and_stop(1, 7500, 7500), 0);
+    CHECK_EQ_U64(feed_topics_and_stop(2000, 7500, 7500), 0);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_viewer_slows_nobody_gets_the_last_value_and_counts_the_rest),
     CHECK_CASE(any_other_subscriber_of_its_node_keeps_the_link_lossless),
@@ -473,6 +523,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(large_values_do_not_queue_up_either),
     CHECK_CASE(the_queues_of_many_viewers_leave_memory_for_the_feed),
     CHECK_CASE(a_burst_on_a_healthy_link_ends_with_its_last_value),
+    CHECK_CASE(a_viewer_of_thousands_of_topics_delays_no_more_than_a_lossless_subscriber),
+    CHECK_CASE(a_stop_succeeds_if_the_last_values_arrive_in_time),
+    CHECK_CASE(a_burst_below_the_parking_mark_passes_whole),
 };
 
 CHECK_MAIN("simulator.viewers", cases)

@@ -4,6 +4,11 @@
 /* Every level of memory use at which a node changes its behavior: the name, the fraction of the ceiling, and the effect
  * above it. scripts/lib/marks.py copies this table into the manual. Each mark needs a test that fails without it.
  *
+ * A wait helps only if it frees memory. So the marks between CACHES and CEILING divide the memory that is not pinned
+ * (trp_depot_pin):
+ *
+ *     0 ........ pinned ........ pinned + fraction * (ceiling - pinned) ........ ceiling
+ *
  * The bound of a single queue or cache is not a mark. Its divisor is a constant whose name ends in _SHARE.
  *
  * Thread rule: pure. */
@@ -19,7 +24,7 @@
 #define TRP_MARKS(X) \
     X(CACHES,      1, 16, "The node keeps no large scratch buffers, and copies received bodies into its pools.") \
     X(RELAY,       1,  4, "A publish to many subscribers waits as one message in an actor `/relay-N`. Senders to a blocked dispatcher wait sooner.") \
-    X(LOSSY,      29, 64, "A subscriber that allows drops, and is 250 ms behind, drops early. Large backlogs go first. Mail for a blocked dispatcher is dropped, or holds up its link.") \
+    X(LOSSY,      29, 64, "A subscriber that allows drops, and is 250 ms behind, drops early. Large backlogs go first. Hung subscribers get no loan. Mail for a blocked dispatcher is dropped, or holds up its link.") \
     X(PRODUCERS,   1,  2, "Threads wait to send over 512 bytes. Actors that send more than they take are parked.") \
     X(BACKLOGS,    5,  8, "Receivers have no space for backlogs. Below, each may take as much as is left.") \
     X(BURSTS,     23, 32, "A callback's burst to topics or other nodes gets `TROUPE_EOVERLOAD`.") \

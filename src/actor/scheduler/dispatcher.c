@@ -103,9 +103,8 @@ void trp_dispatcher_watch_channels(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     if (!core->flow.is_checking_channels) {
-        uint64_t stall_ns = trp_clock_from_ms(d->runtime->options.stall_ms);
         core->flow.is_checking_channels = true;
-        trp_alarm_set(d, &core->flow.channel_check, d->now + stall_ns / TRP_CHANNEL_STALL_CHECKS);
+        trp_alarm_set(d, &core->flow.channel_check, d->now + trp_channel_check_ns(d->runtime));
     }
 }
 

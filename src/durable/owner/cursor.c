@@ -587,8 +587,11 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
     }
     /* If only its worker's speed parts an entry from a backlog, the loss of that worker makes no dead letter of it. */
     if (len == 1) {
+        if (last->seq < window->high) {
+            cursor->backlog_end = window->high;
+        }
         last->is_alone = (waiter->flags & TRP_DURABLE_BY_SPEED) == 0 || last->failures > 0 ||
-                         last->seq == window->high;
+                         last->seq > cursor->backlog_end;
     }
     *ret_len = len;
     return err;

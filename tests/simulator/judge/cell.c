@@ -13,7 +13,7 @@
 #include <string.h>
 
 enum {
-    NODES_MAX = 3,
+    BYSTANDERS_MAX = 3,
     BYSTANDER_REST_MS = 250,
     SHORT_TROUBLE_MS = 3000, /* Too short for a downing. */
     SLOW_LINK_MS = 15000,
@@ -33,7 +33,7 @@ typedef struct bystander {
 } bystander_t;
 
 trial_t trial;
-static bystander_t bystanders[NODES_MAX];
+static bystander_t bystanders[BYSTANDERS_MAX];
 static uint64_t longest_wait_ms;
 static bool is_stop_cut_short;
 static bool has_stopped;
@@ -166,7 +166,7 @@ static void bystanders_start(void)
                                             .state_size = sizeof(bystander_t *),
                                             .init = bystander_init,
                                             .receive = bystander_on_timer};
-    for (uint32_t node = 0; node < trial.cell.nodes; node++) {
+    for (uint32_t node = 0; node < trial.cell.nodes && node < BYSTANDERS_MAX; node++) {
         if (cell_troubles(node)) {
             continue;
         }
@@ -290,7 +290,7 @@ void cell_run(const cell_t *cell)
            cell_now_ms() - trial.progress_ms < STANDSTILL_MS) {
         troupe_sim_sleep(trial.sim, 100);
     }
-    for (uint32_t node = 0; node < cell->nodes; node++) {
+    for (uint32_t node = 0; node < BYSTANDERS_MAX; node++) {
         bystander_note_wait(&bystanders[node]);
     }
     (void)printf("accepted=%" PRIu64 " lost=%" PRIu64 " refused=%" PRIu64 " duration=%" PRIu64

@@ -17,9 +17,11 @@ enum { SETTINGS_LEN = 16, NAME_SIZE = 128 };
 static cell_t table_cell(size_t index)
 {
     const size_t setting = index / TROUBLES_LEN % SETTINGS_LEN;
-    return (cell_t){.program = &programs[index / TROUBLES_LEN / SETTINGS_LEN],
+    const program_t *program = &programs[index / TROUBLES_LEN / SETTINGS_LEN];
+    const uint32_t cluster_len = program->nodes != 0 ? program->nodes : 3;
+    return (cell_t){.program = program,
                     .kind = (setting & 8) != 0 ? KIND_THREAD : KIND_ACTOR,
-                    .nodes = (setting & 4) != 0 ? 3 : 1,
+                    .nodes = (setting & 4) != 0 ? cluster_len : 1,
                     .has_large_bodies = (setting & 2) != 0,
                     .has_small_memory = (setting & 1) != 0,
                     .trouble = (trouble_t)(index % TROUBLES_LEN)};

@@ -43,6 +43,11 @@ const program_t programs[] = {
         {.to = "rows"},
         {.from = "rows", .node = 1, THREAD, .habit = HABIT_READS_BATCHES, SLOW(20, 22000)},
         {.from = "rows", .node = 1, THREAD, .is_watched = true}}},
+    {"fan-in", {300, 0}, .nodes = 14, .timeout_ms = 60000, .stages = {
+        {THREAD, .node = 2, .copies = 12, .to = "rows", .size = 30000, .is_burst = true},
+        {.from = "rows", .node = 1, THREAD, .work_ms = 300},
+        {THREAD, .to = "orders", .len = 40, .size = 100, .work_ms = 4000},
+        {.from = "orders", .node = 1, THREAD, .is_watched = true}}},
 
     /* ---- pools ---- */
     {"worker-pool", {60000, 240}, .calm_factor = 16, .stages = {
@@ -141,6 +146,14 @@ const program_t programs[] = {
     {"hung-subscriber", {30000, 320}, .stages = {
         {.to = "rows"},
         {.from = "rows", .node = 1, AWAY(40000), .may_lose = true},
+        {.from = "rows", .node = 2, .is_watched = true}}},
+    {"skipping-source", {2600, 0}, .stages = {
+        {.to = "rows", .size = 10000, .work_ms = 26000, .skips = true},
+        {.from = "rows", .node = 1, .has_own_group = true, AWAY(25000), .may_lose = true},
+        {.from = "rows", .node = 2, .is_watched = true}}},
+    {"short-hang", {10000, 120}, .stages = {
+        {.to = "rows", .work_ms = 10000},
+        {.from = "rows", .node = 1, .has_own_group = true, AWAY(9000)},
         {.from = "rows", .node = 2, .is_watched = true}}},
     {"absent-pool", {0, 400}, .stages = {
         {THREAD, .to = "jobs", .work_ms = 6000},

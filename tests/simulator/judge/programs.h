@@ -47,8 +47,8 @@ typedef enum fetch { FETCH_NOTHING, FETCH_BY_ASK, FETCH_BY_FORWARD, FETCH_BY_REQ
 typedef struct stage {
     const char *from;
     const char *to;
-    uint32_t node; /* In a cluster. Troubles hit node 1. */
-    uint32_t copies;
+    uint32_t node;   /* In a cluster. Troubles hit node 1. */
+    uint32_t copies; /* The copies of a source run on one node each. */
     kind_t kind;
     route_t route;
     habit_t habit;
@@ -64,6 +64,7 @@ typedef struct stage {
     uint32_t len;       /* Messages of a source, in place of the program's. */
     uint32_t divisor;   /* A source sends only this fraction of the program's messages. */
     bool is_burst;      /* A source sends everything at once. */
+    bool skips;         /* A source leaves out the messages that fell due while it waited. */
     bool asks;          /* A source asks, and waits for each answer. */
     bool is_checked;    /* A health check asks it ten times a second. */
     bool has_own_group; /* An actor runs in a dispatcher group of its own. */
@@ -76,6 +77,7 @@ typedef struct program {
     uint32_t len[2];      /* Messages with small and with large bodies; 0: no such cells. */
     uint32_t timeout_ms;  /* For the sends of threads. The default is 30 s. */
     uint32_t calm_factor; /* Without trouble, it sends so many times more large bodies. */
+    uint32_t nodes;       /* The size of its cluster. The default is 3. */
     bool never_drops;     /* Both stall times are as long as possible. */
     stage_t stages[STAGES_MAX];
 } program_t;

@@ -87,6 +87,11 @@ static uint32_t stage_node(const stage_t *stage)
     return stage->node % trial.cell.nodes;
 }
 
+static uint32_t stage_copy_node(const stage_t *stage, uint32_t copy)
+{
+    return stage->from == NULL ? (stage->node + copy) % trial.cell.nodes : stage_node(stage);
+}
+
 static uint32_t stage_len(const stage_t *stage)
 {
     const cell_t *cell = &trial.cell;
@@ -336,6 +341,9 @@ static uint64_t worker_produce(worker_t *worker)
 {
     const stage_t *stage = worker->stage;
     while (worker->sent < source_len(stage) && !trial.is_stopping) {
+        if (stage->skips && cell_now_ms() >= stage->work_ms) {
+            break; /* No source catches up, so it skips by ending on time. */
+        }
         worker_send(worker, (item_t){.is_last = worker->sent + 1 == source_len(stage)});
         const uint64_t rest_ms = worker_add_work(worker, or_default(stage->work_ms, 1000));
         if (rest_ms > 0 && !stage->is_burst) {
@@ -568,7 +576,7 @@ static void start_thread(worker_t *worker)
         MUST(troupe_inbox_subscribe_topic(
             worker->inbox, stage_topic(stage, worker->copy, worker->node), &options));
     }
-    MUST(troupe_sim_thread(trial.sim, stage_node(stage),
+    MUST(troupe_sim_thread(trial.sim, stage_copy_node(stage, worker->copy),
                            stage->from != NULL ? thread_read : thread_produce, worker));
 }
 
@@ -584,7 +592,7 @@ static void start_actor(worker_t *worker)
                                            .init = actor_init,
                                            .receive = actor_receive};
     worker->ref =
-        cell_spawn(stage_node(stage),
+        cell_spawn(stage_copy_node(stage, worker->copy),
                    stage->has_own_group ? OWN_GROUP : (index + worker->copy) % STAGE_DISPATCHERS,
                    &behaviors[index], worker);
 }
@@ -617,7 +625,7 @@ static void start_worker(const stage_t *stage, uint32_t copy)
     worker_t *worker = &crew_of(stage)->workers[copy];
     *worker = (worker_t){.stage = stage,
                          .copy = copy,
-                         .node = troupe_sim_node(trial.sim, stage_node(stage)),
+                         .node = troupe_sim_node(trial.sim, stage_copy_node(stage, copy)),
                          .body = calloc(1, stage_size(stage)),
                          .is_busy = stage->from == NULL};
     MUST(worker->body != NULL ? TROUPE_OK : TROUPE_ENOMEM);
@@ -670,8 +678,8 @@ void stages_start_receivers(void)
 void stages_start_sources(void)
 {
     STAGES_FOREACH (stage) {
-        if (stage->from == NULL) {
-            start_worker(stage, 0);
+        for (uint32_t i = 0; stage->from == NULL && i < or_default(stage->copies, 1); i++) {
+            start_worker(stage, i);
         }
     }
 }
