@@ -42,8 +42,8 @@ EXCEPTIONS = [
     ("^(kept-letters|keep-fill|hung-pool|(hung-subscriber|wait-or-fail)/actors/3|blocked-[sr].*/3).*/stop",
      {"cut_short": 1}),
     ("^worker-pool/actors/3/small/64M/", {"wait": 13000}),
-    ("^absent-pool/.*/64M/", {"wait": 13000, "gap": 25000}),
-    ("^hung-pool/.*/3/.*/64M/", {"wait": 13000}),
+    ("^fan-in/.*/64M/", {"wait": 13000}),
+    ("^(skipping-source|short-hang)/.*/1G/none", {"gap": 400}),
     ("^wait-or-fail/threads/", {"refused": ANY, "gap": ANY}),
     ("^wait-or-fail/actors/", {"gap": ANY}),
 ]
