@@ -7,6 +7,7 @@ readonly record=.ci/passed.tsv
 
 # inputs_of STAGE: the files and folders that the stage reads. A stage that is not listed may read the whole tree.
 inputs_of() {
+    [ "$1" != model ] || { echo .ci scripts spec && return; }
     echo .ci CMakeLists.txt CMakePresets.json clients/dashboard cmake include scripts src tools tests/support
     case $1 in
     sim) echo tests/simulator ;;

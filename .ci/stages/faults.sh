@@ -34,6 +34,11 @@ stage_growth() {
     scripts/bench growth --full
 }
 
+stage_model() {
+    bootstrap --model
+    scripts/model
+}
+
 build_for_entities() {
     configure_and_build strict build/strict troupe troupe-ledger troupe-accounts
 }

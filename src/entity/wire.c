@@ -42,7 +42,7 @@ static size_t wire_fields_size(uint8_t kind)
     case TRP_CONTROL_STATUS:
     case TRP_CONTROL_CHALLENGE:
         return sizeof(uint64_t);
-    case TRP_CONTROL_LAST_WRITE: /* Two numbers, as in a claim. */
+    case TRP_CONTROL_LAST_WRITE: /* Before 0.8, it had only two numbers. */
     case TRP_CONTROL_CLAIM:
         return WIRE_CLAIM_SIZE;
     case TRP_CONTROL_GRANT:
@@ -64,6 +64,8 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
     if (control->kind == TRP_CONTROL_LAST_WRITE) {
         trp_store_le64(fields, control->serial);
         trp_store_le64(fields + 8, control->writer);
+        trp_store_le64(fields + WIRE_CLAIM_SIZE, control->mark_turn);
+        return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + WIRE_CLAIM_SIZE + sizeof(uint64_t));
     }
     wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
     wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
@@ -118,6 +120,7 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
     } else if (control.kind == TRP_CONTROL_LAST_WRITE) {
         control.serial = trp_load_le64(fields);
         control.writer = trp_load_le64(fields + 8);
+        control.mark_turn = data.size >= sizeof(uint64_t) ? trp_load_le64(data.data) : 0;
     } else if (control.kind == TRP_CONTROL_CLAIM) {
         control.epoch = trp_load_le64(fields);
         control.digest = trp_load_le64(fields + 8);

@@ -4,6 +4,7 @@
 
 """The procedures of docs/operate/cluster.md for adding, rotating and revoking keys, with real processes."""
 
+import contextlib
 import os
 import signal
 import subprocess
@@ -92,4 +93,87 @@ def a_bad_file_leaves_the_old_keys_in_force():
         wait(15, "the old keys still work", lambda: are_whole(fleet.nodes))
 
 
-sys.exit(run([keys_are_added_rotated_and_revoked_without_a_restart, a_bad_file_leaves_the_old_keys_in_force]))
+def command(node, *words):
+    return subprocess.run([TOOL, *words, "--socket", node.admin], capture_output=True, text=True, timeout=60).stdout
+
+
+def start_guest(fleet, guest, keys, **options):
+    """Starts a guest that lists only those keys."""
+    with open(f"{fleet.folder}/allowed{guest.index}", "w", encoding="ascii") as file:
+        file.writelines(keys)
+    guest.options |= {"cluster.guest": "true", "security.allowed_keys_file": file.name, **options}
+    guest.start()
+    wait(20, "the guest has joined", lambda: guest.info().get("state") == "up")
+
+
+def hears(listener, speaker):
+    with subprocess.Popen([TOOL, "sub", "jobs", "--raw", "--count", "1", "--socket", listener.admin],
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as subscriber:
+        for _ in range(10):
+            command(speaker, "pub", "jobs", "tea")
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                return b"tea" in subscriber.communicate(timeout=0.2)[0]
+        subscriber.kill()
+        return False
+
+
+def only_the_servers_need_the_list_of_keys():
+    with Fleet(5) as fleet:
+        keys = start_secured(fleet, 3)
+        *servers, worker, laptop = fleet.nodes
+        for guest in worker, laptop:
+            allow(fleet, keys[:guest.index + 1])
+            reload(servers)
+            start_guest(fleet, guest, keys[:3], **{"security.trust_servers": "true", "node.reconnect": "true"})
+        wait(10, "the guests hear each other", lambda: hears(worker, laptop) and hears(laptop, worker))
+        reload([worker])
+        assert hears(worker, laptop) and "link.refused" not in worker.log() + laptop.log()
+
+        for server in servers:
+            server.kill()
+        for server in servers:
+            server.start()
+        wait(60, "the guests have reconnected", lambda: len(servers[0].members()) == 5 and hears(worker, laptop))
+
+        allow(fleet, keys[:4])
+        reload(servers)
+        assert not hears(worker, laptop), "a revoked guest is still heard"
+        wait(30, "the revoked guest is removed", lambda: len(worker.members()) == 4 and hears(worker, servers[1]))
+
+
+def top_shows_a_guest_that_refuses_another():
+    with Fleet(3) as fleet:
+        keys = start_secured(fleet, 1)
+        server, worker, laptop = fleet.nodes
+        allow(fleet, keys)
+        reload([server])
+        start_guest(fleet, worker, keys[:1])
+        start_guest(fleet, laptop, keys)
+        finding = f"{worker.address} has no link to the guest {laptop.address}"
+        wait(20, "a finding", lambda: finding in command(server, "top"))
+        with open(worker.options["security.allowed_keys_file"], "a", encoding="ascii") as file:
+            file.write(keys[2])
+        reload([worker])
+        wait(30, "no finding", lambda: hears(worker, laptop) and "has no link" not in command(server, "top"))
+
+
+def the_logs_name_the_member_that_has_asked():
+    with Fleet(3) as fleet:
+        fleet[0].options = {**fleet[0].options, "store.url": f"{fleet.folder}/store"}
+        keys = start_secured(fleet, 1)
+        server, worker, laptop = fleet.nodes
+        allow(fleet, keys)
+        reload([server])
+        for guest in worker, laptop:
+            start_guest(fleet, guest, keys)
+        command(laptop, "pub", "--durable", "orders", "tea")
+        for words, event in ((["durable", "orders", "purge", "--yes"], "topic.asked_to_purge"),
+                             (["down", worker.address], "node.asked_to_down"),
+                             (["leave", "--node", server.address], "node.asked_to_leave")):
+            command(laptop, *words)
+            wait(10, event, lambda: f"{event} by={laptop.address}" in server.log())
+
+
+sys.exit(run([keys_are_added_rotated_and_revoked_without_a_restart, a_bad_file_leaves_the_old_keys_in_force,
+              only_the_servers_need_the_list_of_keys, top_shows_a_guest_that_refuses_another,
+              the_logs_name_the_member_that_has_asked]))

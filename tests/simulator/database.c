@@ -75,8 +75,8 @@ const trp_fault_t *database_fault(trp_fault_kind_t kind)
     return NULL;
 }
 
-/* Whether only nodes that start later get the copy, and an older member can always vouch for the original. */
-static bool database_copy_is_harmless(const trp_fault_t *copy)
+/* Whether an older member can always vouch for the original. */
+static bool database_can_always_vouch(const trp_fault_t *copy)
 {
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
@@ -86,26 +86,41 @@ static bool database_copy_is_harmless(const trp_fault_t *copy)
             return false;
         }
     }
-    for (uint32_t i = 0; i < record.lives_len; i++) {
-        const life_t *life = record.lives[i];
-        if ((copy->from >> life->host & 1) != 0 && life->began_ms <= copy->at_ms &&
-            life->state != TROUPE_NODE_STOPPED) {
-            return false;
-        }
-    }
     return copy->at_ms >= 2 * TRP_PLAN_FORMED_MS && plan_servers(record.plan) > 1;
 }
 
-/* It is judged as the copy is made. */
-static excuse_t database_copy_excuse(void)
-{
-    return excuse_if(record.is_copy_harmful, EXCUSE_COPY);
-}
-
+/* A node that is led to a copy while it runs goes on there for a while. */
 void database_on_begin(const trp_fault_t *fault)
 {
-    record.is_copy_harmful |=
-        fault->kind == TRP_FAULT_STORE_COPY && !database_copy_is_harmless(fault);
+    for (uint32_t i = 0; i < record.lives_len && fault->kind == TRP_FAULT_STORE_COPY; i++) {
+        const life_t *life = record.lives[i];
+        record.is_copy_harmful |= (fault->from >> life->host & 1) != 0 &&
+                                  life->began_ms <= fault->at_ms &&
+                                  life->state != TROUPE_NODE_STOPPED;
+    }
+}
+
+/* Whether the host reaches a member that has confirmed a write which the copy lacks. */
+static bool database_is_known_stale(const trp_fault_t *copy, uint32_t host)
+{
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *member = record.lives[i];
+        if ((copy->from >> member->host & 1) == 0 && !member->has_ended &&
+            member->wrote_ms > copy->at_ms &&
+            record_now() >= record.hosts[host].hindered_until_ms[member->host]) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void database_follow_copy(const trp_plan_player_t *player, uint32_t index)
+{
+    const trp_fault_t *copy = database_fault(TRP_FAULT_STORE_COPY);
+    if (trp_plan_has(player, TRP_FAULT_STORE_COPY, index) && record.hosts[index].is_running &&
+        !database_can_always_vouch(copy) && !database_is_known_stale(copy, index)) {
+        record.is_copy_harmful = true;
+    }
 }
 
 static bool database_has_copy(uint32_t host)
@@ -116,7 +131,7 @@ static bool database_has_copy(uint32_t host)
 
 excuse_t database_may_lose(void)
 {
-    return excuse_either(database_copy_excuse(),
+    return excuse_either(excuse_if(record.is_copy_harmful, EXCUSE_COPY),
                          excuse_if(record.restored_ms != 0, EXCUSE_RESTORE));
 }
 
@@ -292,7 +307,9 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
         if (record_check("refused", !has_cause, EXCUSE_NONE)) {
             record_fail("refused", "node %u finds a stop, but no commit was lost", index);
         }
-        database_resume(node);
+        if (record.is_copy_harmful || !trp_plan_has(player, TRP_FAULT_STORE_COPY, index)) {
+            database_resume(node); /* Nobody would resume a stale copy. */
+        }
         return false;
     }
     /* A node must give up a copy, and a store that has lost the node's commits. */

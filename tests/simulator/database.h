@@ -20,6 +20,8 @@ const trp_fault_t *database_fault(trp_fault_kind_t kind);
 bool database_has_failed_in_blackout(void);
 
 void database_on_begin(const trp_fault_t *fault);
+/* Notes whether that host runs on a copy that no member could expose. */
+void database_follow_copy(const trp_plan_player_t *player, uint32_t index);
 
 /* Before the plan is played. Keeps each database that a restore, or the end of a copy, is about to discard. */
 void database_keep(const trp_plan_player_t *player);

@@ -114,17 +114,14 @@ static bool account_is_durable(const account_t *account)
     return account->kind == LEDGER_BOOK || plan_keeps_all();
 }
 
-/* A pause can fall between the check of the lease and the callback. Without a store, two clusters know nothing of each
- * other. */
+/* Without a store, two clusters know nothing of each other. A pause excuses nothing, because no simulated one falls
+ * between the check of the lease and the callback. */
 static excuse_t may_overlap(const account_t *account, const life_t *life)
 {
     int32_t drift = 0;
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
         drift += fault->kind == TRP_FAULT_DRIFT ? abs(fault->value) : 0;
-    }
-    if (plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, 1u << life->host)) {
-        return EXCUSE_PAUSE;
     }
     const bool needs_store =
         account_is_durable(account) || record.plan->strategy == TROUPE_SPLIT_LEASE;
@@ -136,9 +133,11 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
         plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, 1u << life->host)) {
         return EXCUSE_RESTORE; /* It can undo the takeover of a node that was cut off since the backup. */
     }
-    const bool is_apart = !account_is_durable(account) && account->owner != NULL &&
-                          !membership_are_one_cluster(life, account->owner);
-    return is_apart ? EXCUSE_SECOND_CLUSTER : excuse_if(drift > LEDGER_DRIFT_PPM, EXCUSE_DRIFT);
+    if (!needs_store && account->owner != NULL &&
+        !membership_are_one_cluster(life, account->owner)) {
+        return membership_why_apart(life, account->owner);
+    }
+    return excuse_if(drift > LEDGER_DRIFT_PPM, EXCUSE_DRIFT);
 }
 
 /* The hosts that may drop mail, a bit for each. A lease may run out in a long silence, and the last server that stops
@@ -431,6 +430,7 @@ static void store_check_reply(const account_t *account, const item_t *item)
     }
     if (is_stored) {
         confirmed[item->value] = *item;
+        record.lives[item->handler]->wrote_ms = item->handled_ms;
     }
 }
 

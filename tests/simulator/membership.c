@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "cluster/membership/voter_set.h"
 #include "simulator/database.h"
 #include "testkit/world.h"
@@ -22,8 +23,6 @@
 #define MEMBERSHIP_WAITING_MS 12000u /* Until a seeker logs why it waits. */
 #define MEMBERSHIP_HANDSHAKE_MS 3000u
 #define MEMBERSHIP_HEAD_START_MS 2000u /* Clusters that are founded within it are of one age. */
-
-static bool has_second_cluster;
 
 static bool keeps_all(void)
 {
@@ -70,8 +69,7 @@ static bool may_go_on(const life_t *life)
                        : has_living_majority(life);
 }
 
-/* Whether one of the founder's seeds leads to the other's cluster. */
-static bool has_seed(const life_t *founder, const life_t *other)
+static bool is_seed(const life_t *founder, const life_t *other)
 {
     const plan_t *plan = record.plan;
     for (uint32_t i = 0; i < plan->seeds && plan->names != PLAN_NAMES_BALANCER; i++) {
@@ -80,12 +78,43 @@ static bool has_seed(const life_t *founder, const life_t *other)
         const trp_world_host_t *host = trp_world_host_at(
             NULL, is_named ? trp_world_listed_ip(&trp_world.hosts[founder->host], i)
                            : TRP_WORLD_FIRST_IP + i);
-        const life_t *seed = host != NULL ? record.hosts[host->index].life : NULL;
-        if (seed != NULL && !seed->has_ended && cluster_of(seed) == cluster_of(other)) {
+        if (host != NULL && record.hosts[host->index].life == other) {
             return true;
         }
     }
     return false;
+}
+
+/* Whether one of the founder's seeds leads to the other's cluster. */
+static bool has_seed(const life_t *founder, const life_t *other)
+{
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *life = record.lives[i];
+        if (!life->has_ended && cluster_of(life) == cluster_of(other) && is_seed(founder, life)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether a fault has come between the founder and each seed of the other's cluster, or any member if it has no seed. */
+static bool was_out_of_reach(const life_t *founder, const life_t *other)
+{
+    const host_t *host = &record.hosts[founder->host];
+    bool is_any_hindered = false;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *member = record.lives[i];
+        if (!member->was_up || cluster_of(member) != cluster_of(other)) {
+            continue;
+        }
+        const bool is_hindered = host->hindered_until_ms[member->host] > founder->began_ms;
+        const bool is_settled = record_now() >= member->up_ms + MEMBERSHIP_HANDSHAKE_MS;
+        if (!is_hindered && is_settled && may_go_on(member) && is_seed(founder, member)) {
+            return false;
+        }
+        is_any_hindered |= is_hindered;
+    }
+    return is_any_hindered;
 }
 
 /* A process that has never been a member cannot know of a cluster that it cannot reach. It may found
@@ -106,7 +135,8 @@ static bool may_not_know(const life_t *founder, const life_t *other)
     /* A cluster without a seed is found only if its members can call. So is one that is younger than the founder's
      * last attempt to connect. */
     const bool is_just_up = record_now() < other->up_ms + MEMBERSHIP_HANDSHAKE_MS;
-    return has_uninformed && (record.hosts[founder->host].blind_until_ms > founder->began_ms ||
+    return has_uninformed && (was_out_of_reach(founder, other) ||
+                              record.hosts[founder->host].blind_until_ms > founder->began_ms ||
                               ((is_just_up || !has_seed(founder, other)) &&
                                record.hosts[other->host].blind_until_ms > founder->began_ms));
 }
@@ -134,11 +164,31 @@ static bool has_waited_for_seeds(const life_t *founder, const life_t *other)
     return !has_seed(founder, other) && record_now() >= founder->began_ms + MEMBERSHIP_REFOUND_MS;
 }
 
+/* Nothing tells members that reach neither the founder nor the database from dead ones. But the founder must have watched
+ * the lease for the whole time. */
+static bool has_lease_expired(const life_t *founder, const life_t *other)
+{
+    return record_now() >=
+           trp_max(other->could_renew_ms, founder->began_ms) + MEMBERSHIP_REFOUND_MS;
+}
+
+/* Whether so many servers have left the life's cluster that they are a quorum by themselves. */
+static bool has_shrunk(const life_t *life)
+{
+    uint32_t len = 0;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        len += life->opinions[i].is_up && !record.lives[i]->has_ended;
+    }
+    return len + record.plan->form_quorum <= plan_servers(record.plan);
+}
+
 static excuse_t founding_excuse(const life_t *founder, const life_t *other)
 {
-    if (has_lease()) { /* Nothing tells a member that reaches neither the founder nor the database from a dead one. */
-        return record_now() >= other->could_renew_ms + MEMBERSHIP_REFOUND_MS ? EXCUSE_LEASE_EXPIRED
-                                                                             : database_may_lose();
+    if (has_lease()) {
+        return has_lease_expired(founder, other) ? EXCUSE_LEASE_EXPIRED : database_may_lose();
+    }
+    if (2 * record.plan->form_quorum > plan_servers(record.plan)) {
+        return excuse_if(has_shrunk(other) && was_out_of_reach(founder, other), EXCUSE_SHRUNK);
     }
     if (has_waited_for_seeds(founder, other)) {
         return EXCUSE_NO_SEED;
@@ -148,7 +198,7 @@ static excuse_t founding_excuse(const life_t *founder, const life_t *other)
                : excuse_if(has_majority_stopped(founder), EXCUSE_MAJORITY_STOPPED);
 }
 
-static void check_founding(const life_t *founder)
+static void check_founding(life_t *founder)
 {
     record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
     for (uint32_t i = 0; i < record.lives_len; i++) {
@@ -156,13 +206,36 @@ static void check_founding(const life_t *founder)
         if (cluster_of(life) == cluster_of(founder) || keeps_all() || !may_go_on(life)) {
             continue;
         }
-        if (record_check("second-cluster", true, founding_excuse(founder, life))) {
+        founder->founding_excuse = founding_excuse(founder, life);
+        if (record_check("second-cluster", true, founder->founding_excuse)) {
             record_fail("second-cluster", "node %u founds a cluster beside that of node %u",
                         founder->host, life->host);
         }
-        /* One of the two must give way. */
         record_allow_down(EXCUSE_SECOND_CLUSTER);
-        has_second_cluster = true;
+    }
+}
+
+excuse_t membership_why_apart(const life_t *a, const life_t *b)
+{
+    excuse_t excuse = EXCUSE_NONE;
+    for (uint32_t i = 0; i < record.lives_len && cluster_of(a) != cluster_of(b); i++) {
+        const life_t *founder = record.lives[i];
+        if (cluster_of(founder) == cluster_of(a) || cluster_of(founder) == cluster_of(b)) {
+            excuse = excuse_either(excuse, founder->founding_excuse);
+        }
+    }
+    return excuse;
+}
+
+/* Two clusters can take any time to meet, and then one must give way. */
+static void follow_second_cluster(const life_t *life)
+{
+    for (uint32_t i = 0; i < record.lives_len && !life->has_ended; i++) {
+        const life_t *other = record.lives[i];
+        if (other->was_up && !other->has_ended &&
+            membership_why_apart(life, other) != EXCUSE_NONE) {
+            record_allow_down(EXCUSE_SECOND_CLUSTER);
+        }
     }
 }
 
@@ -355,11 +428,11 @@ static excuse_t lease_limit_excuse(const life_t *life)
                          excuse_if(database_has_failed_in_blackout(), EXCUSE_BLACKOUT_STORE));
 }
 
-/* Two clusters can take any time to meet. A fault that is long over explains nothing else. */
+/* A fault that is long over explains nothing. */
 static void check_down(const life_t *life)
 {
     const bool is_recent = record_now() <= record.may_down_ms + MEMBERSHIP_AFTERMATH_MS;
-    const excuse_t excuse = excuse_if(is_recent || has_second_cluster, down_excuse());
+    const excuse_t excuse = excuse_if(is_recent, down_excuse());
     const bool must_lose =
         excuse != EXCUSE_NONE &&
         (must_yield(life) || is_orphan(life) ||
@@ -589,6 +662,7 @@ void membership_check(uint64_t elapsed_ms)
             follow_side(life, elapsed_ms);
             follow_store(life, elapsed_ms);
             follow_seeker(life, elapsed_ms);
+            follow_second_cluster(life);
         }
         if (life == NULL || life->has_ended || !life->is_given_up) {
             continue;

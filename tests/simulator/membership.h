@@ -15,6 +15,8 @@ void membership_on_log(const troupe_log_record_t *line, void *user);
 void membership_on_event(life_t *life, const troupe_member_event_t *event);
 
 bool membership_are_one_cluster(const life_t *a, const life_t *b);
+/* If the two are in different clusters, the excuse with which one of those was founded. */
+excuse_t membership_why_apart(const life_t *a, const life_t *b);
 
 /* With keep-all, a dead member stays for a day unless a new process has its address. */
 bool membership_may_linger(const life_t *life);

@@ -17,6 +17,7 @@
 #include "simulator/cloud.h"
 #include "simulator/database.h"
 #include "simulator/program/program.h"
+#include "simulator/restarts.h"
 
 static const char *const step_names[] = {"reader", "sender", "quit",  "watcher",
                                          "client", "feeder", "crowd", NULL};
@@ -27,7 +28,7 @@ static const struct {
     uint32_t min;
     uint32_t max;
 } settings[] = {
-    {"nodes", offsetof(plan_t, nodes), 3, PLAN_NODES_MAX},
+    {"nodes", offsetof(plan_t, nodes), 2, PLAN_NODES_MAX},
     {"seeds", offsetof(plan_t, seeds), 1, PLAN_NODES_MAX},
     {"strategy", offsetof(plan_t, strategy), 1, TROUPE_SPLIT_LEASE},
     {"form_quorum", offsetof(plan_t, form_quorum), 1, PLAN_NODES_MAX},
@@ -122,8 +123,8 @@ static void draw_isolation(trp_random_t *random, plan_t *plan)
 }
 
 /* A seed is cut off from everything and runs on, while a node starts at its address on another machine. To the members,
- * that looks like a restart. Four seeds leave three servers, because one of two can win a split alone: see the
- * manual's known faults of the cluster. */
+ * that looks like a restart. The guarantees assume that this does not happen. It must still do no harm if the old process
+ * is alone against a majority, so four seeds leave three servers. */
 static void draw_moved_address(trp_random_t *random, plan_t *plan)
 {
     const uint32_t index = trp_plan_between(random, 0, 2);
@@ -179,6 +180,10 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
                    .direct = draw_direct(seed),
                    .nodes = trp_plan_between(&random, 3, PLAN_NODES_MAX)};
     plan.seeds = trp_plan_one_in(&random, 2) ? 3 : trp_plan_between(&random, 1, plan.nodes);
+    if (seed % 10 == 2) {
+        plan.nodes = 2;
+        plan.seeds = trp_plan_one_in(&random, 4) ? 1 : 2;
+    }
     plan.strategy = strategies[trp_plan_between(&random, 0, TRP_ARRAY_LEN(strategies) - 1)];
     plan.form_quorum = trp_plan_one_in(&random, 5) ? plan.seeds / 2 + 1 : 1;
     plan.dispatchers = trp_plan_between(&random, 1, 2);
@@ -207,7 +212,7 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
     }
     if (seed % 5 < 2) {
         cloud_draw(&random, &plan);
-    } else if (trp_plan_one_in(&random, 5)) {
+    } else if (plan.nodes > 2 && trp_plan_one_in(&random, 5)) {
         cloud_draw_lost_majority(&random, &plan);
     }
     draw_store_faults(&random, &plan);
@@ -219,7 +224,9 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
         (lease == PLAN_LEASE_SOMETIMES && trp_plan_one_in(&random, 4))) {
         plan.strategy = TROUPE_SPLIT_LEASE;
     }
-    if (trp_plan_one_in(&random, 24)) {
+    if (seed % 10 == 3 || seed % 10 == 5) {
+        restarts_draw(&random, &plan);
+    } else if (trp_plan_one_in(&random, 24)) {
         draw_moved_address(&random, &plan);
     } else if (trp_plan_one_in(&random, 6)) {
         draw_quick_restart(&random, &plan);

@@ -67,6 +67,8 @@ typedef struct life {
     uint64_t seeking_ms;          /* For how long it has looked for a cluster, unhindered. */
     uint64_t store_for_ms;        /* For how long it has been able to use the store. */
     uint64_t could_renew_ms;      /* When that was last long enough to renew the lease. */
+    uint64_t wrote_ms;            /* When it handled its last write that was confirmed. */
+    excuse_t founding_excuse;     /* Why it could found a cluster beside a living one. */
     uint64_t given_up_running_ms; /* For how long it has run since. */
     uint64_t given_up_ms;         /* The same, with the time that `given_up_excuse` excuses. */
     excuse_t given_up_excuse;
@@ -91,7 +93,7 @@ typedef struct host {
     bool has_been_member;     /* Its present process. */
     bool knows_peers;         /* From its peers file. */
     bool loses_files;         /* Before its next start. */
-    uint64_t blind_until_ms;  /* Until then a fault may keep it from finding a cluster. */
+    uint64_t blind_until_ms;  /* Until then its seeds may lead it astray. */
     bool remembers_split;     /* It must remember a lost split. */
     const life_t *remembered; /* The life that lost it. */
     /* Until then a fault, or the recovery from it, may keep it from talking to that host. */

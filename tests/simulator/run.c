@@ -183,8 +183,6 @@ static void run_judge_silence(uint32_t a, uint32_t b)
     if (*was_silenced) {
         const uint64_t until_ms = record_now() + RUN_REPEATED_SILENCE_MS + RECORD_RECOVERY_MS;
         run_hinder(1u << a, 1u << b, until_ms);
-        record.hosts[a].blind_until_ms = until_ms;
-        record.hosts[b].blind_until_ms = until_ms;
     }
     *was_silenced = true;
 }
@@ -242,7 +240,6 @@ static bool run_balancer_may_mislead(uint32_t index)
 static void run_judge_faults(void)
 {
     int32_t delay_ms = 0;
-    excuse_t severe = EXCUSE_NONE;
     uint32_t misled = 0; /* The hosts whose name service is slow, fails or is wrong. */
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
@@ -251,7 +248,6 @@ static void run_judge_faults(void)
         }
         delay_ms += fault->kind == TRP_FAULT_DELAY ? fault->value : 0;
         const excuse_t excuse = run_severity(fault, delay_ms);
-        severe = excuse_either(severe, excuse);
         const uint32_t to = fault->kind < TRP_FAULT_PAUSE ? fault->to : UINT32_MAX;
         run_allow_down(fault->from, to, excuse_if(!run_is_mild_blackout(fault), excuse));
         const bool is_dns =
@@ -263,7 +259,7 @@ static void run_judge_faults(void)
         }
     }
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
-        if (severe != EXCUSE_NONE || (misled >> i & 1) != 0 || run_balancer_may_mislead(i)) {
+        if ((misled >> i & 1) != 0 || run_balancer_may_mislead(i)) {
             record.hosts[i].blind_until_ms = record_now() + RECORD_RECOVERY_MS;
         }
     }
@@ -360,6 +356,7 @@ static uint64_t run_apply(void)
     }
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         run_keep_process(i);
+        database_follow_copy(&run.player, i);
         if (database_must_restart(&run.player, i) && troupe_sim_crash(record.sim, i) == TROUPE_OK) {
             run_on_ended(&(trp_fault_t){.kind = TRP_FAULT_CRASH}, i);
             run_keep_process(i);

@@ -36,6 +36,7 @@ static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_DRIFT] = "clocks differ by over 4.5 %",
     [EXCUSE_KEEP_ALL] = "the strategy is keep-all",
     [EXCUSE_UNINFORMED] = "a new process could not reach the cluster",
+    [EXCUSE_SHRUNK] = "the other cluster had shrunk to a minority",
     [EXCUSE_NO_SEED] = "the other cluster had no seed, and was out of sight",
     [EXCUSE_MAJORITY_STOPPED] = "most of the founder's former cluster had stopped",
     [EXCUSE_VERDICT_CUT] = "a fault began within 1.5 s of the verdict",

@@ -20,10 +20,12 @@ static void start(uint32_t node)
     troupe_sim_sleep(scene.sim, 3000);
 }
 
+static bool is_alone; /* The next node starts without seeds. */
+
 static void configure(uint32_t index, troupe_node_options_t *options, void *user)
 {
     scene_configure(index, options, user);
-    options->seeds.len = 2;
+    options->seeds.len = is_alone ? 0 : 2;
 }
 
 /* Nodes 0 and 1 run, and have stored one addition. */
@@ -75,6 +77,46 @@ static void a_stale_copy_confirms_nothing_in_an_outage(void)
         troupe_sim_sleep(scene.sim, 10000);
         CHECK_EQ_U64(scene_do(0, key, "get?").count, 1);
         CHECK(store_info(2).has_failed && !store_info(0).has_failed && !store_info(1).has_failed);
+        scene_end();
+    }
+}
+
+/* A node that saw no member has taken over in the copy, and so has removed the rows of the members' writers. */
+static void a_stale_copy_is_recognized_without_the_writers_rows(void)
+{
+    begin();
+    troupe_sim_sleep(scene.sim, 2000);
+    REQUIRE_OK(troupe_sim_store_copy(scene.sim, 3, true));
+    (void)scene_do(0, "ann", "add?");
+    is_alone = true;
+    start(3);
+    CHECK_EQ_U64(scene_do(3, "ann", "get?").count, 1);
+    troupe_sim_sleep(scene.sim, 6000);
+    scene_stop(3);
+    is_alone = false;
+    set_outage(true);
+    troupe_sim_sleep(scene.sim, 12000);
+    start(3);
+    CHECK(scene_ask(3, "ann", "add?", 20000, NULL) != TROUPE_OK);
+    CHECK_NOT_NULL(strstr(scene.errors, "store.lacks_writes"));
+    scene_end();
+}
+
+/* The node is refused while the original still runs, and restarts once that is gone. Only a complete dump passes then. */
+static void a_refused_copy_is_judged_anew_after_a_restart(void)
+{
+    for (uint32_t is_stale = 0; is_stale < 2; is_stale++) {
+        begin();
+        troupe_sim_sleep(scene.sim, 2000);
+        REQUIRE_OK(troupe_sim_store_copy(scene.sim, 2, true));
+        (void)scene_do(0, "ann", is_stale ? "add?" : "get?");
+        start(2);
+        CHECK_NOT_NULL(strstr(scene.errors, "store.refused"));
+        set_outage(true);
+        troupe_sim_sleep(scene.sim, 20000);
+        scene_stop(2);
+        start(2);
+        CHECK_EQ_U64(scene_ask(2, "ann", "add?", 20000, NULL) != TROUPE_OK, is_stale);
         scene_end();
     }
 }
@@ -131,6 +173,8 @@ static void a_restore_at_a_new_url_needs_one_resume(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_stale_copy_confirms_nothing_in_an_outage),
+    CHECK_CASE(a_stale_copy_is_recognized_without_the_writers_rows),
+    CHECK_CASE(a_refused_copy_is_judged_anew_after_a_restart),
     CHECK_CASE(a_copy_takes_nothing_over_when_its_node_is_the_oldest),
     CHECK_CASE(a_promoted_standby_goes_on_by_itself),
     CHECK_CASE(a_restore_at_a_new_url_needs_one_resume),

@@ -45,24 +45,26 @@ typedef enum trp_stop_reason {
 } trp_stop_reason_t;
 
 typedef enum trp_cluster_note {
-    TRP_NOTE_STARVED = 1,   /* Called late: this process or machine is short of time. count: ms. */
-    TRP_NOTE_INDIRECT_ONLY, /* `uid` answers others, but not us. */
-    TRP_NOTE_PROBES_FAIL,   /* `uid` lives, but answers probes late (count: ms) or never (0). */
-    TRP_NOTE_SUSPECT,       /* `uid` is suspected. */
-    TRP_NOTE_REFUTED,       /* This node has refuted a suspicion. */
-    TRP_NOTE_BLOCKED,       /* `uid` keeps members from becoming up or leaving. */
-    TRP_NOTE_OTHER_CLUSTER, /* `uid` belongs to another cluster of the same name. count: its id. */
-    TRP_NOTE_SPOOFED,       /* `uid` claimed another identity, and was refused. */
-    TRP_NOTE_WAITING_SEED,  /* This node has no cluster yet. count: for how many seconds. */
-    TRP_NOTE_REPLACED,      /* A new process has the address of `uid`. */
-    TRP_NOTE_SEED_IS_SELF,  /* A seed under another name is this node itself. */
-    TRP_NOTE_FULL,          /* The member table is full: `uid` was not let in. */
-    TRP_NOTE_UNLINKED,      /* `uid` is reachable through others, but has long had no session. */
-    TRP_NOTE_REFOUNDED,     /* This node founds a cluster because all seeds have waited. */
-    TRP_NOTE_TWO_MEMBERS,   /* The cluster has two members, so one crash can stop it. */
+    TRP_NOTE_STARVED = 1,    /* Called late: this process or machine is short of time. count: ms. */
+    TRP_NOTE_INDIRECT_ONLY,  /* `uid` answers others, but not us. */
+    TRP_NOTE_PROBES_FAIL,    /* `uid` lives, but answers probes late (count: ms) or never (0). */
+    TRP_NOTE_SUSPECT,        /* `uid` is suspected. */
+    TRP_NOTE_REFUTED,        /* This node has refuted a suspicion. */
+    TRP_NOTE_BLOCKED,        /* `uid` keeps members from becoming up or leaving. */
+    TRP_NOTE_OTHER_CLUSTER,  /* `uid` belongs to another cluster of the same name. count: its id. */
+    TRP_NOTE_SPOOFED,        /* `uid` claimed another identity, and was refused. */
+    TRP_NOTE_WAITING_SEED,   /* This node has no cluster yet. count: for how many seconds. */
+    TRP_NOTE_REPLACED,       /* A new process has the address of `uid`. */
+    TRP_NOTE_SEED_IS_SELF,   /* A seed under another name is this node itself. */
+    TRP_NOTE_FULL,           /* The member table is full: `uid` was not let in. */
+    TRP_NOTE_UNLINKED,       /* `uid` is reachable through others, but has long had no session. */
+    TRP_NOTE_REFOUNDED,      /* This node founds a cluster because all seeds have waited. */
+    TRP_NOTE_TWO_MEMBERS,    /* The cluster has two members, so one crash can stop it. */
+    TRP_NOTE_ASKED_TO_LEAVE, /* `uid` has given that command. count: the uid of its target. */
+    TRP_NOTE_ASKED_TO_DOWN,
 } trp_cluster_note_t;
 
-#define TRP_NOTE_LEN (TRP_NOTE_TWO_MEMBERS + 1)
+#define TRP_NOTE_LEN (TRP_NOTE_ASKED_TO_DOWN + 1)
 
 typedef struct trp_output {
     trp_output_kind_t kind;

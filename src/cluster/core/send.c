@@ -88,6 +88,27 @@ void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
     gossip_send_each(core, type, false);
 }
 
+void trp_gossip_send_command(trp_cluster_core_t *core, uint64_t target, troupe_member_state_t state)
+{
+    const trp_wire_t wire = {.type = TRP_WIRE_GOSSIP, .code = state, .to = target};
+    trp_gossip_note_command(core, core->self->uid, &wire);
+    for (size_t i = 0; i < core->members.len; i++) {
+        const trp_member_t *member = core->members.items[i];
+        if (member != core->self && (member->uid == target || !trp_member_is_guest(member))) {
+            (void)trp_gossip_send(core, member->uid, &wire, NULL);
+        }
+    }
+}
+
+void trp_gossip_note_command(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *gossip)
+{
+    if (gossip->code == TROUPE_MEMBER_DOWN) {
+        trp_view_note(core, TRP_NOTE_ASKED_TO_DOWN, from, gossip->to);
+    } else if (gossip->code == TROUPE_MEMBER_LEAVING) {
+        trp_view_note(core, TRP_NOTE_ASKED_TO_LEAVE, from, gossip->to);
+    }
+}
+
 void trp_gossip_send_verdict(trp_cluster_core_t *core, trp_member_t *member)
 {
     trp_output_t output = {

@@ -30,6 +30,12 @@ bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_
 /* A plain message to every connected member but those that are down. */
 void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type);
 
+/* Gossip does not say who has changed a member's state. So the node that orders `target` to be down or to leave tells the
+ * servers and the target, for their logs. */
+void trp_gossip_send_command(trp_cluster_core_t *core, uint64_t target,
+                             troupe_member_state_t state);
+void trp_gossip_note_command(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *gossip);
+
 /* Sends BYE to all members, and ends this incarnation. */
 void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
 

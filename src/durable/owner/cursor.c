@@ -421,7 +421,7 @@ static troupe_err_t cursor_bury(trp_durable_topic_t *topic, trp_cursor_t *cursor
 static bool cursor_await_claim(const trp_durable_topic_t *topic, const trp_cursor_t *cursor,
                                trp_window_slot_t *slot)
 {
-    const uint64_t member = trp_journal_find_member(topic->self, slot->node);
+    const uint64_t member = trp_journal_find_member(topic->self, slot->node).uid;
     if (member != 0) {
         slot->node = member;
         slot->is_unclaimed = false;

@@ -396,6 +396,18 @@ static troupe_err_t topic_retain(trp_durable_topic_t *topic, const trp_durable_f
                               err == TROUPE_OK ? trp_durable_log_trim(topic, &topic->dead) : err);
 }
 
+static void topic_log_purge(const trp_durable_topic_t *topic, const char *what)
+{
+    char text[TRP_LOG_TEXT_SIZE_MAX / 2];
+    const trp_view_t name = topic->gauge.topic;
+    const uint64_t uid = troupe_sender(topic->self).node;
+    const troupe_member_t asker = trp_journal_find_member(topic->self, uid);
+    TRP_LOG(topic->self->dispatcher->runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO,
+            "topic.asked_to_purge", "by=%s by_uid=%016llx topic=%s what=%s", asker.address,
+            (unsigned long long)uid, trp_text_escape(text, sizeof(text), name.data, name.size),
+            what);
+}
+
 static troupe_err_t topic_purge(trp_durable_topic_t *topic, trp_durable_log_t *log, uint64_t seq)
 {
     troupe_err_t err = trp_durable_log_purge(topic, log, seq);
@@ -624,11 +636,13 @@ static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_f
     case TRP_DURABLE_INFO:
         return topic_describe(topic);
     case TRP_DURABLE_PURGE:
+        topic_log_purge(topic, log->is_dead ? "dead_letters" : "entries");
         return topic_purge(topic, log, frame->seq);
     case TRP_DURABLE_RESEND:
         return trp_journal_is_full(topic->self) ? topic_refuse_full(topic)
                                                 : topic_resend(topic, frame);
     case TRP_DURABLE_REMOVE:
+        topic_log_purge(topic, "all");
         return topic_remove(topic, frame->seq);
     default:
         (void)!troupe_reply_error(topic->self, TROUPE_EPROTOCOL);

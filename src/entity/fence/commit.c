@@ -148,7 +148,19 @@ static void commit_note_data(trp_writer_t *writer)
     writer->has_confirmed_data = true;
     writer->data_turn = writer->turn;
     pthread_mutex_lock(&writer->mutex);
-    writer->last_write = (trp_last_write_t){.writer = writer->id, .turn = writer->turn};
+    if (writer->last_write.writer != writer->id) {
+        writer->last_write = (trp_last_write_t){.writer = writer->id};
+    }
+    writer->last_write.turn = writer->turn;
+    pthread_mutex_unlock(&writer->mutex);
+}
+
+static void commit_note_mark(trp_writer_t *writer, const trp_writer_mark_t *mark)
+{
+    pthread_mutex_lock(&writer->mutex);
+    if (writer->last_write.writer == mark->writer) {
+        writer->last_write.mark_turn = mark->turn;
+    }
     pthread_mutex_unlock(&writer->mutex);
 }
 
@@ -162,6 +174,9 @@ static void commit_confirm(trp_writer_t *writer)
     const uint64_t before = atomic_load(&status->lease_until);
     if (writer->has_unconfirmed_data) {
         commit_note_data(writer);
+    }
+    if (writer->batch.mark.writer != 0) {
+        commit_note_mark(writer, &writer->batch.mark);
     }
     writer->losses.resumed_before = writer->losses.resumed;
     if (before != 0 && before <= now) {

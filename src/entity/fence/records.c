@@ -86,17 +86,19 @@ troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_
 static void records_on_mark(void *context, size_t index, const troupe_store_row_t *row)
 {
     (void)index;
-    *(uint64_t *)context = row->version;
+    *(trp_writer_mark_t *)context = (trp_writer_mark_t){.writer = row->version, .turn = row->seq};
 }
 
-troupe_err_t trp_records_find_mark(trp_writer_t *writer, uint64_t id, bool *ret_is_found)
+troupe_err_t trp_records_find_mark(trp_writer_t *writer, const trp_last_write_t *write,
+                                   bool *ret_is_found)
 {
     uint8_t bytes[sizeof(writer->records.mark_bytes)];
     const troupe_store_query_t query = {
-        TROUPE_STORE_CELLS, records_mark_row(&(trp_writer_mark_t){.writer = id}, bytes), 1, 1};
-    uint64_t found = 0;
+        TROUPE_STORE_CELLS, records_mark_row(&(trp_writer_mark_t){.writer = write->writer}, bytes),
+        1, 1};
+    trp_writer_mark_t found = {0};
     TROUPE_TRY(writer->store->read(writer->store, &query, 1, records_on_mark, &found));
-    *ret_is_found = found == id;
+    *ret_is_found = found.writer == write->writer && found.turn >= write->mark_turn;
     return TROUPE_OK;
 }
 

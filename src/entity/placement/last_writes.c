@@ -50,14 +50,16 @@ void trp_last_writes_on_ask(trp_entities_t *entities, const trp_entity_peer_t *p
                                     .flags = write.is_active,
                                     .id = round,
                                     .writer = write.writer,
-                                    .serial = write.turn});
+                                    .serial = write.turn,
+                                    .mark_turn = write.mark_turn});
 }
 
 /* Only the last answer starts a step, because each step asks the other members again. */
 void trp_last_writes_on_answer(trp_entities_t *entities, trp_entity_peer_t *peer,
                                const trp_control_t *answer)
 {
-    peer->last_write = (trp_last_write_t){answer->writer, answer->serial, answer->flags != 0};
+    peer->last_write =
+        (trp_last_write_t){answer->writer, answer->serial, answer->flags != 0, answer->mark_turn};
     peer->last_write_round = answer->id;
     TRP_PEERS_FOREACH (other, entities) {
         if (other->last_write_round != answer->id && last_writes_can_answer(other)) {

@@ -87,12 +87,11 @@ bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node)
             peer.state != TRP_LINK_DEAD && !trp_entities_is_gone(entities, node));
 }
 
-uint64_t trp_journal_find_member(const troupe_actor_t *self, uint64_t node)
+troupe_member_t trp_journal_find_member(const troupe_actor_t *self, uint64_t node)
 {
-    troupe_member_t member;
-    return troupe_cluster_member(self->dispatcher->runtime->node, node, &member) == TROUPE_OK
-               ? member.uid
-               : 0;
+    troupe_member_t member = {0};
+    (void)!troupe_cluster_member(self->dispatcher->runtime->node, node, &member);
+    return member;
 }
 
 troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,

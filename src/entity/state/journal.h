@@ -8,6 +8,8 @@
 #ifndef TROUPE_ENTITY_STATE_JOURNAL_H
 #define TROUPE_ENTITY_STATE_JOURNAL_H
 
+#include <troupe/cluster.h>
+
 #include "entity/local.h"
 #include "store/rows.h"
 
@@ -28,8 +30,8 @@ bool trp_journal_has_left(const troupe_actor_t *self, uint64_t node);
 
 /* Whether the node is this one, or a peer that is not known to have ended. */
 bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node);
-/* The uid under which the node is a member now, which is a new one if it has reconnected; 0: none. */
-uint64_t trp_journal_find_member(const troupe_actor_t *self, uint64_t node);
+/* The member that the node is now, which has a new uid if it has reconnected. Zeroed if there is none. */
+troupe_member_t trp_journal_find_member(const troupe_actor_t *self, uint64_t node);
 
 /* Takes a page. The rows (fence/rows.h) are valid for the call. An error fails the entity. */
 typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, trp_view_t rows,

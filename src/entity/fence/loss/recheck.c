@@ -68,14 +68,14 @@ static bool recheck_take_answers(trp_writer_t *writer, trp_buf_t *ret_writes)
     return is_answered;
 }
 
-/* A writer that was ended has left its mark. A copy from before that writer's start has none. */
+/* A writer that was ended has left its mark. A stale copy has an older one, or none. */
 static troupe_err_t recheck_find_marks(trp_writer_t *writer, recheck_look_t *look)
 {
     const trp_last_write_t *writes = (void *)look->writes.data;
     for (size_t i = 0; i < look->writes.size / sizeof(*writes); i++) {
         bool is_found = true;
         if (writes[i].writer != 0) {
-            TROUPE_TRY(trp_records_find_mark(writer, writes[i].writer, &is_found));
+            TROUPE_TRY(trp_records_find_mark(writer, &writes[i], &is_found));
         }
         if (!is_found) {
             look->missed = writes[i];
