@@ -5,7 +5,6 @@
 
 set(folder "${PROJECT_SOURCE_DIR}/tests/simulator")
 
-add_custom_target(simulator-tests)
 
 add_library(troupe_sim_counts OBJECT "${folder}/final_counts.c")
 target_include_directories(troupe_sim_counts PRIVATE "${PROJECT_SOURCE_DIR}/src")
@@ -13,7 +12,6 @@ target_link_libraries(troupe_sim_counts PRIVATE troupe_flags)
 
 function(troupe_add_sim_program target)
     add_executable(${target} ${ARGN})
-    add_dependencies(simulator-tests ${target})
     target_link_libraries(${target} PRIVATE troupe_flags troupe_sim_counts troupe_sim)
     target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
     set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")

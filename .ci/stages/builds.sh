@@ -37,11 +37,13 @@ stage_release() {
 
 build_for_arm64() {
     bootstrap --arm64
-    configure_and_build arm64 build/arm64 unit-tests simulator-tests
+    configure_and_build arm64 build/arm64 unit-tests test_simulator_testkit
 }
 
 stage_arm64() {
-    TROUPE_TEST_SLOW=4 tests build/arm64 -L '^(unit|simulator)$'
+    TROUPE_TEST_SLOW=4 tests build/arm64 -L '^unit$'
+    # The simulator is very slow under an emulator, and only its switch between threads depends on the processor.
+    TROUPE_TEST_SLOW=4 tests build/arm64 -R '^simulator\.testkit$'
 }
 
 # CMake reads TROUPE_TEST_FULL too, for the tests' time limits.

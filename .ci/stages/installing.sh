@@ -80,14 +80,14 @@ create_root() {
     quietly "${clean_root[@]}" clone "build/root-$1"
 }
 
-# in_root CODENAME SCRIPT...: runs the scripts as a user with sudo. A failure keeps the root.
+# in_root CODENAME COMMAND...: runs the commands as a user with sudo. A failure keeps the root.
 in_root() {
     local root=$PWD/build/root-$1 command
     for command in "${@:2}"; do
         heading "$1: $command"
-        "${clean_root[@]}" user "$root" "$command" </dev/null && continue
+        "${clean_root[@]}" user "$root" sh -c "$command" </dev/null && continue
         fail_later
-        echo "replay: ${clean_root[*]} user $root $command"
+        echo "replay: ${clean_root[*]} user $root sh -c '$command'"
     done
     [ "${has_failed:?}" = yes ] || "${sudo[@]}" rm -rf --one-file-system "$root"
 }
@@ -104,8 +104,9 @@ build_for_debian_13() {
     create_root trixie
 }
 
+# The stage `package` makes the optimized packages.
 stage_debian_13() {
-    in_root trixie scripts/demo scripts/test scripts/package
+    in_root trixie scripts/demo scripts/test 'DEB_BUILD_OPTIONS=noopt scripts/package'
 }
 
 stage_deploy() {
