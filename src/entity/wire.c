@@ -42,7 +42,7 @@ static size_t wire_fields_size(uint8_t kind)
     case TRP_CONTROL_STATUS:
     case TRP_CONTROL_CHALLENGE:
         return sizeof(uint64_t);
-    case TRP_CONTROL_LAST_WRITE: /* Before 0.8, it had only two numbers. */
+    case TRP_CONTROL_LAST_WRITE: /* Two numbers, as in a claim. A third is optional. */
     case TRP_CONTROL_CLAIM:
         return WIRE_CLAIM_SIZE;
     case TRP_CONTROL_GRANT:
@@ -65,7 +65,8 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
         trp_store_le64(fields, control->serial);
         trp_store_le64(fields + 8, control->writer);
         trp_store_le64(fields + WIRE_CLAIM_SIZE, control->mark_turn);
-        return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + WIRE_CLAIM_SIZE + sizeof(uint64_t));
+        const size_t mark_size = control->mark_turn != 0 ? sizeof(uint64_t) : 0;
+        return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + WIRE_CLAIM_SIZE + mark_size);
     }
     wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
     wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
