@@ -176,8 +176,8 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 static uint64_t run(program_t program)
 {
     troupe_stats_t stats = {.size = sizeof(stats)};
-    scene = (struct hangs_scene){program, .workers = {"rows.all"}, .healthy = {"rows.all"},
-                                 .orders = {"orders"}};
+    scene = (struct hangs_scene){program, .workers.topic = "rows.all", .healthy.topic = "rows.all",
+                                 .orders.topic = "orders"};
     stage_begin_with(3, trp_or(program.memory_mib, 1024) * MIB, configure);
     for (uint32_t i = 0; i < trp_or(program.pool_len, 1); i++) {
         start_reader(HUNG, &scene.workers);

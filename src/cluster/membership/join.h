@@ -53,9 +53,10 @@ void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to);
 void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                                    trp_unpack_t items);
 
-/* A member of this cluster has found a stronger one. */
 /* The same for an ANNOUNCE with this node's own cluster id. With the lease, the database decides instead. */
 void trp_cluster_merge_on_same_id(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
+
+/* A member of this cluster has found a stronger one. */
 void trp_cluster_merge_on_yield(trp_cluster_core_t *core, uint64_t from);
 
 /* Counts a message from another cluster, and logs it at a limited rate. */
