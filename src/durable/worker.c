@@ -30,6 +30,7 @@
 /* Without `batch_len`, a worker takes as many entries as it handles in this time, and at most this number. */
 #define WORKER_BATCH_NS (250 * TRP_NS_PER_MS)
 #define WORKER_BATCH_LEN 64u
+#define WORKER_BATCH_FETCHES 20u /* The time is also that of so many round trips to the store. */
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
 #define WORKER_WAIT_MS 2000u
 #define WORKER_OLD_TOPIC_MS 500u /* Between two tries to keep an entry of an older topic. */
@@ -47,7 +48,9 @@ typedef struct worker {
     uint64_t went_back; /* The result of worker_went_back before the last FETCH. */
     uint64_t busy_ns; /* The handlers' time for this batch. A slow store must not shrink batches. */
     uint64_t busy_since_ns;
-    bool has_batch; /* The last answer had entries. */
+    uint64_t fetched_ns; /* When the last FETCH was sent. */
+    uint64_t fetch_ns;   /* The shortest time of a FETCH with verdicts; 0: not known yet. */
+    bool has_batch;      /* The last answer had entries. */
     bool is_ending;
     bool has_waited; /* The handler of an entry has held the parent. */
     bool is_retired; /* The node stops, or the parent moves. The child takes no more entries. */
@@ -124,6 +127,15 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     return frame;
 }
 
+/* The first FETCH with verdicts waits for no entry, so its time is that of a round trip. */
+static trp_durable_frame_t worker_begin_fetch(worker_t *worker, uint64_t wait_ms)
+{
+    const bool is_probe = worker->has_batch && worker->fetch_ns == 0 &&
+                          (worker->fetch.flags & TRP_DURABLE_BY_SPEED) != 0;
+    worker->fetched_ns = trp_clock_now();
+    return worker_frame(worker, is_probe ? 0 : wait_ms);
+}
+
 /* The verdicts have arrived, so the next FETCH is a new one. A topic of release 0.2 does not give its timeout. */
 static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
 {
@@ -136,6 +148,10 @@ static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
         (uint32_t)trp_min(answer->ack_timeout_ms / TRP_DURABLE_BATCH_PART + 1, WORKER_OLD_TOPIC_MS);
     worker->fetch.serial++;
     worker->fetch.generation = answer->seq;
+    const uint64_t fetch_ns = trp_clock_now() - worker->fetched_ns + 1;
+    if (worker->has_batch && (worker->fetch_ns == 0 || fetch_ns < worker->fetch_ns)) {
+        worker->fetch_ns = fetch_ns;
+    }
     worker->busy_ns = 0;
     worker->has_batch = answer->items.size > 0;
 }
@@ -156,15 +172,21 @@ static bool worker_make_receipt(const worker_t *worker, trp_view_t entries,
     return true;
 }
 
+static uint64_t worker_batch_ns(const worker_t *worker)
+{
+    return trp_max(WORKER_BATCH_NS, WORKER_BATCH_FETCHES * worker->fetch_ns);
+}
+
 /* How much longer the handlers may take before the rest of the batch goes back. `worker` may be NULL. */
 static uint64_t worker_time_left(const worker_t *worker)
 {
     return worker != NULL && (worker->fetch.flags & TRP_DURABLE_BY_SPEED) != 0
-               ? WORKER_BATCH_NS - trp_min(worker->busy_ns, WORKER_BATCH_NS)
+               ? worker_batch_ns(worker) - trp_min(worker->busy_ns, worker_batch_ns(worker))
                : UINT64_MAX;
 }
 
-/* Slow entries go one by one, so that no worker holds a backlog while others are idle. */
+/* Slow entries go one by one, so that no worker holds a backlog while others are idle. A batch at most doubles,
+ * because a few quick entries say little about the next ones. */
 static void worker_size_next_batch(worker_t *worker)
 {
     trp_view_t verdicts = trp_buf_view(&worker->verdicts);
@@ -177,8 +199,9 @@ static void worker_size_next_batch(worker_t *worker)
     while (trp_durable_take_verdict(&verdicts, &seq, &is_done)) {
         len += seq != 0;
     }
-    worker->fetch.len =
-        trp_max(trp_min(len * WORKER_BATCH_NS / (worker->busy_ns + 1), WORKER_BATCH_LEN), 1);
+    const uint64_t by_speed = len * worker_batch_ns(worker) / (worker->busy_ns + 1);
+    const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len), WORKER_BATCH_LEN);
+    worker->fetch.len = trp_max(trp_min(by_speed, len_max), 1);
 }
 
 /* If this number rises, the database may have lost the entries that were fetched before. */
@@ -304,7 +327,8 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
     while (err == TROUPE_OK) {
         pthread_testcancel();
         worker->went_back = worker_went_back(worker->client.node);
-        const trp_durable_frame_t frame = worker_frame(worker, trp_clock_left_ms(deadline_ns));
+        const trp_durable_frame_t frame =
+            worker_begin_fetch(worker, trp_clock_left_ms(deadline_ns));
         err = trp_durable_client_call(&worker->client, inbox, &frame, deadline_ns, &answer);
         if (err != TROUPE_OK) {
             worker_give_back(worker, inbox);
@@ -408,7 +432,7 @@ static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
     worker->is_stuck = worker_is_parent_stuck(self, worker);
     worker->is_retired = worker_must_retire(self, worker);
     worker->went_back = worker_went_back(worker->client.node);
-    const trp_durable_frame_t frame = worker_frame(worker, WORKER_WAIT_MS);
+    const trp_durable_frame_t frame = worker_begin_fetch(worker, WORKER_WAIT_MS);
     if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
         return trp_durable_client_pause(self, &worker->client);
     }

@@ -16,6 +16,7 @@ static const troupe_consumer_options_t consumer = {
 static struct jobs {
     uint32_t job_ms;
     uint32_t quick_len; /* The first jobs take no time. */
+    uint32_t slow_each; /* If it is set, only each such job takes time. */
     uint32_t begun;
     uint32_t ended;
     uint32_t tries_max;
@@ -67,7 +68,7 @@ static troupe_err_t end_job(troupe_actor_t *self, void *state TRP_UNUSED,
 static troupe_err_t begin_job(const troupe_entry_t *entry, void *self)
 {
     jobs.begun++;
-    if (entry->seq <= jobs.quick_len) {
+    if (entry->seq <= jobs.quick_len || entry->seq % trp_or(jobs.slow_each, 1) != 0) {
         jobs.ended++;
         return TROUPE_OK;
     }
@@ -111,6 +112,28 @@ static void actors_share_a_backlog_also_after_quick_jobs(void)
         CHECK_EQ_U64(jobs.begun, jobs.ended);
         stage_end();
     }
+}
+
+static void slow_jobs_among_quick_ones_run_side_by_side(void)
+{
+    begin(1, (struct jobs){.job_ms = 10000, .slow_each = 5}, 40);
+    for (uint32_t i = 0; i < 4; i++) {
+        spawn_worker(i % GUESTS);
+    }
+    stage_sleep(32000);
+    CHECK_EQ_U64(jobs.ended, 40);
+    stage_end();
+}
+
+static void a_distant_worker_spends_little_time_on_round_trips(void)
+{
+    begin(1, (struct jobs){.job_ms = 130}, 200);
+    REQUIRE_OK(troupe_sim_delay(stage.sim, scene.guest, 0, 40));
+    REQUIRE_OK(troupe_sim_delay(stage.sim, 0, scene.guest, 40));
+    spawn_worker(0);
+    stage_sleep(200 * 130 * 11 / 10);
+    CHECK_EQ_U64(jobs.ended, 200);
+    stage_end();
 }
 
 static troupe_err_t check_progress(const troupe_entry_t *entry, void *context TRP_UNUSED)
@@ -241,6 +264,8 @@ static void a_job_that_ends_in_an_outage_is_acknowledged_after_its_thread_has_re
 
 static const check_case_t cases[] = {
     CHECK_CASE(actors_share_a_backlog_also_after_quick_jobs),
+    CHECK_CASE(slow_jobs_among_quick_ones_run_side_by_side),
+    CHECK_CASE(a_distant_worker_spends_little_time_on_round_trips),
     CHECK_CASE(a_thread_acknowledges_slow_jobs_as_it_goes),
     CHECK_CASE(a_slow_store_does_not_shrink_batches),
     CHECK_CASE(a_running_job_outlasts_all_servers),
