@@ -21,7 +21,8 @@ typedef struct program {
     uint32_t work_ms; /* For each message while the feed lasts, in place of the hang. */
     uint32_t memory_mib;
     uint32_t stall_ms;
-    uint32_t pool_len; /* 0: one plain subscriber. */
+    uint32_t pool_len; /* 0: plain subscribers. */
+    uint32_t copies;   /* Their number; 0: one. */
     uint32_t feed_node;
     uint32_t reader_node; /* A healthy subscriber of the feed. SOURCE: there is none. */
     uint32_t order_size;  /* The size of the messages of a second topic, which HUNG takes too. */
@@ -175,11 +176,12 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
  * their losses. */
 static uint64_t run(program_t program)
 {
+    const uint32_t copies = trp_or(program.copies, 1);
     troupe_stats_t stats = {.size = sizeof(stats)};
     scene = (struct hangs_scene){program, .workers.topic = "rows.all", .healthy.topic = "rows.all",
                                  .orders.topic = "orders"};
     stage_begin_with(3, trp_or(program.memory_mib, 1024) * MIB, configure);
-    for (uint32_t i = 0; i < trp_or(program.pool_len, 1); i++) {
+    for (uint32_t i = 0; i < trp_or(program.pool_len, copies); i++) {
         start_reader(HUNG, &scene.workers);
     }
     if (program.reader_node != SOURCE) {
@@ -195,9 +197,10 @@ static uint64_t run(program_t program)
     CHECK_LE_U64(scene.orders.gap_ms, 300);
     CHECK_EQ_U64(scene.healthy.got, program.reader_node != SOURCE ? scene.sent : 0);
     CHECK_OK(troupe_node_stats(stage_node(HUNG), 1000, &stats));
-    CHECK_EQ_U64(scene.workers.got + stats.user.dropped[TROUPE_DROP_MAILBOX_FULL], scene.sent);
+    CHECK_EQ_U64(scene.workers.got + stats.user.dropped[TROUPE_DROP_MAILBOX_FULL],
+                 scene.sent * copies);
     stage_end();
-    return scene.sent - scene.workers.got;
+    return scene.sent * copies - scene.workers.got;
 }
 
 /* ---- loans ----------------------------------------------------------------------------------- */
@@ -257,6 +260,18 @@ static void a_hung_pool_delays_no_other_topic(void)
     }
 }
 
+/* Together they fill the memory before any of them has reached its limit. */
+static void many_hung_subscribers_stop_neither_their_topic_nor_their_node(void)
+{
+    CHECK_GT_U64(run((program_t){THREAD_SLEEPS, 1000, 1000, 25000, .memory_mib = 256, .copies = 8,
+                                 .reader_node = OTHER}),
+                 0);
+    CHECK_LE_U64(scene.healthy.gap_ms, 400);
+    CHECK_GT_U64(run((program_t){THREAD_SLEEPS, 100, 5000, 25000, .memory_mib = 32, .copies = 8,
+                                 .reader_node = OTHER}),
+                 0);
+}
+
 static void large_messages_are_dropped_for_the_stalled_dispatcher_alone(void)
 {
     CHECK_GT_U64(
@@ -270,6 +285,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_slow_subscriber_borrows_only_at_its_own_pace),
     CHECK_CASE(the_loans_of_many_subscribers_leave_memory_for_other_topics),
     CHECK_CASE(a_hung_pool_delays_no_other_topic),
+    CHECK_CASE(many_hung_subscribers_stop_neither_their_topic_nor_their_node),
     CHECK_CASE(large_messages_are_dropped_for_the_stalled_dispatcher_alone),
 };
 
