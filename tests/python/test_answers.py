@@ -109,6 +109,15 @@ def a_request_that_is_never_answered_is_logged_and_fails_no_close():
 
 
 @case
+def a_kept_request_whose_asker_has_given_up_delays_no_close():
+    kept = []
+    ask_in_vain(node := troupe.Node(), kept.append)
+    began = time.monotonic()
+    node.close(2 * PATIENCE)
+    assert len(kept) == 1 and time.monotonic() - began < PATIENCE / 2
+
+
+@case
 def a_dropped_request_delays_no_close():
     ask_in_vain(node := troupe.Node(), lambda _: None)
     began = time.monotonic()

@@ -6,6 +6,7 @@
 #include "native.h"
 
 #include <structmember.h>
+#include <time.h>
 
 /* Kept letters fill the node's memory, and would stop its intake. So beyond this size, large bodies are copied too. */
 #define VIEWS_SIZE_MAX ((size_t)32 * 1024 * 1024)
@@ -76,17 +77,42 @@ typedef struct py_content {
     uint64_t tag;
     troupe_err_t error;
     py_node_t *asked; /* The node that counts this request as unanswered, or NULL. */
-    uint64_t stops;   /* That node's count when the request came. */
+    /* The rest is set only with `asked`. */
+    struct py_content *next, **link; /* In that node's list. */
+    uint64_t deadline_ms;            /* The asker waits no longer. */
 } py_content_t;
 
 void py_message_settle(PyObject *message)
 {
     py_content_t *self = (py_content_t *)message;
-    if (self->asked != NULL && self->asked->stops == self->stops) {
-        self->asked->unanswered--;
-        py_node_declare_answers(self->asked);
+    if (self->asked == NULL) {
+        return;
     }
+    *self->link = self->next;
+    if (self->next != NULL) {
+        self->next->link = self->link;
+    }
+    py_node_declare_answers(self->asked);
     Py_CLEAR(self->asked);
+}
+
+static uint64_t message_now_ms(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
+void py_messages_expire(py_node_t *node, bool is_all)
+{
+    const uint64_t now_ms = is_all ? UINT64_MAX : message_now_ms();
+    for (py_content_t *self = node->unanswered, *next = NULL; self != NULL; self = next) {
+        next = self->next;
+        if (self->deadline_ms < now_ms) {
+            py_message_settle(&self->base);
+            node->expired++;
+        }
+    }
 }
 
 bool py_message_sender(PyObject *object, troupe_ref_t *ret_sender)
@@ -176,6 +202,7 @@ PyObject *py_message_new(const py_handle_t *from, PyObject *owner, troupe_letter
     if (self == NULL) {
         return NULL;
     }
+    const uint32_t left_ms = troupe_letter_time_left_ms(*letter_p);
     self->owner = Py_NewRef(owner);
     self->data = message_fill(self, from, *letter_p) ? view_or_copy(letter_p) : NULL;
     if (self->data == NULL) {
@@ -184,8 +211,13 @@ PyObject *py_message_new(const py_handle_t *from, PyObject *owner, troupe_letter
     }
     if (troupe_ref_is_ask(self->sender) && from->node->is_running) {
         self->asked = (py_node_t *)Py_NewRef(&from->node->base);
-        self->stops = from->node->stops;
-        from->node->unanswered++;
+        self->deadline_ms = message_now_ms() + left_ms;
+        self->next = from->node->unanswered;
+        self->link = &from->node->unanswered;
+        *self->link = self;
+        if (self->next != NULL) {
+            self->next->link = &self->next;
+        }
         py_node_declare_answers(from->node);
     }
     return &self->base;
