@@ -49,24 +49,34 @@ bool membership_are_one_cluster(const life_t *a, const life_t *b)
 
 /* ---- no second cluster ----------------------------------------------------------------------- */
 
-/* Whether more than half of the members that this one knows to be up are alive and well. */
-static bool has_living_majority(const life_t *life)
+static bool is_well(const life_t *life)
+{
+    return !life->has_ended && !life->is_given_up;
+}
+
+static bool is_well_or_leaving(const life_t *life)
+{
+    return is_well(life) ||
+           (life->state == TROUPE_NODE_LEAVING && !life->has_failed && !life->is_given_up);
+}
+
+/* Whether this member, and more than half of the members that it knows to be up, are in that condition. */
+static bool has_majority_of(const life_t *life, bool (*is_fit)(const life_t *))
 {
     uint32_t members = 0;
     uint32_t living = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         bool counts = life->opinions[i].is_up && !life->opinions[i].is_down;
         members += counts;
-        living += counts && !record.lives[i]->has_ended && !record.lives[i]->is_given_up;
+        living += counts && is_fit(record.lives[i]);
     }
-    return !life->has_ended && !life->is_given_up && life->was_up && 2 * living > members;
+    return is_fit(life) && life->was_up && 2 * living > members;
 }
 
 /* With the lease, one member is enough. */
 static bool may_go_on(const life_t *life)
 {
-    return has_lease() ? life->was_up && !life->has_ended && !life->is_given_up
-                       : has_living_majority(life);
+    return has_lease() ? life->was_up && is_well(life) : has_majority_of(life, is_well);
 }
 
 static bool is_seed(const life_t *founder, const life_t *other)
@@ -203,7 +213,15 @@ static void check_founding(life_t *founder)
     record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (cluster_of(life) == cluster_of(founder) || keeps_all() || !may_go_on(life)) {
+        if (cluster_of(life) == cluster_of(founder) || keeps_all()) {
+            continue;
+        }
+        if (!may_go_on(life) && has_majority_of(life, is_well_or_leaving)) {
+            /* Its cluster is shrinking or ending in order, and its entities still run. */
+            founder->founding_excuse =
+                excuse_either(founder->founding_excuse, founding_excuse(founder, life));
+        }
+        if (!may_go_on(life)) {
             continue;
         }
         founder->founding_excuse = founding_excuse(founder, life);
@@ -413,7 +431,7 @@ static bool must_yield(const life_t *life)
     for (uint32_t i = 0; i < record.lives_len && life->has_yielded; i++) {
         const life_t *other = record.lives[i];
         if (cluster_of(other) != cluster_of(life) && may_go_on(other) &&
-            (has_lease() || !has_living_majority(life) ||
+            (has_lease() || !has_majority_of(life, is_well) ||
              founded_ms(other) <= founded_ms(life) + MEMBERSHIP_HEAD_START_MS)) {
             return true;
         }
