@@ -39,6 +39,8 @@ PRIVATE_LOCKERS = re.compile(r"(trp_|troupe_)?(port|inbox|letter_queue|tray)_"
 # These send one message at a time. Each then bears a frame's locks in the link, and much of the node's periodic work.
 SINGLE_FEW, SINGLE_MANY = "single-among-2", "single-among-64"
 SINGLE_RATIO_MAX = 1.3
+# A thread sends its replies in short batches, which share those costs.
+BATCHED, BATCHED_LOCKS_MAX = "inbox-remote-reply", 0.25
 
 
 @dataclasses.dataclass
@@ -127,10 +129,10 @@ def report(counts: dict[str, Count], recorded: dict[str, str], is_comparable: bo
     print(f"{'path':28}{'instructions':>14}{'recorded':>10}{'mallocs':>9}{'locks':>8}")
     for path, count in counts.items():
         verdict = ""
-        is_flood = path not in (SINGLE_FEW, SINGLE_MANY, CALL_TRACED)
+        is_flood = path not in (SINGLE_FEW, SINGLE_MANY, CALL_TRACED, BATCHED)
         if is_flood and count.allocations > ALLOCATIONS_MAX:
             verdict = "  FAILED: it allocates"
-        elif is_flood and count.locks() > LOCKS_MAX:
+        elif (is_flood and count.locks() > LOCKS_MAX) or (path == BATCHED and count.locks() > BATCHED_LOCKS_MAX):
             verdict = "  FAILED: it locks in " + max(count.locks_by_function, key=count.locks_by_function.__getitem__)
         elif is_comparable and count.total() > float(recorded.get(path, 0)) * RISE_MAX:
             verdict = "  FAILED: more than 3 % above the record"

@@ -28,6 +28,8 @@
 typedef enum path_way {
     WAY_TELL,
     WAY_ASK,
+    WAY_REQUEST,     /* A whole burst is in flight. */
+    WAY_INBOX_REPLY, /* The same, and the main thread answers. */
     WAY_PUBLISH,
     WAY_JOB,
     WAY_ENTITY,
@@ -70,6 +72,8 @@ static const path_t paths[] = {
     {"tell", WAY_TELL, 0, 0, 1, 1, .bursts = PATHS_BURSTS},
     {"tell-across", WAY_TELL, 0, 1, 1, 1, .bursts = PATHS_BURSTS},
     {"ask", WAY_ASK, 0, 0, 1, 1, .bursts = PATHS_BURSTS},
+    {"request", WAY_REQUEST, 0, 0, 1, 1, .bursts = 5},
+    {"inbox-remote-reply", WAY_INBOX_REPLY, 1, 0, 1, 1, .bursts = 5},
     {"publish", WAY_PUBLISH, 0, 1, 1, 1, .bursts = PATHS_BURSTS},
     {"remote-publish", WAY_PUBLISH, 1, 0, 1, 1, .bursts = PATHS_BURSTS},
     {"remote-publish-16-topics", WAY_PUBLISH, 1, 0, 16, 1, .bursts = PATHS_BURSTS},
@@ -159,7 +163,8 @@ static troupe_err_t receiver_init(troupe_actor_t *self, void *state, const void 
     const path_way_t way = run.path->way;
     const troupe_subscribe_options_t group = {sizeof(group), .group = "g", .group_size = 1};
     (void)state;
-    if (way == WAY_PUBLISH || way == WAY_JOB || way == WAY_PORT_NAMES || way == WAY_PORT_HANDLES) {
+    if (way == WAY_PUBLISH || way == WAY_REQUEST || way == WAY_JOB || way == WAY_PORT_NAMES ||
+        way == WAY_PORT_HANDLES) {
         return troupe_subscribe(self, *(const troupe_topic_t *)args,
                                 way == WAY_JOB ? &group : NULL);
     }
@@ -170,7 +175,8 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
                                      const troupe_message_t *message)
 {
     (void)state;
-    if (run.path->way == WAY_ASK) {
+    if (run.path->way == WAY_ASK ||
+        (run.path->way == WAY_REQUEST && message->type.id == run.type.id)) {
         return troupe_reply(self, run.type, run.body, run.size);
     }
     run.received += message->type.id == run.type.id;
@@ -189,7 +195,7 @@ static troupe_err_t sender_on_reply(troupe_actor_t *self, void *state, const tro
     (void)state;
     (void)context;
     MUST(reply->error);
-    return ++run.received % run.burst == 0
+    return ++run.received % run.burst == 0 || run.path->way != WAY_ASK
                ? TROUPE_OK
                : troupe_ask(self, run.receivers[0], run.type, run.body, run.size, PATHS_PATIENCE_MS,
                             sender_on_reply, NULL);
@@ -243,6 +249,7 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     static const troupe_publish_options_t job = {sizeof(job), .to = TROUPE_TO_GROUPS};
+    static const troupe_request_options_t request = TROUPE_REQUEST_OPTIONS_INIT;
     static const troupe_spawn_options_t beside = {sizeof(beside), .place = TROUPE_PLACE(0)};
     const path_t *path = run.path;
     (void)state;
@@ -266,6 +273,9 @@ static troupe_err_t sender_receive(troupe_actor_t *self, void *state,
         if (path->way == WAY_SPAWN) {
             MUST(troupe_spawn(self, &receiver_behavior, &beside, &run.receivers[0]));
             MUST(troupe_tell(self, run.receivers[0], run.type, run.body, run.size));
+        } else if (path->way == WAY_REQUEST || path->way == WAY_INBOX_REPLY) {
+            MUST(troupe_request(self, "ta", &request, run.type, run.body, run.size,
+                                PATHS_PATIENCE_MS, sender_on_reply, NULL));
         } else if (path->way == WAY_GENERATED_TELL) {
             MUST(load_reading_tell(self, run.receivers[0], run.type, &reading));
         } else if (path->way == WAY_ONEWAY) {
@@ -318,7 +328,7 @@ static void paths_spawn_receiver(uint32_t index)
     options.args_size = sizeof(topic);
     options.place = TROUPE_PLACE(path->dispatcher + index % path->dispatchers);
     run.topics[index] = paths_topic(0, index);
-    if (path->way == WAY_PORT) {
+    if (path->way == WAY_PORT || path->way == WAY_INBOX_REPLY) {
         MUST(troupe_inbox_open(troupe_sim_node(run.sim, path->node), NULL, &run.inbox));
         MUST(troupe_inbox_subscribe(run.inbox, "ta", NULL));
     } else {
@@ -402,6 +412,17 @@ static void paths_read_inbox(void)
     run.received += len;
 }
 
+static void paths_answer_burst(void)
+{
+    for (uint32_t i = 0; i < run.burst; i++) {
+        troupe_letter_t *letter = NULL;
+        MUST(troupe_inbox_receive(run.inbox, PATHS_PATIENCE_MS, &letter));
+        MUST(troupe_inbox_reply(run.inbox, troupe_letter_message(letter)->sender, run.type,
+                                run.body, run.size, PATHS_PATIENCE_MS));
+        troupe_letter_free(&letter);
+    }
+}
+
 static troupe_err_t paths_send_by_port(uint32_t receiver)
 {
     const char name[] = {'t', (char)('a' + receiver), '\0'};
@@ -430,9 +451,12 @@ static void paths_send(void)
             MUST(troupe_port_tell(run.port, run.sender, troupe_ref_none(), TROUPE_TYPE_TEXT, "", 0,
                                   PATHS_PATIENCE_MS));
         }
+        if (run.path->way == WAY_INBOX_REPLY) {
+            paths_answer_burst();
+        }
         while (run.received < expected) {
             MUST(troupe_sim_now_ms(run.sim) < end_ms ? TROUPE_OK : TROUPE_ETIMEOUT);
-            if (run.inbox != NULL) {
+            if (run.path->way == WAY_PORT) {
                 paths_read_inbox();
             } else {
                 troupe_sim_sleep(run.sim, 1);

@@ -122,7 +122,10 @@ static uint32_t updates_visit(trp_directory_t *directory, trp_topic_change_t *re
                              ? TRP_CONTAINER_OF(walk->next, trp_topic_key_t, link)->topic
                              : directory->topics[walk->ids - 1];
     troupe_err_t err = topic != NULL ? updates_apply(walk->update, topic) : TROUPE_ENOENT;
-    err = err == TROUPE_OK ? trp_topic_changed(directory, topic, ret_change) : err;
+    if (err == TROUPE_OK) {
+        atomic_fetch_add_explicit(&directory->subscriber_changes, 1, memory_order_relaxed);
+        err = trp_topic_changed(directory, topic, ret_change);
+    }
     if (err == TROUPE_ENOMEM) {
         return UINT32_MAX;
     }

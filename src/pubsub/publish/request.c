@@ -151,7 +151,8 @@ uint64_t trp_topic_request_begin(trp_pubsub_shard_t *shard, const trp_route_cach
                                  uint64_t ask_id, bool takes_many)
 {
     uint32_t copies =
-        topic->targets->group_len + trp_directory_subscribers(&shard->pubsub->directory, topic->id);
+        topic->targets->group_len +
+        trp_directory_subscribers(&shard->pubsub->directory, topic->id, topic->targets);
     trp_ask_set_request(shard->d, ask_id, copies > 0 ? copies : 1, takes_many);
     return ask_id | TRP_ASK_COPY;
 }
