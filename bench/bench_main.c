@@ -10,6 +10,8 @@
 
 #include <openssl/crypto.h>
 
+#include <troupe/version.h>
+
 #include "alloc_count.h"
 #include "box.h"
 #include "command.h"
@@ -82,6 +84,10 @@ int troupe_bench_main(int argc, char **argv)
         /* The threads of a twin last as long as their process, and may still be closing connections as it exits. */
         (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
         return bench_worker_main(argv[2]);
+    }
+    if (argc == 2 && strcmp(argv[1], "--version") == 0) {
+        return printf("troupe-bench %s\n", troupe_version_text()) > 0 ? BENCH_EXIT_OK
+                                                                      : BENCH_EXIT_FAILED;
     }
     if (!bench_options_parse(argc, argv, &options)) {
         return BENCH_EXIT_USAGE;

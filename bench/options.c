@@ -138,6 +138,8 @@ static const option_spec_t option_specs[] = {
      BENCH_COMMAND_PUBSUB, OPTION_FIELD(by), 0, option_bys},
     {"keys", NULL, "case clients: encrypt the links of the cluster shapes, and raw ZeroMQ",
      OPTION_FLAG, BENCH_COMMAND_PUBSUB, OPTION_FIELD(keys), 0, NULL},
+    {"direct", NULL, "case clients: set link.direct, as the manual does with keys", OPTION_FLAG,
+     BENCH_COMMAND_PUBSUB, OPTION_FIELD(direct), 0, NULL},
     {"contract", NULL, "case clients: send a contract's message of five numbers, not bytes",
      OPTION_FLAG, BENCH_COMMAND_PUBSUB, OPTION_FIELD(contract), 0, NULL},
     {"size", "BYTES,...", "body sizes", OPTION_LIST, BENCH_COMMAND_LINK, OPTION_FIELD(sizes),
@@ -401,7 +403,8 @@ void bench_options_help(const char *command_name)
 {
     const bench_command_t *command = command_name != NULL ? bench_command_find(command_name) : NULL;
     if (command == NULL) {
-        (void)printf("Usage: troupe-bench COMMAND [OPTION...]\n\nCommands:\n");
+        (void)printf("Usage: troupe-bench COMMAND [OPTION...]\n       troupe-bench "
+                     "--version\n\nCommands:\n");
         bench_command_list();
         (void)printf("\n'troupe-bench COMMAND --help' lists a command's cases and options.\n"
                      "Exit status: 0 measured, 1 failed or messages lost, 2 wrong arguments.\n");

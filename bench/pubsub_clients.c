@@ -55,6 +55,7 @@ static bench_place_setup_t table_setup(const bench_options_t *options, const tab
     setup.placement = table->placement;
     setup.nodes = table_nodes(options, table);
     setup.has_keys = options->keys && setup.nodes > 1;
+    setup.is_direct = options->direct && setup.nodes > 1;
     setup.has_contract = options->contract;
     return setup;
 }
@@ -71,6 +72,9 @@ static void table_params(const table_t *table, const bench_place_setup_t *setup,
     bench_params_count(params, "messages_per_client", messages);
     if (setup->has_keys) {
         bench_params_text(params, "keys", "on");
+    }
+    if (setup->is_direct) {
+        bench_params_text(params, "direct", "on");
     }
     if (setup->has_contract) {
         bench_params_text(params, "message", "contract");
@@ -100,12 +104,13 @@ static void table_show_head(const bench_context_t *context, const table_t *table
         return;
     }
     bench_progress_clear();
-    (void)printf("\npubsub %s, shape %s (%llu node%s), by %s, placement %s, %s%s\n",
+    (void)printf("\npubsub %s, shape %s (%llu node%s), by %s, placement %s, %s%s%s\n",
                  bench_load_name(table->load), bench_shape_name(table->shape),
                  (unsigned long long)nodes, nodes == 1 ? "" : "s", bench_by_name(table->by),
                  bench_placement_name(table->placement),
                  context->options->contract ? "a contract's message" : "32 B a message",
-                 context->options->keys && nodes > 1 ? ", with keys" : "");
+                 context->options->keys && nodes > 1 ? ", with keys" : "",
+                 context->options->direct && nodes > 1 ? ", with link.direct" : "");
     if (context->options->is_brief) {
         (void)printf(CLIENTS_BRIEF_COLUMNS, "clients", "messages/s", "vs ZeroMQ", "latency p50",
                      "latency p99", "lost");

@@ -114,6 +114,7 @@ static bool place_open(bench_place_t *place, const bench_place_order_t *order,
     if (place->setup.nodes > 1) {
         options.cluster_name = "bench";
         options.bind = "127.0.0.1:0";
+        options.link_direct = place->setup.is_direct;
         options.seeds.items = seeds;
         options.seeds.len = order->seed[0] != '\0' ? 1 : 0;
     }

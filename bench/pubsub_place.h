@@ -43,6 +43,7 @@ typedef struct bench_place_setup {
     uint32_t patience_ms; /* After so long without an answer the rest counts as lost. */
     bool has_monitor;     /* On a free port. */
     bool has_keys;
+    bool is_direct;
     bool has_contract;
 } bench_place_setup_t;
 

@@ -39,6 +39,7 @@ typedef struct bench_options {
     bool is_brief;  /* Only the short table of the command `stress` is printed. */
     bool published; /* Counts and lengths as they were published. */
     bool keys;
+    bool direct;
     bool contract;
     bool help;
     uint64_t runs;

@@ -49,6 +49,12 @@ run 0 "$BENCH" pubsub --case clients --shape cluster --load pingpong --keys --co
 has OUT '"keys":"on","message":"contract"'
 nothing_lost
 
+# ---- as the manual teaches
+run 0 "$BENCH" stress --keys --direct --clients 1 --runs 1 --seconds 0.1
+has OUT 'with keys, with link.direct'
+run 0 "$BENCH" --version
+has OUT 'troupe-bench 0.'
+
 # ---- by name and by path, in each placement, with a chart if there is what draws it
 plot=""
 if is_installed gnuplot "the chart of topics"; then
