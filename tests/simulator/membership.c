@@ -60,23 +60,40 @@ static bool is_well_or_leaving(const life_t *life)
            (life->state == TROUPE_NODE_LEAVING && !life->has_failed && !life->is_given_up);
 }
 
-/* Whether this member, and more than half of the members that it knows to be up, are in that condition. */
-static bool has_majority_of(const life_t *life, bool (*is_fit)(const life_t *))
+/* Among the members that this one knows to be up, how many more are in that condition than are not. */
+static int lead_of(const life_t *life, bool (*is_fit)(const life_t *))
 {
-    uint32_t members = 0;
-    uint32_t living = 0;
+    int lead = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
-        bool counts = life->opinions[i].is_up && !life->opinions[i].is_down;
-        members += counts;
-        living += counts && is_fit(record.lives[i]);
+        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+            lead += is_fit(record.lives[i]) ? 1 : -1;
+        }
     }
-    return is_fit(life) && life->was_up && 2 * living > members;
+    return lead;
+}
+
+static bool has_living_majority(const life_t *life)
+{
+    return is_well(life) && life->was_up && lead_of(life, is_well) > 0;
+}
+
+static bool has_safe_quorum(void)
+{
+    return 2 * record.plan->form_quorum > plan_servers(record.plan);
+}
+
+/* Its entities may run on although it has no living majority: it can win a tie, and members that leave in order do not
+ * count against it. Without a safe quorum, a lone seed does not even wait for a minority to stop. */
+static bool may_keep_entities(const life_t *life)
+{
+    return is_well_or_leaving(life) && life->was_up &&
+           (lead_of(life, is_well_or_leaving) >= 0 || !has_safe_quorum());
 }
 
 /* With the lease, one member is enough. */
 static bool may_go_on(const life_t *life)
 {
-    return has_lease() ? life->was_up && is_well(life) : has_majority_of(life, is_well);
+    return has_lease() ? life->was_up && is_well(life) : has_living_majority(life);
 }
 
 static bool is_seed(const life_t *founder, const life_t *other)
@@ -197,7 +214,7 @@ static excuse_t founding_excuse(const life_t *founder, const life_t *other)
     if (has_lease()) {
         return has_lease_expired(founder, other) ? EXCUSE_LEASE_EXPIRED : database_may_lose();
     }
-    if (2 * record.plan->form_quorum > plan_servers(record.plan)) {
+    if (has_safe_quorum()) {
         return excuse_if(has_shrunk(other) && was_out_of_reach(founder, other), EXCUSE_SHRUNK);
     }
     if (has_waited_for_seeds(founder, other)) {
@@ -216,8 +233,7 @@ static void check_founding(life_t *founder)
         if (cluster_of(life) == cluster_of(founder) || keeps_all()) {
             continue;
         }
-        if (!may_go_on(life) && has_majority_of(life, is_well_or_leaving)) {
-            /* Its cluster is shrinking or ending in order, and its entities still run. */
+        if (!may_go_on(life) && may_keep_entities(life)) {
             founder->founding_excuse =
                 excuse_either(founder->founding_excuse, founding_excuse(founder, life));
         }
@@ -431,7 +447,7 @@ static bool must_yield(const life_t *life)
     for (uint32_t i = 0; i < record.lives_len && life->has_yielded; i++) {
         const life_t *other = record.lives[i];
         if (cluster_of(other) != cluster_of(life) && may_go_on(other) &&
-            (has_lease() || !has_majority_of(life, is_well) ||
+            (has_lease() || !has_living_majority(life) ||
              founded_ms(other) <= founded_ms(life) + MEMBERSHIP_HEAD_START_MS)) {
             return true;
         }
