@@ -21,6 +21,10 @@ const char *trp_join_obstacle(const trp_cluster_core_t *core);
 void trp_join_tick(trp_cluster_core_t *core);
 uint64_t trp_join_wakeup(const trp_cluster_core_t *core);
 
+/* Downs each unreachable voter whose address a newcomer has taken. The member that has admitted the newcomer may have had
+ * no right to do that. */
+void trp_join_replace_voters(trp_cluster_core_t *core);
+
 void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *address);
 /* A dial of `address` has reached `uid`, which may advertise another address. */
 void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *address);
