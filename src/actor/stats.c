@@ -221,16 +221,16 @@ static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
     if (work->skips_inboxes) {
         return;
     }
-    trp_runtime_core_t *core = trp_runtime_core(cell->dispatcher->runtime);
     trp_letter_queue_t *queue = cell->extra->queue;
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     pthread_mutex_lock(&queue->mutex);
-    const int32_t letters = (int32_t)(atomic_load(&core->refs) - atomic_load(&core->handles) -
-                                      atomic_load(&core->kept_letters));
+    const uint64_t freed =
+        atomic_load(&queue->freed); /* First, so that the rest is never negative. */
+    const uint64_t letters = queue->lent - freed - atomic_load(&queue->kept);
     const bool was_read = trp_letter_queue_head(queue) > queue->removed;
     if (!was_read || !pthread_equal(queue->reader, work->waiter)) {
         work->unread += backlog.len;
-        const uint64_t in_hand = queue->batches + (was_read && letters > 0 ? (uint32_t)letters : 0);
+        const uint64_t in_hand = queue->batches + letters;
         work->owed += in_hand;
         work->in_flight += in_hand;
     }

@@ -4,7 +4,6 @@
 #include "actor/threads/letter_queue.h"
 
 #include "base/memory.h"
-#include "base/tsan.h"
 
 #define QUEUE_CAPACITY_MIN 64u
 #define QUEUE_HOLES_SHARE 3u /* The most holes for each message. */
@@ -89,16 +88,6 @@ static uint64_t queue_turn(trp_letter_queue_t *queue)
     queue->tail += queue->capacity;
     queue->removed += queue->capacity;
     return queue->holes_from += queue->capacity;
-}
-
-void trp_letter_queue_count_freed(trp_letter_queue_t *queue, uint64_t len)
-{
-    trp_tsan_give(&queue->freed);
-    /* Pairs with itself, as a count of references does. */
-    if (atomic_fetch_add_explicit(&queue->freed, len, memory_order_acq_rel) + len == 0) {
-        trp_tsan_take(&queue->freed);
-        trp_free(queue);
-    }
 }
 
 uint64_t trp_letter_queue_lock(trp_letter_queue_t *queue)

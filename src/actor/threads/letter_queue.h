@@ -48,7 +48,11 @@ typedef struct trp_letter_queue {
     /* The mutex passes the messages, and this decides who owns one. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;
     uint64_t lent;          /* Letters that were made of its messages. */
-    _Atomic uint64_t freed; /* See trp_letter_queue_count_freed. */
+    _Atomic uint64_t freed; /* See trp_letters_count_freed. */
+    _Atomic uint64_t
+        kept; /* Letters that are not freed yet, and are no work: troupe_letter_keep. */
+    _Atomic size_t held_size; /* The bodies of the letters that are not freed yet. */
+    struct trp_handle *owner; /* Its last reference frees the queue. */
 } trp_letter_queue_t;
 
 static inline void trp_letter_prefetch(const trp_message_t *message)
@@ -75,10 +79,6 @@ static inline bool trp_letter_queue_claim(trp_letter_queue_t *queue, uint64_t po
     return atomic_compare_exchange_strong_explicit(&queue->head, &position, position + len,
                                                    memory_order_acquire, memory_order_relaxed);
 }
-
-/* Counts freed letters, which flow control takes for progress. Letters can outlive their inbox. So at its end, the inbox
- * subtracts `lent`, and whoever brings the count to 0 frees the block that begins with the queue. Needs no mutex. */
-void trp_letter_queue_count_freed(trp_letter_queue_t *queue, uint64_t len);
 
 /* Takes up to `len_max` messages. Returns their number, and the position of the first. */
 uint32_t trp_letter_queue_take(trp_letter_queue_t *queue, size_t len_max, uint64_t *ret_position);

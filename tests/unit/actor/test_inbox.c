@@ -224,6 +224,31 @@ static void an_inbox_may_be_closed_while_it_is_full(void)
     end();
 }
 
+/* Otherwise the readers of different inboxes would take one cache line from each other. */
+static void a_reader_rarely_writes_the_counters_of_the_whole_node(void)
+{
+    enum { LEN = 1000 };
+    begin(NULL);
+    send_numbers(0, LEN);
+    const trp_depot_t *depot = stage.node.runtime->depot;
+    const _Atomic uint32_t *refs = &trp_runtime_core(stage.node.runtime)->refs;
+    uint64_t sum = 0;
+    uint32_t changes = 0;
+    for (uint32_t i = 0; i < 2 * LEN; i++) {
+        static troupe_letter_t *letter;
+        if (letter == NULL) {
+            REQUIRE_OK(troupe_inbox_receive(inbox, STAGE_PATIENCE_MS, &letter));
+        } else {
+            troupe_letter_free(&letter);
+        }
+        const uint64_t before = sum;
+        sum = atomic_load(&depot->used) + atomic_load(&depot->pinned) + atomic_load(refs);
+        changes += sum != before;
+    }
+    CHECK_LE_U64(changes, LEN / 4);
+    end();
+}
+
 static void a_letter_may_outlive_its_inbox(void)
 {
     troupe_letter_t *letter = NULL;
@@ -626,6 +651,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_letter_needs_no_memory_of_its_own),
     CHECK_CASE(more_bytes_than_the_queue_holds_are_dead_letters),
     CHECK_CASE(an_inbox_may_be_closed_while_it_is_full),
+    CHECK_CASE(a_reader_rarely_writes_the_counters_of_the_whole_node),
     CHECK_CASE(a_letter_may_outlive_its_inbox),
     CHECK_CASE(a_letter_may_outlive_its_node),
     CHECK_CASE(a_flood_into_an_inbox_takes_no_more_memory),
