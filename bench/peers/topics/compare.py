@@ -395,6 +395,9 @@ def keys_cases() -> Iterator[tuple[str, Case]]:
             for actors, ends in enumerate(("threads", "actors")):
                 own = [*flags, f"actors={actors}", f"direct={direct}"]
                 yield f"{name}-{load}-{ends}", Case(f"{text}: {summary} between {ends}", "mix", own, peers)
+        flags = [*REQUESTS, "keys=1"]
+        yield f"{name}-requests", Case(f"{text}: 64 requests in flight between threads", "mix",
+                                       [*flags, f"direct={direct}"], {"zeromq": flags})
         flags = ["encrypted", "direct"] if direct else ["encrypted"]
         own = [*flags, "from-call", "round-trip"]
         peers = {"zenoh": own, "zeromq": [*own, "short-queue"]}
