@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* A server tells all of its guests what has changed, because guests on standby do not gossip with each other. A guest
- * tells the members its own states, so of a guest the news is only whether it is reachable, and a removal without its goodbye.
+ * tells the members its own states, so the news of a guest is only the servers' verdicts, and a removal without its goodbye.
  *
  * Thread rule: the core's thread. */
 

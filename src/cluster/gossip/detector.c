@@ -343,7 +343,7 @@ static void detector_suspect_all(trp_cluster_core_t *core)
     }
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
-        if (member != core->self) {
+        if (member != core->self && trp_suspicion_is_watcher(core, member)) {
             trp_suspicion_confirm(core, member, member->incarnation, core->self->uid, false);
         }
     }

@@ -12,6 +12,10 @@
 
 #include "cluster/core/state.h"
 
+/* Whether this node suspects the member on a rumor, or because it hears nobody. Guests leave each other to the servers,
+ * because their questions would pass the servers, and grow with the square of their number. */
+bool trp_suspicion_is_watcher(const trp_cluster_core_t *core, const trp_member_t *member);
+
 /* Records that `by` suspects that incarnation of `member`, and gossips it if `tell` is set. A node that hears no
  * member should not gossip it, because it is probably cut off itself. */
 void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint32_t incarnation,

@@ -5,6 +5,7 @@
 
 #include <sys/resource.h>
 
+#include "base/hash.h"
 #include "net/link/send/transmit.h"
 #include "net/link/wire/relay_record.h"
 #include "proxy.h"
@@ -320,6 +321,63 @@ static void a_server_without_spare_descriptors_refuses_a_new_guest(void)
     check_refusal_at(72, 0);
 }
 
+/* The puppet takes a new address and uid, and joins the server as one more guest. Returns its connection. */
+static void *add_puppet_guest(puppet_t *puppet)
+{
+    char endpoint[80] = "";
+    REQUIRE(zmq_bind(puppet->router, "tcp://127.0.0.1:*") == 0);
+    REQUIRE(zmq_getsockopt(puppet->router, ZMQ_LAST_ENDPOINT, endpoint,
+                           &(size_t){sizeof(endpoint)}) == 0);
+    (void)snprintf(puppet->address, sizeof(puppet->address), "%s", endpoint + strlen("tcp://"));
+    puppet->uid = trp_hash_u64(puppet->uid);
+    const uint64_t nonce = puppet->uid;
+    const uint32_t conn = puppet_hello(puppet, ends[SERVER].link, nonce, 0);
+    puppet_frame_t frame = {0};
+    while (frame.kind != TRP_FRAME_HELLO || frame.pair.echo != nonce) {
+        REQUIRE(puppet_listen(puppet, &frame));
+    }
+    puppet_welcome(puppet, conn, nonce, frame.pair.nonce);
+    puppet->conns_len = 0;
+    return puppet->conns[conn];
+}
+
+static void a_server_refuses_one_guest_too_many_until_another_has_gone(void)
+{
+    static void *guests[TRP_LINK_GUESTS_MAX];
+    struct rlimit limit;
+    REQUIRE(getrlimit(RLIMIT_NOFILE, &limit) == 0);
+    if (limit.rlim_max < (rlim_t)10 * TRP_LINK_GUESTS_MAX) {
+        check_skip("the hard limit of open files is too low");
+        return;
+    }
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit.rlim_max, limit.rlim_max}) == 0);
+    puppet_t puppet;
+    open_end(SERVER, 0, false);
+    open_end(A, 0, false);
+    puppet_open(&puppet, UID(B));
+    puppet.is_guest = true;
+    for (uint32_t i = 0; i < TRP_LINK_GUESTS_MAX; i++) {
+        guests[i] = add_puppet_guest(&puppet);
+    }
+    CHECK_EVENTUALLY(pair_events(&ends[SERVER], TRP_LINK_EVENT_UP) == TRP_LINK_GUESTS_MAX,
+                     PAIR_WAIT_MS);
+    CHECK_FALSE(atomic_load(&is_refused));
+
+    call_server(A);
+    CHECK_EVENTUALLY(atomic_load(&is_refused), PAIR_WAIT_MS);
+    CHECK(strstr(refusal, "has 1000 guests") != NULL);
+    CHECK_EQ_U64(pair_events(&ends[SERVER], TRP_LINK_EVENT_LOST), 0);
+
+    trp_link_forget(ends[SERVER].link, puppet.uid);
+    CHECK_EVENTUALLY(pair_is_up(&ends[A], UID(SERVER)), PAIR_WAIT_MS);
+    for (uint32_t i = 0; i < TRP_LINK_GUESTS_MAX; i++) {
+        (void)zmq_close(guests[i]);
+    }
+    close_all();
+    puppet_close(&puppet);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &limit) == 0);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_record_reads_as_written_and_not_when_cut_off),
     CHECK_CASE(a_server_relays_for_no_key_that_the_receiver_refuses),
@@ -330,6 +388,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
     CHECK_CASE(an_older_member_keeps_a_hidden_guest_out_and_is_named),
     CHECK_CASE(a_server_without_spare_descriptors_refuses_a_new_guest),
+    CHECK_CASE(a_server_refuses_one_guest_too_many_until_another_has_gone),
 };
 
 CHECK_MAIN("link.relay", cases)
