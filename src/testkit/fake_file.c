@@ -204,6 +204,24 @@ int trp_fake_fstat(int fd, struct stat *ret_about)
     return file_describe(descriptor->owner, ret_about);
 }
 
+#if !__GLIBC_PREREQ(2, 33) /* Its headers turn stat, fstat and lstat into these calls. */
+TRP_FAKE(__xstat);
+int trp_fake___xstat(int version, const char *path, struct stat *ret_about)
+{
+    (void)version;
+    return trp_fake_stat(path, ret_about);
+}
+
+TRP_FAKE(__fxstat);
+int trp_fake___fxstat(int version, int fd, struct stat *ret_about)
+{
+    (void)version;
+    return trp_fake_fstat(fd, ret_about);
+}
+
+TRP_FAKE_FAILS(__lxstat, ENOENT);
+#endif
+
 TRP_FAKE(read);
 ssize_t trp_fake_read(int fd, void *out, size_t capacity)
 {

@@ -4,13 +4,13 @@
 /* Receives batches of datagrams, and delivers them to the peers' actors. */
 
 #include <errno.h>
-#include <netinet/udp.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/udp/amplification.h"
+#include "net/gateway/udp/offload.h"
 
 /* One entry of a batch: datagrams of one peer, which the kernel may have coalesced (UDP_GRO). */
 typedef struct entry {

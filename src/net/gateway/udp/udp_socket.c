@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <netinet/in.h>
-#include <netinet/udp.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -18,6 +17,7 @@
 #include "base/random.h"
 #include "net/gateway/drain.h"
 #include "net/gateway/limits.h"
+#include "net/gateway/udp/offload.h"
 #include "net/gateway/udp/write.h"
 
 /* ---- polling ---------------------------------------------------------------------- */
