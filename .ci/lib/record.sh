@@ -15,6 +15,10 @@ inputs_of() {
     fuzz) echo tests/fuzz tests/contracts ;;
     growth) echo bench/instructions tests/simulator ;;
     release) echo bench tests/sim ;;
+    tarball) # Its tests type the commands of these pages. The other pages are only copied.
+        echo bench clients deploy examples tests/docs tests/install tests/sim tests/simulator/test_symbols.sh
+        echo LICENSE NOTICE README.md docs/guide/python.md docs/operate/install.md
+        ;;
     footprint) echo bench/edges tests/footprint ;;
     entities) echo examples/orders tests/entities ;;
     analysis | core | compat) echo .clang-tidy .cppcheck tests bench clients examples ;;

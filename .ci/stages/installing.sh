@@ -7,34 +7,27 @@ sudo=()
 [ "$(id -u)" -eq 0 ] || sudo=(sudo)
 readonly clean_root=("${sudo[@]}" tests/install/clean_root.sh)
 
+bootstrap_root() {
+    [ ! -e "build/roots/$1/complete" ] || return 0
+    quietly "${clean_root[@]}" create "build/roots/$1/root" "$1"
+    touch "build/roots/$1/complete"
+}
+
+# fresh_root CODENAME FOLDER: a copy of a minimal system, which is made only once. Delete build/roots to renew them.
+fresh_root() {
+    with_lock "build/roots/$1" bootstrap_root "$1"
+    "${sudo[@]}" rm -rf --one-file-system "$2"
+    "${sudo[@]}" cp -a "build/roots/$1/root" "$2"
+}
+
 packages_work_in_a_clean_root() {
     local root=$PWD/build/package-root
-    quietly "${clean_root[@]}" create "$root"
+    fresh_root "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" "$root"
     tar -c -C build/package/source README.md tests/install deploy |
         "${sudo[@]}" tar -x -C "$root/srv"
     "${sudo[@]}" cp build/package/*.deb "$root/srv"
     quietly "${clean_root[@]}" run "$root" /srv/tests/install/installed_packages.sh
     "${sudo[@]}" rm -rf --one-file-system "$root"
-}
-
-the_wheel_works_in_a_root_with_only_python() {
-    local root=$PWD/build/wheel-root
-    quietly "${clean_root[@]}" create "$root"
-    tar -c build/package/*.whl docs/guide/python.md scripts/lib/loopback.py tests/{docs,install,support} |
-        "${sudo[@]}" tar -x -C "$root/srv"
-    "${clean_root[@]}" run "$root" /srv/tests/install/installed_wheel.sh
-    "${sudo[@]}" rm -rf --one-file-system "$root"
-}
-
-# auditwheel names the oldest manylinux that the wheel suits, and none if the wheel lacks a library.
-the_wheel_deserves_its_tag() {
-    local wheel=(build/package/*.whl) verdict needed claimed
-    conda_install auditwheel auditwheel
-    verdict=$(build/conda/auditwheel/bin/auditwheel show "${wheel[0]}" | tr '\n' ' ')
-    echo "${verdict%%. *}"
-    needed=$(grep -oP 'following platform tag: "manylinux_2_\K\d+' <<<"$verdict")
-    claimed=$(grep -oP 'manylinux_2_\K\d+' <<<"${wheel[0]}")
-    [ "$needed" -le "$claimed" ]
 }
 
 the_smallest_build_works_by_fetch_content() {
@@ -53,9 +46,63 @@ build_for_package() {
 stage_package() {
     lintian --fail-on error build/package/*.changes
     packages_work_in_a_clean_root
-    the_wheel_works_in_a_root_with_only_python
-    the_wheel_deserves_its_tag
     the_smallest_build_works_by_fetch_content
+}
+
+# root_with_glibc_2_28 FOLDER: Debian's mirrors have no release that old. This root has the C library of conda-forge's
+# sysroot, the C++ library of gcc 7, and conda-forge's programs. Its devices, locale and users are Debian's.
+root_with_glibc_2_28() {
+    local conda=(micromamba create --yes --override-channels --channel conda-forge)
+    local sysroot=build/portable/tools/x86_64-conda-linux-gnu/sysroot
+    "${sudo[@]}" rm -rf --one-file-system "$1"
+    mkdir -p "$1"/{etc,lib64,mnt,opt,proc,root,srv,sys,tmp}
+    quietly "${conda[@]}" --prefix "$1/usr" --relocate-prefix /usr python bash coreutils diffutils gawk grep gzip sed \
+        tar util-linux
+    quietly "${conda[@]}" --prefix "$1/opt/compiler" --relocate-prefix /opt/compiler gcc=13 sysroot_linux-64=2.28 \
+        cmake make pkg-config
+    conda_install gcc-7-libraries libstdcxx-ng=7 libgcc-ng=7
+    cp -a "$sysroot"/lib64/*.so* build/conda/gcc-7-libraries/lib/lib{stdc++,gcc_s}.so* "$1/lib64"
+    cp "$sysroot"/usr/bin/{getconf,ldd} "$1/usr/bin"
+    ln -s usr/bin "$1/bin"
+    ln -s bash "$1/usr/bin/sh"
+    "${sudo[@]}" cp -a build/roots/trixie/root/dev "$1"
+    cp -r build/roots/trixie/root/usr/lib/locale "$1/usr/lib"
+    "${sudo[@]}" cp build/roots/trixie/root/etc/{group,hosts,passwd} "$1/etc"
+}
+
+# the_portable_files_work_in FOLDER: a failure keeps the root.
+the_portable_files_work_in() {
+    tar -c build/portable/dist README.md deploy docs/{guide/python,operate/install}.md scripts/lib/loopback.py \
+        tests/{docs,install,support} | "${sudo[@]}" tar -x -C "$1/srv"
+    "${clean_root[@]}" run "$1" /srv/tests/install/installed_portable.sh
+    "${sudo[@]}" rm -rf --one-file-system "$1"
+}
+
+# auditwheel names the oldest manylinux that the wheel suits, and none if the wheel lacks a library.
+the_wheel_deserves_its_tag() {
+    local wheel=(build/portable/dist/*.whl) verdict needed claimed
+    verdict=$(build/conda/auditwheel/bin/auditwheel show "${wheel[0]}" | tr '\n' ' ')
+    echo "${verdict%%. *}"
+    needed=$(grep -oP 'following platform tag: "manylinux_2_\K\d+' <<<"$verdict")
+    claimed=$(grep -oP 'manylinux_2_\K\d+' <<<"${wheel[0]}")
+    [ "$needed" -le "$claimed" ]
+}
+
+build_for_tarball() {
+    bootstrap --root
+    quietly scripts/portable
+    conda_install auditwheel auditwheel
+    fresh_root trixie build/tarball-trixie
+    root_with_glibc_2_28 "$PWD/build/tarball-glibc-2.28"
+}
+
+stage_tarball() {
+    the_wheel_deserves_its_tag
+    # The headers of an older glibc give some calls other names, which the simulator must also replace.
+    TROUPE_SOURCE_DIR=. TROUPE_BUILD_DIR=build/portable/build bash tests/simulator/test_symbols.sh
+    python3 scripts/lib/loopback.py python3 tests/install/installed_tarball.py --host
+    the_portable_files_work_in build/tarball-glibc-2.28
+    the_portable_files_work_in build/tarball-trixie
 }
 
 # pip_installs SOURCE TROUPE: with the system's setuptools, so that no package index is needed.
@@ -76,7 +123,7 @@ stage_pip() {
 # create_root CODENAME: a fresh root with a clone of the last commit.
 create_root() {
     bootstrap --root
-    quietly "${clean_root[@]}" create "build/root-$1" "$1"
+    fresh_root "$1" "build/root-$1"
     quietly "${clean_root[@]}" clone "build/root-$1"
 }
 

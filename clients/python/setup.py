@@ -3,8 +3,7 @@
 
 """Builds the extension, and puts libtroupe and its SQLite engine beside it.
 
-    TROUPE_SYSTEM=1             links the installed library that pkg-config finds, and includes none
-    TROUPE_LIBRARIES=DIR[:DIR]  includes the libraries of these folders, and builds none
+With TROUPE_SYSTEM=1, it links the installed library that pkg-config finds, and includes none.
 """
 
 import importlib
@@ -52,10 +51,8 @@ class Build(build_ext):  # type: ignore[misc]
             extension.library_dirs = extension.runtime_library_dirs = [installed("libdir")]
             extension.libraries = ["troupe"]
         else:
-            given = os.environ.get("TROUPE_LIBRARIES")
-            for folder in given.split(":") if given else [str(build_libraries(Path(self.build_temp, "troupe")))]:
-                for library in Path(folder).glob("libtroupe*.so.0.1"):  # libtroupe finds its engine beside itself.
-                    shutil.copy(library, package)
+            for library in build_libraries(Path(self.build_temp, "troupe")).glob("libtroupe*.so.0.1"):
+                shutil.copy(library, package)  # libtroupe finds its engine beside itself.
             extension.extra_objects = [str(package / "libtroupe.so.0.1")]
             extension.runtime_library_dirs = ["$ORIGIN"]
         super().build_extension(extension)

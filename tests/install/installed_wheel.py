@@ -1,10 +1,9 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The wheel works where there is only Python. installed_wheel.sh runs this with the environment's interpreter."""
+"""The wheel works where there is only Python. installed_portable.sh runs this with the environment's Python."""
 
 import contextlib
-import ctypes.util
 import importlib.metadata
 import importlib.util
 import json
@@ -12,6 +11,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -61,7 +61,8 @@ def keys(is_direct: bool) -> dict[str, str]:
 
 def the_root_has_only_python() -> None:
     assert not any(map(shutil.which, ("cc", "troupe", "troupec")))
-    assert ctypes.util.find_library("ssl") and not ctypes.util.find_library("zmq")
+    loads = (sys.executable, "-c", "import ctypes, sys; ctypes.CDLL(sys.argv[1])")
+    assert call(*loads, "libssl.so.3").returncode == 0 and call(*loads, "libzmq.so.5").returncode != 0
 
 
 def needs_more(section: str) -> bool:
@@ -165,22 +166,32 @@ def the_benchmark_runs() -> None:
     assert "pubsub" in output(BIN / "troupe", "bench", "pubsub", *flags.split())
 
 
-def postgresql_is_refused_with_the_remedy() -> None:
-    url = "postgresql://127.0.0.1/shop"
-    for done in (call(BIN / "troupe", "node", f"--store.url={url}"),
-                 call(sys.executable, "-c", f"import troupe; troupe.Node({{'store.url': '{url}'}})")):
-        assert done.returncode > 0 and "install the package libtroupe-postgres0.1" in done.stderr, done
+def the_postgresql_engine_calls_its_server() -> None:
+    program = "import sys, troupe; troupe.Node({'store.url': sys.argv[1]}).append('a', 'b')"
+    for command in [str(BIN / "troupe"), "node", "--store.url"], [sys.executable, "-c", program]:
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            listener.settimeout(30)
+            url = f"postgresql://clerk@127.0.0.1:{listener.getsockname()[1]}/shop?sslmode=disable"
+            with subprocess.Popen([*command, url], env=PLAIN, stderr=subprocess.DEVNULL) as node:
+                try:
+                    with listener.accept()[0] as connection:
+                        assert b"user\0clerk\0" in connection.recv(1000)
+                finally:
+                    node.kill()
 
 
-def each_library_has_its_licence() -> None:
-    readme = WHEEL.read_text("licenses/README.txt") or ""
-    listed = dict(re.findall(r"^(lib\S+) +(\S+) +apt-get source \S+=\S+$", readme, re.M))
-    assert listed and set(listed) == {re.sub(r"-[0-9a-f]{8}\.so", ".so", path.name) for path in LIBRARIES.iterdir()}
-    for name in "troupe.copyright", *listed.values():
-        terms = WHEEL.read_text(f"licenses/{name}")
-        assert terms, name
-        for common in re.findall(r"common-licenses/(\S*\w)", terms):
-            assert WHEEL.read_text(f"licenses/{common}"), (name, common)
+def each_library_has_its_licence_and_is_in_the_bill() -> None:
+    parts = {part["name"]: part for part in json.loads(WHEEL.read_text("sboms/troupe.cdx.json") or "")["components"]}
+    packages = {"ssl": "openssl", "crypto": "openssl", "zmq": "zeromq", "z": "zlib", "sqlite3": "sqlite",
+                **dict.fromkeys(("gssapi_krb5", "k5crypto", "krb5support", "com_err"), "krb5")}
+    for library in LIBRARIES.iterdir():
+        name = re.sub(r"^lib|-[0-9a-f]{8}\.so$", "", library.name)
+        assert {packages.get(name, name), "lib" + packages.get(name, name)} & set(parts), library
+    for name in "troupe", *parts:
+        assert any(f"/licenses/{name}/" in str(file) and file.size for file in WHEEL.files or []), name
+    for name in "zeromq", "keyutils":
+        assert parts[name]["externalReferences"][0]["url"] in (WHEEL.read_text("licenses/README.txt") or ""), name
+    assert tuple(map(int, parts["libfyaml"]["version"].split("."))) >= (0, 9, 1), "it has a header under the GPL"
 
 
 if __name__ == "__main__":
@@ -190,4 +201,5 @@ if __name__ == "__main__":
         sys.exit(run([the_root_has_only_python, the_guide_runs_with_keys,
                       both_lanes_work_beside_pythons_openssl_and_sqlite, contracts_find_the_compiler_without_path,
                       another_release_in_the_library_path_is_ignored, the_commands_end_as_the_programs_do,
-                      the_benchmark_runs, postgresql_is_refused_with_the_remedy, each_library_has_its_licence]))
+                      the_benchmark_runs, the_postgresql_engine_calls_its_server,
+                      each_library_has_its_licence_and_is_in_the_bill]))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs the programs that the wheel of scripts/package holds. Other builds have neither them nor their entry points."""
+"""Runs the programs that the wheel of scripts/portable has. Other builds have neither them nor their entry points."""
 
 import os
 import signal
