@@ -46,7 +46,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *defined,
     }
     char text[TROUPE_TYPE_NAME_SIZE_MAX + 1];
     trp_view_t name = trp_view_make(text, trp_text_copy(text, sizeof(text), type->name));
-    if (type->is_variant) {
+    if (!trp_types_reserve_name(outbox->types, id)) {
         text[name.size++] = TRP_VERSION_VARIANT_MARK;
     }
     uint8_t head[TRP_WIRE_TYPE_DEFINITION_SIZE];
