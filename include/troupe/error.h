@@ -7,6 +7,8 @@
  * them. *Faults* (100 and above) are failures of the machine or the program that the caller cannot
  * fix. Pass them on unchanged.
  *
+ * If a call on a node gives EINVAL or EBODY, the node's log has the reason, mostly as `api.refused` (since 0.8).
+ *
  * Thread rule: every function here may be called from any thread. Since 0.1. */
 
 #ifndef TROUPE_ERROR_H

@@ -19,6 +19,7 @@ import sys
 
 from core_interface import check_core_interface
 from layers import BELOW, find_cycles, layer_of
+from refusals import check_refusals
 
 # Foreign headers and the only places that may include them.
 FOREIGN = [
@@ -285,7 +286,7 @@ def main():
         errors = check_symbols(sys.argv[2])
     else:
         for check in (check_heads, check_own_headers, check_arrows, check_foreign, check_calls, check_cycles,
-                      check_lengths, check_tags, check_folders, check_core_interface):
+                      check_lengths, check_tags, check_folders, check_core_interface, check_refusals):
             check(errors)
     for error in errors:
         print(error)

@@ -19,9 +19,7 @@ troupe_err_t trp_runtime_await_server(void *context, uint64_t deadline_ns)
     if (!away_must_wait(runtime) || trp_external_is_inside(runtime)) {
         return TROUPE_OK; /* A callback that uses a port is treated as an actor. */
     }
-    if (trp_runtime_is_inherited(runtime)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_FORKED(runtime);
     if (deadline_ns == 0) {
         return TROUPE_EFULL;
     }

@@ -22,9 +22,9 @@ static trp_cluster_t *api_cluster(troupe_node_t *node)
 troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_members,
                                     size_t capacity, size_t *ret_len)
 {
-    if (!trp_node_is_usable(node) || ret_len == NULL || (ret_members == NULL && capacity > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_NULL(node, ret_len);
+    TRP_REFUSE_IF(node, ret_members == NULL && capacity > 0, "ret_members is NULL");
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == NULL ? TROUPE_ENOTREADY
                            : trp_cluster_members(cluster, ret_members, capacity, ret_len);
@@ -32,9 +32,8 @@ troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_me
 
 troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_member_t *ret_member)
 {
-    if (!trp_node_is_usable(node) || ret_member == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_NULL(node, ret_member);
     trp_cluster_t *cluster = api_cluster(node);
     const trp_runtime_t *runtime = trp_node_runtime(node);
     const uint64_t newest = trp_uid_outward(runtime, trp_runtime_resolve(runtime, uid));
@@ -49,9 +48,8 @@ static troupe_err_t api_member(trp_cluster_t *cluster, uint64_t uid, troupe_memb
 
 troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_member)
 {
-    if (!trp_node_is_usable(node) || ret_member == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_NULL(node, ret_member);
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == NULL ? TROUPE_ENOTREADY
                            : api_member(cluster, trp_cluster_leader(cluster), ret_member);
@@ -59,9 +57,8 @@ troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_mem
 
 troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_member)
 {
-    if (!trp_node_is_usable(node) || ret_member == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_NULL(node, ret_member);
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == NULL ? TROUPE_ENOTREADY
                            : api_member(cluster, trp_cluster_oldest(cluster), ret_member);
@@ -69,21 +66,16 @@ troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_mem
 
 troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t *ret_member)
 {
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     return troupe_cluster_member(node, trp_node_runtime(node)->uid, ret_member);
 }
 
 troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *addresses, size_t len)
 {
-    if (!trp_node_is_usable(node) || (addresses == NULL && len > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, addresses == NULL && len > 0, "addresses is NULL");
     for (size_t i = 0; i < len; i++) {
-        if (addresses[i] == NULL) {
-            return TROUPE_EINVAL;
-        }
+        TRP_REFUSE_IF(node, addresses[i] == NULL, "an element of addresses is NULL");
     }
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_join(cluster, addresses, len);
@@ -91,27 +83,21 @@ troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *address
 
 troupe_err_t troupe_cluster_found(troupe_node_t *node)
 {
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_found(cluster);
 }
 
 troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
 {
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_leave_member(cluster, uid);
 }
 
 troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid)
 {
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     trp_cluster_t *cluster = api_cluster(node);
     return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_down(cluster, uid);
 }
@@ -133,9 +119,8 @@ troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
 
 troupe_err_t troupe_cluster_event_type(troupe_node_t *node, troupe_type_t *ret_type)
 {
-    if (!trp_node_is_usable(node) || ret_type == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_NULL(node, ret_type);
     trp_cluster_t *cluster = api_cluster(node);
     if (cluster == NULL) {
         return TROUPE_ENOTREADY;

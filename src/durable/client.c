@@ -18,18 +18,19 @@
 #define CLIENT_PAUSE_DOUBLINGS_MAX 4u
 #define CLIENT_PAUSE_TIMER 1u
 
-troupe_err_t trp_durable_check_name(const char *name)
+troupe_err_t trp_durable_check_name(trp_caller_t caller, const char *name)
 {
-    if (name == NULL || name[0] == '\0') {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(caller, name == NULL || name[0] == '\0',
+                  "the name of the topic or consumer is NULL or empty");
     return strlen(name) <= TROUPE_DURABLE_NAME_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
 troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t *node,
                                      const char *topic)
 {
-    troupe_err_t err = trp_node_is_usable(node) ? trp_durable_check_name(topic) : TROUPE_EINVAL;
+    TRP_REFUSE_UNUSABLE(node);
+    troupe_err_t err =
+        trp_durable_check_name(TRP_CALLER_AS("a call on a durable topic", node), topic);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -323,27 +324,22 @@ bool troupe_entry_header_at(const troupe_entry_t *entry, size_t index, troupe_he
 
 troupe_err_t troupe_entry_give_up(const troupe_entry_t *entry)
 {
-    if (entry == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, entry);
     client_entry_of(entry)->delivery->is_given_up = true;
     return TROUPE_EFAILED;
 }
 
 troupe_err_t troupe_entry_progress(const troupe_entry_t *entry)
 {
-    if (entry == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, entry);
     const trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
     return delivery->progress != NULL ? delivery->progress(delivery->worker) : TROUPE_EPERM;
 }
 
 troupe_err_t troupe_entry_lease(const troupe_entry_t *entry, troupe_lease_t *ret_lease)
 {
-    if (entry == NULL || ret_lease == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, entry);
+    TRP_REFUSE_NULL(NULL, ret_lease);
     const trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
     if (delivery->batch == NULL || delivery->batch->id == 0) {
         return delivery->batch == NULL ? TROUPE_EPERM : TROUPE_EVERSION;

@@ -33,7 +33,7 @@ typedef struct trp_durable_answer {
 } trp_durable_answer_t;
 
 /* EINVAL, ETOOBIG. */
-troupe_err_t trp_durable_check_name(const char *name);
+troupe_err_t trp_durable_check_name(trp_caller_t caller, const char *name);
 troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t *node,
                                      const char *topic);
 /* Opens an inbox for a thread's requests. ETHREAD. */

@@ -294,8 +294,9 @@ static troupe_err_t producer_encode(troupe_node_t *node, const troupe_entry_opti
     trp_types_t *types = &trp_node_runtime(node)->types;
     trp_durable_entry_t entry = {0};
     options = TRP_SIZED_READ_OPTIONAL(options);
-    troupe_err_t err =
-        options != NULL ? trp_typed_body_encode(types, body, scratch, &entry.body) : TROUPE_EINVAL;
+    TRP_REFUSE_IF(TRP_CALLER_AS("a durable publish", node), options == NULL,
+                  TRP_RULE_SIZED(options));
+    troupe_err_t err = trp_typed_body_encode(types, body, scratch, &entry.body);
     if (err != TROUPE_OK || entry.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
         return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
     }
@@ -306,9 +307,14 @@ static troupe_err_t producer_encode(troupe_node_t *node, const troupe_entry_opti
     const bool is_traced = trp_node_runtime(node)->tracer != NULL &&
                            !atomic_load(&trp_entities_of(node)->has_old_topics);
     const char *traceparent = is_traced ? troupe_trace_parent() : NULL;
-    return options->id.size > 0 || options->headers_len > 0 || traceparent != NULL
-               ? producer_put_wrapped(options, traceparent, &entry, out)
-               : trp_durable_put_entry(out, &entry);
+    if (options->id.size == 0 && options->headers_len == 0 && traceparent == NULL) {
+        return trp_durable_put_entry(out, &entry);
+    }
+    err = producer_put_wrapped(options, traceparent, &entry, out);
+    TRP_REFUSE_IF(
+        TRP_CALLER_AS("a durable publish", node), err == TROUPE_EINVAL,
+        "a header needs a name of 1 to 255 bytes; no text of the id or the headers may be NULL");
+    return err;
 }
 
 /* ---- for actors ------------------------------------------------------------------------------ */
@@ -337,7 +343,10 @@ troupe_err_t troupe_entity_publish(troupe_actor_t *self, const char *topic,
                                    const troupe_entry_options_t *options, troupe_type_t type,
                                    const void *body, size_t size)
 {
-    troupe_err_t err = trp_is_here(self) ? trp_durable_check_name(topic) : trp_here_error(self);
+    troupe_err_t err =
+        trp_is_here(self)
+            ? trp_durable_check_name(TRP_CALLER_AS("an actor's durable publish", NULL), topic)
+            : trp_here_error(self);
     return err == TROUPE_OK ? producer_write_outbox(self, topic, troupe_ref_none(), options,
                                                     &(trp_typed_body_t){type, body, size})
                             : err;
@@ -435,9 +444,10 @@ uint64_t troupe_producer_seq(const troupe_reply_t *reply)
 troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
                                bool ends_if_full, troupe_producer_t **ret_producer)
 {
-    if (ret_producer == NULL || window > TROUPE_PRODUCER_WINDOW_MAX) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = TRP_CALLER_AS("troupe_producer_open", node);
+    TRP_REFUSE_NULL(caller, ret_producer);
+    TRP_REFUSE_IF(caller, window > TROUPE_PRODUCER_WINDOW_MAX,
+                  "window exceeds TROUPE_PRODUCER_WINDOW_MAX");
     troupe_producer_t *producer = trp_calloc(1, sizeof(*producer));
     if (producer == NULL) {
         return TROUPE_ENOMEM;
@@ -528,9 +538,8 @@ troupe_err_t troupe_producer_send_with(troupe_producer_t *producer,
                                        const troupe_entry_options_t *options, troupe_type_t type,
                                        const void *body, size_t size, uint32_t timeout_ms)
 {
-    if (producer == NULL || !trp_node_is_usable(producer->client.node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, producer);
+    TRP_REFUSE_UNUSABLE(producer->client.node);
     trp_buf_clear(&producer->entry);
     troupe_err_t err =
         producer_encode(producer->client.node, options, &(trp_typed_body_t){type, body, size},
@@ -559,9 +568,9 @@ troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t typ
 troupe_err_t troupe_producer_flush(troupe_producer_t *producer, uint32_t timeout_ms,
                                    uint64_t *ret_seq)
 {
-    troupe_err_t err = producer != NULL && trp_node_is_usable(producer->client.node)
-                           ? producer_wait(producer, 0, timeout_ms)
-                           : TROUPE_EINVAL;
+    TRP_REFUSE_NULL(NULL, producer);
+    TRP_REFUSE_UNUSABLE(producer->client.node);
+    troupe_err_t err = producer_wait(producer, 0, timeout_ms);
     if (err == TROUPE_OK && ret_seq != NULL) {
         *ret_seq = producer->last;
     }
@@ -581,10 +590,11 @@ troupe_err_t troupe_producer_ask_begin(troupe_producer_t *producer, troupe_text_
                                        const void *body, size_t size)
 {
     options = TRP_SIZED_READ(options);
-    if (producer == NULL || !trp_node_is_usable(producer->client.node) || options == NULL ||
-        troupe_ref_is_none(options->answer_to)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, producer);
+    TRP_REFUSE_UNUSABLE(producer->client.node);
+    TRP_REFUSE_IF(producer->client.node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(producer->client.node, troupe_ref_is_none(options->answer_to),
+                  "options.answer_to is no actor");
     const troupe_entry_options_t entry = {sizeof(entry), id, options->headers,
                                           options->headers_len};
     trp_buf_clear(&producer->entry);

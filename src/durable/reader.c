@@ -61,7 +61,7 @@ troupe_err_t troupe_durable_retain(troupe_node_t *node, const char *topic, uint6
 troupe_err_t troupe_consumer_seek(troupe_node_t *node, const char *topic, const char *name,
                                   uint64_t seq, uint32_t timeout_ms)
 {
-    troupe_err_t err = trp_durable_check_name(name);
+    troupe_err_t err = trp_durable_check_name(TRP_CALLER(node), name);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -73,7 +73,7 @@ troupe_err_t troupe_consumer_seek(troupe_node_t *node, const char *topic, const 
 troupe_err_t troupe_consumer_delete(troupe_node_t *node, const char *topic, const char *name,
                                     uint32_t timeout_ms)
 {
-    troupe_err_t err = trp_durable_check_name(name);
+    troupe_err_t err = trp_durable_check_name(TRP_CALLER(node), name);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -93,7 +93,8 @@ static troupe_err_t reader_read(reader_t *reader, trp_durable_op_t op, uint64_t 
     trp_durable_delivery_t delivery = {.fn = fn, .context = context};
     trp_view_t *items = &reader->answer.frame.items;
     trp_durable_entry_t entry;
-    troupe_err_t err = fn != NULL ? reader_call(reader, &frame) : TROUPE_EINVAL;
+    TRP_REFUSE_NULL(TRP_CALLER_AS("troupe_durable_read*", reader->client.node), fn);
+    troupe_err_t err = reader_call(reader, &frame);
     const uint64_t last = reader->answer.frame.seq;
     while (err == TROUPE_OK && trp_durable_take_entry(items, &entry)) {
         entry.missed = frame.seq > 0 && entry.seq > frame.seq ? entry.seq - frame.seq : 0;
@@ -161,9 +162,7 @@ troupe_err_t troupe_durable_find(troupe_node_t *node, const char *topic, uint64_
 {
     TRP_DEFER_CANCEL();
     reader_t reader;
-    if (ret_seq == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(node, ret_seq);
     troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
     err = err == TROUPE_OK ? reader_search(&reader, time_ms, ret_seq) : err;
     reader_close(&reader);
@@ -221,9 +220,7 @@ troupe_err_t troupe_durable_info(troupe_node_t *node, const char *topic, uint32_
     reader_t reader;
     troupe_durable_info_t info = {0};
     trp_durable_entry_t entry;
-    if (!trp_sized_is_valid(ret_info)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(node, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     troupe_err_t err = reader_describe(&reader, node, topic, timeout_ms, &info);
     err = err == TROUPE_OK ? TRP_SIZED_WRITE(ret_info, &info) : err;
     while (err == TROUPE_OK && fn != NULL &&
@@ -277,7 +274,8 @@ troupe_err_t troupe_durable_resend(troupe_node_t *node, const char *topic, const
                                            trp_view_from_string(consumer != NULL ? consumer : ""),
                                        .seq = TROUPE_DURABLE_END,
                                        .flags = TRP_DURABLE_DEAD};
-    troupe_err_t err = consumer != NULL ? trp_durable_check_name(consumer) : TROUPE_OK;
+    troupe_err_t err =
+        consumer != NULL ? trp_durable_check_name(TRP_CALLER(node), consumer) : TROUPE_OK;
     return err == TROUPE_OK ? reader_operate(node, topic, frame, timeout_ms) : err;
 }
 

@@ -137,9 +137,12 @@ static troupe_err_t inspect_walk(const inspect_walk_t *walk, troupe_store_range_
 
 static troupe_err_t inspect_check(const troupe_entity_t *entity, troupe_stored_fn fn)
 {
-    if (entity->kind == NULL || fn == NULL || (entity->key.data == NULL && entity->key.size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_entity_*", NULL), entity->kind == NULL,
+                  "the entity's kind is NULL");
+    const trp_caller_t caller = {"troupe_entity_*", entity->kind->entities->runtime};
+    TRP_REFUSE_NULL(caller, fn);
+    TRP_REFUSE_IF(caller, entity->key.data == NULL && entity->key.size > 0,
+                  "the entity's key is NULL");
     return entity->key.size <= TROUPE_ENTITY_KEY_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
@@ -284,11 +287,9 @@ troupe_err_t troupe_inbox_entity_delete(troupe_inbox_t *inbox, troupe_entity_t e
                                         uint32_t timeout_ms)
 {
     troupe_letter_t *reply = NULL;
-    const troupe_err_t err =
-        entity.kind == NULL
-            ? TROUPE_EINVAL
-            : troupe_inbox_entity_ask(inbox, entity, entity.kind->entities->delete_type, NULL, 0,
-                                      timeout_ms, &reply);
+    TRP_REFUSE_IF(inbox, entity.kind == NULL, "the entity's kind is NULL");
+    const troupe_err_t err = troupe_inbox_entity_ask(
+        inbox, entity, entity.kind->entities->delete_type, NULL, 0, timeout_ms, &reply);
     troupe_letter_free(&reply);
     return err;
 }

@@ -231,9 +231,9 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
     static troupe_err_t (*const steps[])(troupe_hub_t * hub) = {
         hub_build_routes,    hub_register_types, hub_open_topic,  trp_bridge_create,
         trp_presence_create, hub_start,          trp_bridge_start};
-    if (!trp_node_is_usable(node) || options == NULL || ret_hub == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_NULL(node, ret_hub);
     trp_runtime_t *runtime = trp_node_runtime(node);
     troupe_hub_options_t complete;
     troupe_problem_t problem;
@@ -296,6 +296,7 @@ troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info
     info.dropped = hub_sum(hub, TRP_HUB_DROPPED);
     info.cut = hub_sum(hub, TRP_HUB_CUT);
     info.floods = hub_sum(hub, TRP_HUB_FLOODS);
+    TRP_REFUSE_IF(hub->runtime, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     return TRP_SIZED_WRITE(ret_info, &info);
 }
 
@@ -364,9 +365,8 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
                                troupe_ref_t *ret_listener)
 {
     TRP_HUB_ENTER(hub);
-    if (options == NULL || !TRP_SIZED_IS_CURRENT(options)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(hub->runtime, options == NULL || !TRP_SIZED_IS_CURRENT(options),
+                  TRP_RULE_SIZED(options));
     if (hub->options.is_send_only) {
         return TROUPE_EPERM;
     }

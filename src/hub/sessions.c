@@ -61,10 +61,10 @@ troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *targe
                              troupe_ref_t *ret_connections, size_t capacity, size_t *ret_len)
 {
     TRP_HUB_ENTER(hub);
-    if (target == NULL || ret_len == NULL || (ret_connections == NULL && capacity > 0) ||
-        !trp_hub_target_check(target)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(hub->runtime, target);
+    TRP_REFUSE_NULL(hub->runtime, ret_len);
+    TRP_REFUSE_IF(hub->runtime, ret_connections == NULL && capacity > 0, "ret_connections is NULL");
+    TRP_REFUSE_IF(hub->runtime, !trp_hub_target_check(target), TRP_HUB_RULE_TARGET);
     found_t found = {.refs = ret_connections, .capacity = capacity};
     hub_search(hub, target, &found);
     *ret_len = found.len;
@@ -109,9 +109,11 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
                                 const troupe_text_t *groups, size_t group_len)
 {
     TRP_HUB_ENTER(hub);
-    if (!trp_hub_is_name(session) || !trp_hub_groups_check(groups, group_len)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(hub->runtime, !trp_hub_is_name(session),
+                  "session must be 1 to 255 bytes of UTF-8");
+    TRP_REFUSE_IF(
+        hub->runtime, !trp_hub_groups_check(groups, group_len),
+        "groups must be at most TROUPE_HUB_GROUPS_MAX names, each 1 to 255 bytes of UTF-8");
     const troupe_hub_session_t refresh = {session, session, groups, group_len};
     found_t found = {.refresh = &refresh};
     for (uint32_t i = 0; i < hub->shards_len; i++) {
@@ -136,9 +138,11 @@ static troupe_err_t order_post(troupe_hub_t *hub, troupe_text_t action, troupe_t
                                const troupe_text_t *groups, size_t group_len)
 {
     TRP_HUB_ENTER(hub);
-    if (!trp_hub_is_name(session) || !trp_hub_groups_check(groups, group_len)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_hub_*", hub->runtime};
+    TRP_REFUSE_IF(caller, !trp_hub_is_name(session), "session must be 1 to 255 bytes of UTF-8");
+    TRP_REFUSE_IF(
+        caller, !trp_hub_groups_check(groups, group_len),
+        "groups must be at most TROUPE_HUB_GROUPS_MAX names, each 1 to 255 bytes of UTF-8");
     TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};
     troupe_err_t err = trp_buf_append_string(&data, "[");
     for (size_t i = 0; err == TROUPE_OK && i <= group_len; i++) {

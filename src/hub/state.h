@@ -84,6 +84,8 @@ typedef struct trp_hub_shard {
     trp_list_t lagging; /* broadcast/fanout.h */
     trp_alarm_t lag_alarm;
     trp_log_limit_t log_limit;
+    trp_log_limit_t
+        invalid_log_limit; /* Clients cause these records, which must not hide the others. */
     trp_buf_t buffers[TRP_HUB_BUFFER_LEN];
     _Atomic uint64_t counters[TRP_HUB_COUNTER_LEN];
 } trp_hub_shard_t;
@@ -128,15 +130,12 @@ void trp_hub_leave(troupe_hub_t *const *hub_p);
 
 /* Begins a public function that any thread may call. It returns from that function if the hub cannot be used. */
 #define TRP_HUB_ENTER(hub)                                                                         \
-    if ((hub) == NULL) {                                                                           \
-        return TROUPE_EINVAL;                                                                      \
-    }                                                                                              \
+    TRP_REFUSE_NULL(NULL, hub);                                                                    \
     TRP_CLEANUP(trp_hub_leave) troupe_hub_t *const entered = trp_hub_enter(hub);                   \
     if (entered == NULL) {                                                                         \
         return TROUPE_ESTOPPED;                                                                    \
     }                                                                                              \
-    if (trp_runtime_is_inherited(entered->runtime))                                                \
-    return TROUPE_EINVAL
+    TRP_REFUSE_FORKED(entered->runtime)
 
 static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_actor_t *self)
 {

@@ -146,9 +146,7 @@ troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t
                                    troupe_hub_probe_t **ret_probe)
 {
     TRP_HUB_ENTER(hub);
-    if (ret_probe == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(hub->runtime, ret_probe);
     if (hub->options.is_send_only) {
         return TROUPE_EPERM;
     }
@@ -193,9 +191,8 @@ troupe_ref_t troupe_hub_probe_ref(const troupe_hub_probe_t *probe)
 static troupe_err_t probe_send(const troupe_hub_probe_t *probe, trp_view_t text)
 {
     const troupe_hub_t *hub = probe->hub;
-    if (!trp_utf8_check(text.data, text.size)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_hub_probe_*", hub->runtime};
+    TRP_REFUSE_IF(caller, !trp_utf8_check(text.data, text.size), "the request is not UTF-8");
     if (text.size > hub->options.limits.message_size_max) {
         return TROUPE_ETOOBIG;
     }
@@ -205,24 +202,27 @@ static troupe_err_t probe_send(const troupe_hub_probe_t *probe, trp_view_t text)
 
 troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text)
 {
-    return probe != NULL && text != NULL ? probe_send(probe, trp_view_from_string(text))
-                                         : TROUPE_EINVAL;
+    TRP_REFUSE_NULL(NULL, probe);
+    TRP_REFUSE_NULL(probe->hub->runtime, text);
+    return probe_send(probe, trp_view_from_string(text));
 }
 
 troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms,
                                    troupe_hub_heard_t *ret_heard)
 {
-    return probe != NULL && !trp_runtime_is_inherited(probe->hub->runtime) && ret_heard != NULL
-               ? probe_wait(probe, NULL, timeout_ms, ret_heard)
-               : TROUPE_EINVAL;
+    TRP_REFUSE_NULL(NULL, probe);
+    TRP_REFUSE_FORKED(probe->hub->runtime);
+    TRP_REFUSE_NULL(probe->hub->runtime, ret_heard);
+    return probe_wait(probe, NULL, timeout_ms, ret_heard);
 }
 
 troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action, const char *data,
                                    uint32_t timeout_ms, troupe_hub_heard_t *ret_answer)
 {
-    if (probe == NULL || ret_answer == NULL || !trp_hub_is_name(troupe_text_from(action))) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, probe);
+    TRP_REFUSE_NULL(probe->hub->runtime, ret_answer);
+    TRP_REFUSE_IF(probe->hub->runtime, !trp_hub_is_name(troupe_text_from(action)),
+                  "action must be 1 to 255 bytes of UTF-8");
     char id[sizeof("\"probe-18446744073709551615\"")];
     char buffer[TRP_HUB_QUOTED_SIZE];
     const trp_hub_envelope_t envelope = {

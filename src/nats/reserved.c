@@ -660,7 +660,8 @@ static troupe_err_t reserved_append(trp_nats_client_t *client, reserved_request_
         return TROUPE_ECONFIG;
     }
     if (request->key.size > TROUPE_ENTRY_ID_SIZE_MAX ||
-        trp_durable_check_name(request->name) != TROUPE_OK) {
+        trp_durable_check_name(TRP_CALLER_AS("a NATS client's publish", NULL), request->name) !=
+            TROUPE_OK) {
         trp_text_format(request->end.text, sizeof(request->end.text), "%s has more than 255 bytes",
                         request->key.size > TROUPE_ENTRY_ID_SIZE_MAX ? "Nats-Msg-Id"
                                                                      : "the name of the topic");

@@ -22,9 +22,7 @@ static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *re
 troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
 {
     TRP_DEFER_CANCEL();
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     trp_node_t *own = trp_node_of(node);
     troupe_node_state_t state = troupe_node_state(node);
     if (state == TROUPE_NODE_CREATED || state == TROUPE_NODE_STOPPING ||

@@ -219,9 +219,8 @@ troupe_err_t trp_node_create_waiting(const troupe_node_options_t *options, troup
 troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
 {
     TRP_DEFER_CANCEL();
-    if (node == NULL || !trp_node_is_usable(*node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, node);
+    TRP_REFUSE_UNUSABLE(*node);
     if (troupe_node_stop(*node, 0) == TROUPE_ETHREAD) {
         return TROUPE_ETHREAD;
     }
@@ -346,9 +345,7 @@ static void node_end_start(trp_node_t *node)
 troupe_err_t troupe_node_start(troupe_node_t *public_node)
 {
     TRP_DEFER_CANCEL();
-    if (!trp_node_is_usable(public_node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(public_node);
     trp_node_t *node = trp_node_of(public_node);
     troupe_err_t err = node_begin_start(node);
     if (err != TROUPE_OK) {
@@ -395,9 +392,7 @@ static bool node_begin_stop(trp_node_t *node)
 troupe_err_t troupe_node_stop(troupe_node_t *public_node, uint32_t timeout_ms)
 {
     TRP_DEFER_CANCEL();
-    if (!trp_node_is_usable(public_node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(public_node);
     trp_node_t *node = trp_node_of(public_node);
     if (trp_node_is_dispatcher(node)) {
         return TROUPE_ETHREAD;

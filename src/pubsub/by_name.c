@@ -27,9 +27,10 @@ static troupe_err_t by_name_change(troupe_actor_t *self, const char *name,
                                    const troupe_subscribe_options_t *given, bool is_leaving)
 {
     troupe_subscribe_options_t options;
-    if (name == NULL || !trp_subscribe_options_read(given, &options)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_topic_*subscribe", NULL};
+    TRP_REFUSE_NULL(caller, name);
+    TRP_REFUSE_IF(caller, !trp_subscribe_options_read(given, &options),
+                  "options have a wrong `size`, or an unknown `slow`");
     options.no_ack |= is_leaving ? !options.drain : !options.cluster;
     if (strpbrk(name, "*>") != NULL) {
         return (is_leaving ? troupe_unsubscribe_pattern
@@ -56,9 +57,7 @@ troupe_err_t troupe_topic_publish(troupe_actor_t *self, const char *name,
                                   const troupe_publish_options_t *options, troupe_type_t type,
                                   const void *body, size_t size)
 {
-    if (name == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(self, name);
     if (options == NULL) {
         return troupe_publish_name(self, name, strlen(name), type, body, size);
     }

@@ -14,13 +14,15 @@ troupe_err_t troupe_topic_open(troupe_node_t *node, const void *name, size_t nam
 {
     trp_pubsub_t *pubsub = trp_pubsub_of(node);
     const troupe_topic_options_t *used = TRP_SIZED_READ_OPTIONAL(options);
-    if (name == NULL || ret_topic == NULL || used == NULL ||
-        (unsigned)used->slow_node > TROUPE_SLOW_NODE_DROP) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(node, name);
+    TRP_REFUSE_NULL(node, ret_topic);
+    TRP_REFUSE_IF(node, used == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(node, (unsigned)used->slow_node > TROUPE_SLOW_NODE_DROP,
+                  "options.slow_node is unknown");
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
     }
+    TRP_REFUSE_IF(node, name_size == 0 || name_size > TROUPE_TOPIC_SIZE_MAX, TRP_ATOM_RULE);
     return trp_directory_open(&pubsub->directory, TRP_SPACE_TOPIC, trp_view_make(name, name_size),
                               options != NULL ? used : NULL, ret_topic);
 }
@@ -87,6 +89,7 @@ troupe_err_t troupe_pubsub_stats(troupe_node_t *node, troupe_pubsub_stats_t *ret
     pthread_mutex_lock(&pubsub->stats_lock);
     troupe_pubsub_stats_t stats = pubsub->stats;
     pthread_mutex_unlock(&pubsub->stats_lock);
+    TRP_REFUSE_IF(node, !trp_sized_is_valid(ret_stats), TRP_RULE_SIZED(ret_stats));
     return TRP_SIZED_WRITE(ret_stats, &stats);
 }
 

@@ -35,6 +35,7 @@
 #define TRP_ANSWER_DETAIL_OFFSET 16u
 #define TRP_HEADER_SIZE 4u /* The size fields before a header's name. */
 #define TRP_HEADER_NAME_SIZE_MAX 255u
+#define TRP_HEADER_RULE "a header needs a name of 1 to 255 bytes"
 #define TRP_HEADER_KEY "key"                   /* Selects the instance. */
 #define TRP_HEADER_TOKEN "token"               /* Identifies the caller to an endpoint. */
 #define TRP_HEADER_ATTEMPTS_MAX "attempts_max" /* One digit. */

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/runtime.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/memory.h"
@@ -22,22 +23,29 @@ troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const ch
     return value.size > 0 ? value : trp_headers_find(own->headers, name);
 }
 
+static troupe_err_t interceptors_add_header(trp_headers_t *headers, const char *name,
+                                            troupe_text_t value)
+{
+    const troupe_err_t err = trp_headers_add(headers, troupe_text_from(name), value);
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_*_header", NULL), err == TROUPE_EINVAL, TRP_HEADER_RULE);
+    return err;
+}
+
 troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char *name,
                                         troupe_text_t value)
 {
-    if (exchange == NULL || name == NULL || (value.data == NULL && value.size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, exchange);
+    TRP_REFUSE_NULL(NULL, name);
+    TRP_REFUSE_IF(NULL, value.data == NULL && value.size > 0, "value.data is NULL");
     trp_exchange_t *own = (trp_exchange_t *)exchange;
-    return own->added != NULL ? trp_headers_add(own->added, troupe_text_from(name), value)
-                              : TROUPE_EBUSY;
+    return own->added != NULL ? interceptors_add_header(own->added, name, value) : TROUPE_EBUSY;
 }
 
 troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint32_t attempts_max)
 {
-    if (exchange == NULL || attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, exchange);
+    TRP_REFUSE_IF(NULL, attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX,
+                  "attempts_max must be 1 to TROUPE_ATTEMPTS_MAX");
     if (exchange->is_servant) {
         return TROUPE_EBUSY;
     }
@@ -56,9 +64,9 @@ troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, c
 troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, const char *name,
                                                troupe_text_t value)
 {
-    if (exchange == NULL || name == NULL || (value.data == NULL && value.size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, exchange);
+    TRP_REFUSE_NULL(NULL, name);
+    TRP_REFUSE_IF(NULL, value.data == NULL && value.size > 0, "value.data is NULL");
     trp_headers_t *out = ((trp_exchange_t *)exchange)->out;
     return out != NULL ? trp_answer_headers_add(out, name, value) : TROUPE_EBUSY;
 }
@@ -72,7 +80,7 @@ troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe
         }
         out->capacity = TROUPE_HEADERS_SIZE_MAX;
     }
-    return trp_headers_add(out, troupe_text_from(name), value);
+    return interceptors_add_header(out, name, value);
 }
 
 TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *chain, uint32_t len,
@@ -105,12 +113,13 @@ void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos,
     }
 }
 
-troupe_err_t trp_interceptors_copy(const troupe_interceptor_t *chain, size_t len,
+troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor_t *chain,
+                                   size_t len,
                                    troupe_interceptor_t ret_chain[TROUPE_INTERCEPTORS_MAX])
 {
-    if (len > TROUPE_INTERCEPTORS_MAX || (chain == NULL && len > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(caller, len > TROUPE_INTERCEPTORS_MAX,
+                  "options.interceptor_len exceeds TROUPE_INTERCEPTORS_MAX");
+    TRP_REFUSE_IF(caller, chain == NULL && len > 0, "options.interceptors is NULL");
     if (len > 0) {
         memcpy(ret_chain, chain, len * sizeof(*chain));
     }

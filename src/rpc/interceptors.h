@@ -10,6 +10,7 @@
 
 #include <troupe/intercept.h>
 
+#include "actor/api/runtime.h"
 #include "rpc/frame.h"
 
 typedef struct trp_exchange {
@@ -39,7 +40,8 @@ void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos,
                           const trp_exchange_t *exchange);
 
 /* Validates and copies the program's array. EINVAL. */
-troupe_err_t trp_interceptors_copy(const troupe_interceptor_t *chain, size_t len,
+troupe_err_t trp_interceptors_copy(trp_caller_t caller, const troupe_interceptor_t *chain,
+                                   size_t len,
                                    troupe_interceptor_t ret_chain[TROUPE_INTERCEPTORS_MAX]);
 
 #endif

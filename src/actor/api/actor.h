@@ -160,6 +160,9 @@ troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot);
 /* Points to the actor whose callback runs on this thread, or to NULL. Any thread. */
 extern TRP_THREAD_LOCAL troupe_actor_t *const *trp_here;
 
+/* The runtime whose dispatcher this thread is, or NULL. Any thread. */
+const trp_runtime_t *trp_here_runtime(void);
+
 /* Whether the caller is in a callback of `self`, which may dangle. Any thread. */
 static inline bool trp_is_here(const troupe_actor_t *self)
 {

@@ -69,6 +69,7 @@ troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path, troupe_ref_t 
     trp_dispatcher_t *d = self->dispatcher;
     uint64_t id = 0;
     troupe_err_t err = trp_names_resolve(&trp_runtime_core(d->runtime)->names, path, &id);
+    TRP_REFUSE_IF(self, err == TROUPE_EINVAL, TRP_NAMES_RULE_PATH);
     if (err == TROUPE_OK) {
         *ret_ref = trp_dispatcher_ref(d, id);
     }
@@ -111,9 +112,7 @@ troupe_err_t troupe_become(troupe_actor_t *self, troupe_receive_fn receive)
         return trp_here_error(self);
     }
     trp_extra_t *extra = trp_extra_get(self);
-    if (receive == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(self, receive);
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }

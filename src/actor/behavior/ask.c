@@ -353,9 +353,10 @@ static uint8_t ask_purpose(const trp_message_t *cause, const troupe_actor_t *cel
 troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
                           troupe_reply_fn on_reply, void *context, uint64_t *ret_id)
 {
-    if (on_reply == NULL || timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"an ask", NULL};
+    TRP_REFUSE_NULL(caller, on_reply);
+    TRP_REFUSE_IF(caller, timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS,
+                  "timeout_ms must be 1 to TROUPE_ASK_TIMEOUT_MAX_MS");
     trp_dispatcher_t *d = cell->dispatcher;
     trp_ask_t *ask = NULL;
     troupe_err_t err = ask_take(d, cell, node, &ask);
@@ -554,9 +555,7 @@ troupe_err_t troupe_ask_refuse(troupe_actor_t *self, troupe_ref_t asker, troupe_
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (error <= TROUPE_OK || error > TROUPE_EINTERNAL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, error <= TROUPE_OK || error > TROUPE_EINTERNAL, "`error` is no error");
     if (!trp_id_is_ask(asker.id)) {
         return TROUPE_ENOENT;
     }

@@ -329,21 +329,28 @@ static bool routee_is_valid(troupe_ref_t routee)
 
 static troupe_err_t options_check(const troupe_router_options_t *options)
 {
-    if (options == NULL || options->route < TROUPE_ROUTE_ROUND_ROBIN ||
-        options->route > TROUPE_ROUTE_SMALLEST_MAILBOX ||
-        options->routees_len > TROUPE_ROUTEES_MAX) {
-        return TROUPE_EINVAL;
-    }
-    if ((options->route == TROUPE_ROUTE_CONSISTENT_HASH && options->hash_key == NULL) ||
+    const trp_caller_t caller = {"troupe_router_spawn", NULL};
+    TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(caller,
+                  options->route < TROUPE_ROUTE_ROUND_ROBIN ||
+                      options->route > TROUPE_ROUTE_SMALLEST_MAILBOX,
+                  "options.route is no troupe_route_t");
+    TRP_REFUSE_IF(caller, options->routees_len > TROUPE_ROUTEES_MAX,
+                  "options.routees_len exceeds TROUPE_ROUTEES_MAX");
+    TRP_REFUSE_IF(caller,
+                  options->route == TROUPE_ROUTE_CONSISTENT_HASH && options->hash_key == NULL,
+                  "this route needs options.hash_key");
+    TRP_REFUSE_IF(
+        caller,
         (options->behavior == NULL && options->routees == NULL && options->routees_len > 0) ||
-        (options->behavior != NULL && options->routees != NULL) ||
-        (options->behavior != NULL && options->args == NULL && options->args_size > 0)) {
-        return TROUPE_EINVAL;
-    }
+            (options->behavior != NULL && options->routees != NULL),
+        "routees_len needs either options.behavior or options.routees");
+    TRP_REFUSE_IF(caller,
+                  options->behavior != NULL && options->args == NULL && options->args_size > 0,
+                  "options.args is NULL");
     for (size_t i = 0; options->routees != NULL && i < options->routees_len; i++) {
-        if (!routee_is_valid(options->routees[i])) {
-            return TROUPE_EINVAL;
-        }
+        TRP_REFUSE_IF(caller, !routee_is_valid(options->routees[i]),
+                      "an element of options.routees is no actor");
     }
     return TROUPE_OK;
 }
@@ -409,7 +416,8 @@ troupe_err_t troupe_router_add(troupe_actor_t *self, troupe_ref_t router, troupe
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    return routee_is_valid(routee) ? command_send(self, router, routee, false) : TROUPE_EINVAL;
+    return routee_is_valid(routee) ? command_send(self, router, routee, false)
+                                   : TRP_REFUSAL(self, "routee is no actor");
 }
 
 troupe_err_t troupe_router_remove(troupe_actor_t *self, troupe_ref_t router, troupe_ref_t routee)

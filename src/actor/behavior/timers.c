@@ -180,17 +180,18 @@ static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_act
 static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, const void *body)
 {
     trp_dispatcher_t *d = self->dispatcher;
+    const trp_caller_t caller = {"troupe_timer_*", NULL};
     troupe_err_t err = timer_check(self, spec.type, spec.size);
-    if (err == TROUPE_OK && body == NULL && spec.size > 0) {
-        err = TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(caller, err == TROUPE_OK && body == NULL && spec.size > 0, "body is NULL");
     if (err == TROUPE_OK && spec.size == TROUPE_SIZE_OBJECT) {
         err = trp_object_copy(d->runtime, spec.type, body, trp_view_make(NULL, 0), &spec.object);
-        body = (const void *)&spec.object;
-        spec.size = sizeof(trp_body_t *);
     }
     if (err != TROUPE_OK) {
-        return err;
+        return trp_refusal_of_body(caller, err, spec.type, body, spec.size);
+    }
+    if (spec.size == TROUPE_SIZE_OBJECT) {
+        body = (const void *)&spec.object;
+        spec.size = sizeof(trp_body_t *);
     }
     trp_extra_t *extra = trp_extra_get(self);
     trp_actor_timer_t *timer = trp_alloc(sizeof(*timer) + spec.size);
@@ -237,9 +238,7 @@ troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t per
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (period_ms == 0) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, period_ms == 0, "period_ms is 0");
     uint64_t period_ns = trp_clock_from_ms(period_ms);
     trp_actor_timer_t spec = {
         .key = key,

@@ -225,14 +225,11 @@ troupe_err_t troupe_tell_selection(troupe_actor_t *self, const char *pattern, tr
     trp_dispatcher_t *d = self->dispatcher;
     trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, body, size};
     troupe_err_t err = pattern_check(pattern);
-    if (err == TROUPE_OK && body == NULL && size > 0) {
-        err = TROUPE_EINVAL;
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TRP_REFUSE_IF(self, err != TROUPE_OK, TRP_NAMES_RULE_PATH);
+    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
     if (!trp_types_fits(d->types, type, size)) {
-        return trp_types_check(d->types, type, size);
+        return trp_refusal_of_body(TRP_CALLER(self), trp_types_check(d->types, type, size), type,
+                                   body, size);
     }
     selection_t selection;
     err = selection_new(d, pattern, &spec, &selection);

@@ -89,9 +89,10 @@ void trp_names_fini(trp_names_t *names)
 static troupe_err_t name_check(const char *text, size_t *ret_size)
 {
     size_t size = text == NULL ? 0 : strlen(text);
-    if (text != NULL && (size == 0 || size > TROUPE_NAME_SIZE_MAX || text[0] == UNNAMED_MARK)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(TRP_CALLER_AS("a spawn", NULL),
+                  text != NULL &&
+                      (size == 0 || size > TROUPE_NAME_SIZE_MAX || text[0] == UNNAMED_MARK),
+                  "options.name must have 1 to TROUPE_NAME_SIZE_MAX bytes, and not begin with $");
     *ret_size = size;
     return TROUPE_OK;
 }
@@ -387,8 +388,7 @@ bool trp_names_match(const char *pattern, const char *text)
 troupe_err_t troupe_path(const troupe_actor_t *self, char *ret_text, size_t capacity)
 {
     bool is_named = (self->flags & TRP_CELL_NAMED) != 0;
-    if (ret_text == NULL || capacity == 0) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(self, ret_text);
+    TRP_REFUSE_IF(self, capacity == 0, "capacity is 0");
     return trp_names_format(self->name, is_named ? 0 : self->id, ret_text, capacity);
 }

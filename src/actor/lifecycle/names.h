@@ -23,6 +23,8 @@
 
 #define TRP_NAMES_MAX ((size_t)16 * 1024 * 1024)
 #define TRP_PATH_DEPTH_MAX 64u
+#define TRP_NAMES_RULE_PATH                                                                        \
+    "a path begins with /, and has 1 to 64 percent-encoded names, such as /user/shop"
 
 typedef struct trp_name {
     const struct trp_name *parent; /* NULL: a child of the root (/user, /system, ...). */

@@ -43,9 +43,8 @@ static void async_on_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 
 static troupe_err_t async_check(troupe_inbox_t *inbox)
 {
-    if (inbox == NULL || trp_runtime_is_inherited(trp_inbox_runtime(inbox))) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, inbox);
+    TRP_REFUSE_FORKED(trp_inbox_runtime(inbox));
     return trp_handle_is_closed(trp_inbox_handle(inbox)) ? TROUPE_ESTOPPED : TROUPE_OK;
 }
 
@@ -134,7 +133,8 @@ static troupe_err_t async_copy_question(trp_runtime_t *runtime, async_task_t *ta
     if (body.size == TROUPE_SIZE_OBJECT) {
         const troupe_err_t err = trp_object_copy(runtime, type, body.data, headers, &task->body);
         if (err != TROUPE_OK) {
-            return err;
+            return trp_refusal_of_body(TRP_CALLER_AS("an ask of a thread", runtime), err, type,
+                                       body.data, body.size);
         }
         task->reserved_size = trp_body_weight(task->body);
         return async_reserve(runtime, task);
@@ -145,7 +145,8 @@ static troupe_err_t async_copy_question(trp_runtime_t *runtime, async_task_t *ta
         err = async_reserve(runtime, task);
     }
     if (err != TROUPE_OK) {
-        return err;
+        return trp_refusal_of_body(TRP_CALLER_AS("an ask of a thread", runtime), err, type,
+                                   body.data, body.size);
     }
     task->body = trp_body_with_headers(runtime->depot, type.id, body, headers);
     return task->body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
@@ -156,7 +157,9 @@ troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
                                  trp_view_t body, trp_view_t headers)
 {
     options = TRP_SIZED_READ_OPTIONAL(options);
-    troupe_err_t err = options != NULL ? async_check(inbox) : TROUPE_EINVAL;
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*_begin", inbox), options == NULL,
+                  TRP_RULE_SIZED(options));
+    troupe_err_t err = async_check(inbox);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -165,11 +168,16 @@ troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
     const troupe_ref_t own = troupe_inbox_ref(inbox);
     const troupe_ref_t answer_to =
         troupe_ref_is_none(options->answer_to) ? own : options->answer_to;
-    if (troupe_ref_is_none(to) || (to.node == own.node && !async_is_local_actor(runtime, to)) ||
-        !async_is_local_actor(runtime, answer_to) || (body.data == NULL && body.size > 0) ||
-        options->timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_inbox_*_begin", runtime};
+    TRP_REFUSE_IF(caller,
+                  troupe_ref_is_none(to) ||
+                      (to.node == own.node && !async_is_local_actor(runtime, to)),
+                  "`to` is no actor");
+    TRP_REFUSE_IF(caller, !async_is_local_actor(runtime, answer_to),
+                  "options.answer_to is no actor of this node");
+    TRP_REFUSE_IF(caller, body.data == NULL && body.size > 0, "body.data is NULL");
+    TRP_REFUSE_IF(caller, options->timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS,
+                  "options.timeout_ms exceeds TROUPE_ASK_TIMEOUT_MAX_MS");
     const uint64_t deadline_ns =
         trp_clock_now() + trp_clock_from_ms(trp_or(options->timeout_ms, ASYNC_TIMEOUT_MS));
     async_task_t task = {
@@ -205,10 +213,9 @@ troupe_err_t troupe_inbox_post_answer(troupe_inbox_t *inbox, troupe_ref_t to, ui
         return err;
     }
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
-    if (!async_is_local_actor(runtime, to) || (body == NULL && size > 0) ||
-        (unsigned)error > TROUPE_EINTERNAL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(runtime, !async_is_local_actor(runtime, to), "`to` is no actor of this node");
+    TRP_REFUSE_IF(runtime, body == NULL && size > 0, "body is NULL");
+    TRP_REFUSE_IF(runtime, (unsigned)error > TROUPE_EINTERNAL, "`error` is no troupe_err_t");
     if (size > TROUPE_BULK_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
@@ -249,8 +256,9 @@ static void async_on_unwatch(trp_dispatcher_t *d, void *payload, size_t size)
 
 static troupe_err_t async_post_watch(troupe_inbox_t *inbox, troupe_ref_t who, trp_task_fn fn)
 {
-    const troupe_err_t err =
-        troupe_ref_is_none(who) || who.id == 0 ? TROUPE_EINVAL : async_check(inbox);
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*watch", inbox),
+                  troupe_ref_is_none(who) || who.id == 0, "`who` is no actor");
+    const troupe_err_t err = async_check(inbox);
     return err == TROUPE_OK ? async_post(inbox, fn, &(async_task_t){.to = who}) : err;
 }
 
@@ -281,8 +289,8 @@ static void async_on_refusal(trp_dispatcher_t *d, void *payload, size_t size)
 troupe_err_t troupe_inbox_refuse(troupe_inbox_t *inbox, troupe_ref_t to, troupe_err_t error,
                                  const char *text)
 {
-    const troupe_err_t err =
-        error <= TROUPE_OK || error > TROUPE_EINTERNAL ? TROUPE_EINVAL : async_check(inbox);
+    TRP_REFUSE_IF(inbox, error <= TROUPE_OK || error > TROUPE_EINTERNAL, "`error` is no error");
+    const troupe_err_t err = async_check(inbox);
     if (err != TROUPE_OK) {
         return err;
     }

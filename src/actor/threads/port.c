@@ -17,11 +17,15 @@ static void port_destroy(trp_handle_t *handle)
     trp_free(port);
 }
 
+trp_caller_t trp_caller_of_port(const char *call, const troupe_port_t *port)
+{
+    return (trp_caller_t){call, port != NULL ? port->runtime : NULL};
+}
+
 troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port)
 {
-    if (!trp_node_is_usable(node) || ret_port == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_NULL(node, ret_port);
     troupe_port_t *port = trp_calloc(1, sizeof(*port));
     if (port == NULL) {
         return TROUPE_ENOMEM;
@@ -56,9 +60,7 @@ troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t
                               troupe_type_t type, const void *body, size_t size,
                               uint32_t timeout_ms)
 {
-    if (port == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, port);
     trp_external_tell_t tell = {port->runtime, {to, from, type, body, size, 0, NULL}, false};
     troupe_err_t err = trp_handle_try(&port->handle, timeout_ms, trp_external_tell, &tell);
     if (TRP_UNLIKELY(err == TROUPE_EFULL) && port->publisher != NULL) {

@@ -263,9 +263,11 @@ troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_opti
                                 const trp_kind_config_t **ret_config)
 {
     options = TRP_SIZED_READ(options);
-    if (options == NULL || !host_options_are_good(options)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_kind_offer", entities->runtime};
+    TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(caller, !host_options_are_good(options),
+                  "options need a name of 1 to TROUPE_KIND_NAME_SIZE_MAX bytes, a behavior with "
+                  "its `size` and receive, and valid spawn options");
     const char *refusal = host_refusal(entities, options);
     if (refusal != NULL) {
         TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused",
@@ -319,9 +321,9 @@ troupe_err_t trp_host_spawn_front(troupe_node_t *node, const troupe_kind_options
 {
     const trp_kind_config_t *config = NULL;
     troupe_ref_t front;
-    if (!trp_node_is_usable(node) || options == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    const trp_caller_t caller = TRP_CALLER_AS("troupe_kind_offer", node);
+    TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
     troupe_err_t err = trp_host_configure(trp_entities_of(node), options, extension, &config);
     if (err != TROUPE_OK) {
         return err;

@@ -13,10 +13,11 @@
 
 static troupe_err_t send_check(const trp_runtime_t *runtime, const troupe_entity_t *to)
 {
-    if (to->kind == NULL || to->kind->entities->runtime != runtime ||
-        (to->key.data == NULL && to->key.size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_*entity_*", runtime};
+    TRP_REFUSE_IF(caller, to->kind == NULL, "the entity's kind is NULL");
+    TRP_REFUSE_IF(caller, to->kind->entities->runtime != runtime,
+                  "the entity's kind belongs to another node");
+    TRP_REFUSE_IF(caller, to->key.data == NULL && to->key.size > 0, "the entity's key is NULL");
     return to->key.size <= TROUPE_ENTITY_KEY_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 

@@ -378,8 +378,10 @@ static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t de
     troupe_store_row_t row;
     troupe_err_t err = trp_transaction_enter(self, true, &entity);
     if (err == TROUPE_OK) {
-        err = delay_ms <= TIMERS_DELAY_MAX_MS ? trp_transaction_encode(entity, body, &row)
-                                              : TROUPE_EINVAL;
+        err = delay_ms <= TIMERS_DELAY_MAX_MS
+                  ? trp_transaction_encode(entity, body, &row)
+                  : TRP_REFUSAL(TRP_CALLER_AS("troupe_entity_timer_*", NULL),
+                                "the delay exceeds 2^48 ms");
     }
     if (err != TROUPE_OK) {
         return err;
@@ -405,7 +407,7 @@ troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key, uint64
 troupe_err_t troupe_entity_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms,
                                        troupe_type_t type, const void *body, size_t size)
 {
-    return period_ms == 0 ? TROUPE_EINVAL
+    return period_ms == 0 ? TRP_REFUSAL(self, "period_ms is 0")
                           : timers_start(self, key, period_ms, period_ms,
                                          &(trp_typed_body_t){type, body, size});
 }

@@ -25,12 +25,15 @@ troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast
 {
     *ret_cast =
         (trp_hub_cast_t){.to = broadcast->to, .action = troupe_text_from(broadcast->action)};
-    if (!trp_hub_is_name(ret_cast->action) || broadcast->action[0] == '@' ||
-        !trp_hub_target_check(&broadcast->to)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"a broadcast", hub->runtime};
+    TRP_REFUSE_IF(caller, !trp_hub_is_name(ret_cast->action) || broadcast->action[0] == '@',
+                  "action must be 1 to 255 bytes of UTF-8, and not begin with @");
+    TRP_REFUSE_IF(caller, !trp_hub_target_check(&broadcast->to), TRP_HUB_RULE_TARGET);
     troupe_err_t err = trp_hub_json_of(&broadcast->data, scratch, &ret_cast->data);
-    return err == TROUPE_OK && !trp_hub_cast_fits(hub, ret_cast) ? TROUPE_ETOOBIG : err;
+    if (err != TROUPE_OK) {
+        return trp_refusal_of_message(caller, err, broadcast->data.layout, broadcast->data.message);
+    }
+    return trp_hub_cast_fits(hub, ret_cast) ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
@@ -48,9 +51,11 @@ static troupe_err_t actor_cast_of(const troupe_actor_t *self, troupe_hub_t *hub,
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (hub == NULL || broadcast == NULL || hub->runtime != self->dispatcher->runtime) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_hub_broadcast*", NULL};
+    TRP_REFUSE_NULL(caller, hub);
+    TRP_REFUSE_NULL(caller, broadcast);
+    TRP_REFUSE_IF(caller, hub->runtime != self->dispatcher->runtime,
+                  "the hub belongs to another node");
     return trp_hub_cast_of(
         hub, broadcast, trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_DATA), ret_cast);
 }
@@ -109,9 +114,7 @@ troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *br
                              uint32_t timeout_ms)
 {
     TRP_HUB_ENTER(hub);
-    if (broadcast == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(hub->runtime, broadcast);
     TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};
     trp_hub_cast_t cast;
     troupe_err_t err = trp_hub_cast_of(hub, broadcast, &data, &cast);

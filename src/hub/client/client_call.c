@@ -63,9 +63,11 @@ static troupe_err_t call_keep_data(trp_hubc_call_t *call, const troupe_hub_data_
 {
     troupe_text_t json = {NULL, 0};
     troupe_err_t err = trp_hub_json_of(data, &call->data, &json);
-    return err == TROUPE_OK && data->layout == NULL
-               ? trp_buf_append(&call->data, json.data, json.size)
-               : err;
+    if (err != TROUPE_OK) {
+        return trp_refusal_of_message(TRP_CALLER_AS("troupe_hub_client_*", call->client->runtime),
+                                      err, data->layout, data->message);
+    }
+    return data->layout == NULL ? trp_buf_append(&call->data, json.data, json.size) : TROUPE_OK;
 }
 
 static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client,
@@ -83,9 +85,10 @@ static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client
         .retries = given->retries,
     };
     trp_buf_init(&call->data, client->options.message_size_max);
-    if (!call_check(given, &subject)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_hub_client_*", client->runtime};
+    TRP_REFUSE_IF(caller, !call_check(given, &subject),
+                  "the call's kind is unknown, or its action, token or group is not valid text; an "
+                  "action must not begin with @");
     call->subject = subject != NULL ? trp_strdup(subject) : NULL;
     if (subject != NULL && call->subject == NULL) {
         return TROUPE_ENOMEM;

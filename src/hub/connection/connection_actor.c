@@ -197,9 +197,9 @@ troupe_err_t trp_hub_connection_find(troupe_actor_t *self, trp_hub_connection_t 
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (self->behavior->receive != connection_receive) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_hub_*", NULL};
+    TRP_REFUSE_IF(caller, self->behavior->receive != connection_receive,
+                  "the actor is no hub's connection");
     *ret_connection = trp_hub_connection_of(self);
     return TROUPE_OK;
 }

@@ -39,8 +39,11 @@ static troupe_err_t answer_json(const trp_hub_call_t *call, const troupe_hub_dat
         *ret_json = *came;
         return TROUPE_OK;
     }
-    return trp_hub_json_of(data, trp_hub_buffer(call->connection->shard, TRP_HUB_BUFFER_DATA),
-                           ret_json);
+    const troupe_err_t err = trp_hub_json_of(
+        data, trp_hub_buffer(call->connection->shard, TRP_HUB_BUFFER_DATA), ret_json);
+    return err == TROUPE_OK ? err
+                            : trp_refusal_of_message(TRP_CALLER_AS("a hub's answer", NULL), err,
+                                                     data->layout, data->message);
 }
 
 static troupe_text_t answer_problem(const char *problem, answer_t *answer)
@@ -58,13 +61,12 @@ static troupe_text_t answer_problem(const char *problem, answer_t *answer)
 static troupe_err_t answer_write(const trp_hub_call_t *call, const char *error, troupe_text_t json,
                                  answer_t *ret_answer)
 {
+    const trp_caller_t caller = {"troupe_hub_reject", NULL};
     trp_hub_envelope_t envelope = {.id = call->id, .data = json};
     troupe_text_t more = TRP_HUB_TEXT("");
     if (error != NULL) {
         const troupe_text_t name = troupe_text_from(error);
-        if (!trp_hub_is_name(name)) {
-            return TROUPE_EINVAL;
-        }
+        TRP_REFUSE_IF(caller, !trp_hub_is_name(name), "the error must be 1 to 255 bytes of UTF-8");
         envelope.error = trp_hub_text(trp_hub_json_quote_name(name, ret_answer->error));
         more = answer_problem(call->problem, ret_answer);
     }
@@ -192,6 +194,18 @@ static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory
     return TROUPE_OK;
 }
 
+static TRP_COLD void request_log_invalid(const trp_hub_call_t *call,
+                                         const troupe_problem_t *problem)
+{
+    char text[sizeof(problem->text)];
+    trp_hub_shard_t *shard = call->connection->shard;
+    TRP_LOG_LIMITED(shard->hub->runtime->log, &shard->invalid_log_limit, shard->d->now,
+                    TROUPE_LOG_HUB, TROUPE_LOG_WARN, "request.invalid",
+                    "hub=%s action=%s connection=%s text=%s", shard->hub->options.name,
+                    call->route->name, call->connection->id,
+                    trp_text_escape(text, sizeof(text), problem->text, strlen(problem->text)));
+}
+
 static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
 {
     char buffer[BODY_STACK_SIZE];
@@ -205,6 +219,7 @@ static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
     } else if (err == TROUPE_ENOMEM) {
         (void)!trp_hub_call_fail(call, err);
     } else {
+        request_log_invalid(call, &problem);
         /* Exposing a service publishes its contract. The messages of a program's own handlers stay private. */
         if (trp_hub_routes_find(&call->request.hub->routes, call->request.action) == NULL) {
             call->problem = problem.text;

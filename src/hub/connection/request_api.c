@@ -15,7 +15,7 @@
 
 static troupe_err_t request_check(const troupe_hub_request_t *request)
 {
-    return request == NULL              ? TROUPE_EINVAL
+    return request == NULL ? TRP_REFUSAL(TRP_CALLER_AS("troupe_hub_*", NULL), "request is NULL")
            : trp_is_here(request->self) ? TROUPE_OK
                                         : TROUPE_ETHREAD;
 }
@@ -64,7 +64,8 @@ troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
     if (call == NULL) {
         return TROUPE_EBUSY;
     }
-    err = call->id.size == 0 ? trp_hub_identity_create(session, &call->admitted) : TROUPE_EINVAL;
+    err = call->id.size == 0 ? trp_hub_identity_create(session, &call->admitted)
+                             : TRP_REFUSAL(NULL, "the request is no login");
     troupe_hub_result_t result = {.error = NULL};
     if (err != TROUPE_OK) {
         result = trp_hub_call_failure(call, err);
@@ -79,7 +80,8 @@ troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
 
 troupe_err_t troupe_hub_defer(troupe_hub_request_t *request, troupe_hub_ticket_t *ret_ticket)
 {
-    troupe_err_t err = ret_ticket != NULL ? request_check(request) : TROUPE_EINVAL;
+    TRP_REFUSE_NULL(NULL, ret_ticket);
+    troupe_err_t err = request_check(request);
     if (err == TROUPE_OK) {
         err = trp_hub_call_defer(call_of(request));
     }
@@ -135,8 +137,8 @@ void *troupe_hub_state(troupe_actor_t *self)
 troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group)
 {
     trp_hub_connection_t *connection = NULL;
-    troupe_err_t err =
-        trp_hub_is_name(group) ? trp_hub_connection_find(self, &connection) : TROUPE_EINVAL;
+    TRP_REFUSE_IF(self, !trp_hub_is_name(group), "group must be 1 to 255 bytes of UTF-8");
+    troupe_err_t err = trp_hub_connection_find(self, &connection);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -147,8 +149,8 @@ troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group)
 troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group)
 {
     trp_hub_connection_t *connection = NULL;
-    troupe_err_t err =
-        trp_hub_is_name(group) ? trp_hub_connection_find(self, &connection) : TROUPE_EINVAL;
+    TRP_REFUSE_IF(self, !trp_hub_is_name(group), "group must be 1 to 255 bytes of UTF-8");
+    troupe_err_t err = trp_hub_connection_find(self, &connection);
     return err == TROUPE_OK ? trp_hub_membership_leave(connection, group) : err;
 }
 

@@ -98,6 +98,17 @@ static troupe_err_t service_call(trp_hub_call_t *call, const exposed_service_t *
                                 trp_hub_call_nested(deferred));
 }
 
+static troupe_err_t service_refuse_key(trp_hub_call_t *call, const char *member)
+{
+    troupe_problem_t problem;
+    trp_text_format(problem.text, sizeof(problem.text),
+                    "%s: the key must be a text of 1 to 255 bytes", member);
+    call->problem = problem.text;
+    const troupe_err_t err = service_refuse(call, TROUPE_HUB_INVALID_REQUEST);
+    call->problem = NULL;
+    return err;
+}
+
 static troupe_err_t service_run(troupe_hub_request_t *request)
 {
     trp_hub_call_t *call = TRP_CONTAINER_OF(request, trp_hub_call_t, request);
@@ -109,7 +120,7 @@ static troupe_err_t service_run(troupe_hub_request_t *request)
         (void)trp_hub_json_members(request->data, &member, 1, &key);
         key = trp_hub_json_name(key, buffer);
         if (!trp_hub_is_name(key)) {
-            return service_refuse(call, TROUPE_HUB_INVALID_REQUEST);
+            return service_refuse_key(call, exposed->key_member);
         }
     }
     const troupe_text_t user = request->session != NULL ? request->session->user : TRP_HUB_TEXT("");
@@ -234,9 +245,8 @@ troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub, const troupe_service_t
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_HUB_ENTER(hub);
-    if (service == NULL || options == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(hub->runtime, service);
+    TRP_REFUSE_IF(hub->runtime, options == NULL, TRP_RULE_SIZED(options));
     const char *name = options->name != NULL ? options->name : service->name;
     const trp_exposure_t rules = {service, options->methods, options->user_is_key,
                                   options->key_member != NULL, options->is_anonymous};

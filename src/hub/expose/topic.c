@@ -132,9 +132,8 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_HUB_ENTER(hub);
-    if (pattern == NULL || options == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(hub->runtime, pattern);
+    TRP_REFUSE_IF(hub->runtime, options == NULL, TRP_RULE_SIZED(options));
     const char *action = options->action != NULL ? options->action : pattern;
     if (!trp_hub_is_name(troupe_text_from(action)) || action[0] == '@') {
         TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options", "text=%s",

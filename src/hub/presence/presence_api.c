@@ -28,9 +28,9 @@ troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_t group,
                                       size_t *ret_len)
 {
     TRP_HUB_ENTER(hub);
-    if (!trp_hub_is_name(group) || (ret_members == NULL && capacity > 0) || ret_len == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(hub->runtime, !trp_hub_is_name(group), "group must be 1 to 255 bytes of UTF-8");
+    TRP_REFUSE_IF(hub->runtime, ret_members == NULL && capacity > 0, "ret_members is NULL");
+    TRP_REFUSE_NULL(hub->runtime, ret_len);
     if (!trp_presence_covers(hub, group)) {
         return TROUPE_ENOENT;
     }
@@ -46,9 +46,10 @@ static troupe_err_t sync_actor_tell(troupe_hub_t *hub, troupe_ref_t watcher, trp
                                     troupe_text_t prefix)
 {
     TRP_HUB_ENTER(hub);
-    if (watcher.node != hub->runtime->uid || (prefix.size > 0 && !trp_hub_is_name(prefix))) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_hub_presence_*watch", hub->runtime};
+    TRP_REFUSE_IF(caller, watcher.node != hub->runtime->uid, "watcher is no actor of this node");
+    TRP_REFUSE_IF(caller, prefix.size > 0 && !trp_hub_is_name(prefix),
+                  "prefix must be empty, or 1 to 255 bytes of UTF-8");
     if (hub->presence == NULL) {
         return TROUPE_ENOENT;
     }
@@ -79,9 +80,7 @@ const troupe_hub_presence_event_t *troupe_hub_presence_event(const troupe_hub_t 
 troupe_err_t troupe_hub_presence_get(troupe_hub_t *hub, troupe_hub_presence_info_t *ret_info)
 {
     TRP_HUB_ENTER(hub);
-    if (!trp_sized_is_valid(ret_info)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(hub->runtime, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     if (hub->presence == NULL) {
         return TROUPE_ENOENT;
     }

@@ -36,9 +36,9 @@ static troupe_err_t listen_prepare(const trp_runtime_t *runtime,
                                    troupe_spawn_options_t *ret_spawn)
 {
     const char *text = NULL;
-    if (options == NULL || trp_gateway_of(runtime) == NULL) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_*listen", runtime};
+    TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(caller, trp_gateway_of(runtime) == NULL, "the node has no gateways");
     const trp_trusted_proxies_t *proxies = &trp_gateway_of(runtime)->trusted_proxies;
     troupe_err_t err = trp_gateway_listener_configure(options, args, &text);
     if (err == TROUPE_OK && args->config.has_proxy_protocol && proxies->len == 0 &&
@@ -83,9 +83,7 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
     TRP_DEFER_CANCEL();
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     trp_runtime_t *runtime = trp_node_runtime(node);
     troupe_err_t err = listen_prepare(runtime, options, &args, &spawn);
     if (err == TROUPE_OK && peek != NULL) {
@@ -122,9 +120,8 @@ troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_optio
 troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,
                                  troupe_listener_info_t *ret_info)
 {
-    if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_info)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
     trp_gateway_listener_t *listener = gateway == NULL ? NULL : trp_gateway_find(gateway, who.id);
     if (listener == NULL) {
@@ -141,9 +138,8 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
 {
     TRP_DEFER_CANCEL();
     const char *text = NULL;
-    if (!trp_node_is_usable(node) || options == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
     trp_runtime_t *runtime = trp_node_runtime(node);
     trp_gateway_t *gateway = trp_gateway_of(runtime);
     trp_gateway_listener_t *listener = gateway == NULL ? NULL : trp_gateway_find(gateway, who.id);
@@ -183,9 +179,8 @@ TRP_FLATTEN troupe_err_t troupe_session_send(troupe_actor_t *self, const void *b
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (TRP_UNLIKELY(session == NULL || (body == NULL && size > 0))) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
     if (session->transport->put != NULL) {
         return session->transport->put(session, trp_view_make(body, size));
     }
@@ -202,9 +197,7 @@ troupe_err_t troupe_session_confirm(troupe_actor_t *self)
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
     if (session->transport == &trp_transport_datagram) {
         trp_datagram_peer_confirm(trp_datagram_peer_of(session));
     }
@@ -216,9 +209,7 @@ troupe_err_t troupe_session_trust(troupe_actor_t *self)
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (trp_gateway_session_of(self) == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, trp_gateway_session_of(self) == NULL, "the actor is no session");
     trp_cell_set_client(self, false);
     return TROUPE_OK;
 }
@@ -229,9 +220,9 @@ troupe_err_t troupe_session_shut(troupe_actor_t *self)
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || session->transport->shut == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_IF(self, session->transport->shut == NULL,
+                  "the session's transport cannot be half closed");
     if (!trp_session_takes_output(&session->state)) {
         return TROUPE_ESTOPPED;
     }
@@ -250,9 +241,7 @@ troupe_err_t troupe_session_close(troupe_actor_t *self)
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (trp_gateway_session_of(self) == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, trp_gateway_session_of(self) == NULL, "the actor is no session");
     troupe_stop(self);
     return TROUPE_OK;
 }
@@ -281,13 +270,12 @@ troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_info_t *ret
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
     troupe_session_info_t info = trp_gateway_session_info(session);
     trp_sockaddr_format(&session->client.any, session->client_size, info.client,
                         sizeof(info.client));
     session_format_local(session, info.local, sizeof(info.local));
+    TRP_REFUSE_IF(self, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     return TRP_SIZED_WRITE(ret_info, &info);
 }
 
@@ -298,9 +286,9 @@ troupe_err_t troupe_session_get_principal(troupe_actor_t *self,
         return trp_here_error(self);
     }
     const trp_gateway_session_t *session = trp_gateway_session_of(self);
-    return session != NULL && ret_principal != NULL
-               ? trp_tls_get_principal(session->tls, ret_principal)
-               : TROUPE_EINVAL;
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_NULL(self, ret_principal);
+    return trp_tls_get_principal(session->tls, ret_principal);
 }
 
 troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret_info)
@@ -309,9 +297,8 @@ troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret
         return trp_here_error(self);
     }
     const trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || !trp_sized_is_valid(ret_info)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_IF(self, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     if (session->tls == NULL) {
         return TROUPE_ENOENT;
     }
@@ -327,9 +314,9 @@ static troupe_err_t attribute_find(troupe_actor_t *self, const troupe_attribute_
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || attribute == NULL) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_attribute_*", NULL};
+    TRP_REFUSE_IF(caller, session == NULL, "the actor is no session");
+    TRP_REFUSE_NULL(caller, attribute);
     return trp_attributes_get(&session->attributes, &session->shard->d->pool, attribute, ret_value);
 }
 
@@ -353,9 +340,9 @@ static troupe_err_t connect_prepare(const trp_runtime_t *runtime,
 {
     const char *text = NULL;
     options = TRP_SIZED_READ(options);
-    if (options == NULL || trp_gateway_of(runtime) == NULL) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_*connect", runtime};
+    TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(caller, trp_gateway_of(runtime) == NULL, "the node has no gateways");
     troupe_err_t err = trp_connector_configure(options, args, &text);
     if (err != TROUPE_OK) {
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "connector.options",
@@ -389,9 +376,7 @@ troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_optio
 {
     trp_connector_args_t args;
     troupe_spawn_options_t spawn;
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     trp_runtime_t *runtime = trp_node_runtime(node);
     troupe_err_t err = connect_prepare(runtime, options, &args, &spawn);
     return err == TROUPE_OK ? trp_runtime_spawn(runtime, runtime->guardian_user,
@@ -415,9 +400,8 @@ troupe_err_t trp_gateway_connect_system(trp_runtime_t *runtime,
 troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
                                   troupe_connector_info_t *ret_info)
 {
-    if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_info)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
     trp_connector_t *connector = gateway == NULL ? NULL : trp_connector_find(gateway, who.id);
     if (connector == NULL) {
@@ -474,9 +458,7 @@ static troupe_err_t source_drain(trp_session_origin_t *source, troupe_ref_t who,
 
 static troupe_err_t drain_check(const troupe_node_t *node, trp_gateway_t **ret_gateway)
 {
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
     trp_runtime_t *runtime = trp_node_runtime(node);
     *ret_gateway = trp_gateway_of(runtime);
     if (*ret_gateway == NULL) {
@@ -489,9 +471,8 @@ troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t who, uint32
                                    troupe_listener_info_t *ret_info)
 {
     trp_gateway_t *gateway = NULL;
-    if (ret_info != NULL && !trp_sized_is_valid(ret_info)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(node, ret_info != NULL && !trp_sized_is_valid(ret_info),
+                  TRP_RULE_SIZED(ret_info));
     troupe_err_t err = drain_check(node, &gateway);
     if (err != TROUPE_OK) {
         return err;

@@ -24,9 +24,9 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || body == NULL || body->is_object) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_NULL(self, body);
+    TRP_REFUSE_IF(self, body->is_object, "the body is an object");
     return send_body(session, body);
 }
 
@@ -74,10 +74,11 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     trp_gateway_session_t *session = trp_gateway_session_of(self);
     trp_view_t views[TROUPE_PARTS_MAX];
     size_t size = 0;
-    if (session == NULL || (parts == NULL && len > 0) || len > TROUPE_PARTS_MAX ||
-        !parts_view(parts, len, views, &size)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_IF(self, parts == NULL && len > 0, "parts is NULL");
+    TRP_REFUSE_IF(self, len > TROUPE_PARTS_MAX, "len exceeds TROUPE_PARTS_MAX");
+    TRP_REFUSE_IF(self, !parts_view(parts, len, views, &size),
+                  "a part's data is NULL, or its size is absurd");
     const trp_framer_t *framer = &session->source->framer;
     if (size > framer->frame_size_max) { /* Check before allocating. */
         session->frames_refused++;
@@ -98,9 +99,8 @@ troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, cons
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || (body == NULL && size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
     if (session->transport->put_latest != NULL) {
         return session->transport->put_latest(session, key, trp_view_make(body, size));
     }

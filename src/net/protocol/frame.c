@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "actor/api/runtime.h"
 #include "base/json.h"
 #include "net/protocol/key.h"
 
@@ -46,9 +47,9 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
                                      trp_view_t body, trp_buf_t *out)
 {
     trp_view_t text = frame_trim(body);
-    if (text.size < 2 || text.data[0] != '{' || text.data[text.size - 1] != '}') {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_protocol_*", NULL),
+                  text.size < 2 || text.data[0] != '{' || text.data[text.size - 1] != '}',
+                  "the body must be a JSON object");
     trp_view_t members = frame_trim(trp_view_make(text.data + 1, text.size - 2));
     troupe_err_t err = frame_put_member(protocol, key, out);
     if (err == TROUPE_OK && members.size > 0) {

@@ -9,6 +9,7 @@
 
 #include <troupe/gateway.h>
 
+#include "actor/api/runtime.h"
 #include "base/attr.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -253,10 +254,11 @@ troupe_err_t troupe_protocol_dispatch(const troupe_protocol_t *protocol, troupe_
                                       troupe_protocol_session_t *session, void *state,
                                       const troupe_message_t *message)
 {
-    if (protocol == NULL || !protocol->is_built || self == NULL || session == NULL ||
-        message == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(self, protocol);
+    TRP_REFUSE_IF(self, !protocol->is_built, "the protocol is not built");
+    TRP_REFUSE_NULL(NULL, self);
+    TRP_REFUSE_NULL(self, session);
+    TRP_REFUSE_NULL(self, message);
     if (!troupe_is_inside(self)) {
         return TROUPE_ETHREAD;
     }

@@ -10,6 +10,7 @@
 
 #include <troupe/gateway.h>
 
+#include "actor/api/runtime.h"
 #include "base/text.h"
 #include "net/protocol/frame.h"
 #include "net/protocol/json_print.h"
@@ -78,9 +79,9 @@ static bool send_is_valid(const troupe_actor_t *self, const troupe_protocol_t *p
 troupe_err_t troupe_protocol_send(troupe_actor_t *self, const troupe_protocol_t *protocol,
                                   troupe_key_t key, const void *body, size_t size)
 {
-    if (!send_is_valid(self, protocol, key) || (body == NULL && size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, !send_is_valid(self, protocol, key),
+                  "the protocol is NULL or not built, or its format cannot express the key");
+    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
     trp_view_t view = trp_view_make(body, size);
     if (trp_protocol_is_member(protocol) || size > TRP_PROTOCOL_FRAME_SIZE) {
         return troupe_is_inside(self) ? send_put_together(self, protocol, key, view)
@@ -93,9 +94,10 @@ troupe_err_t troupe_protocol_body(troupe_actor_t *self, const troupe_protocol_t 
                                   troupe_key_t key, const void *body, size_t size,
                                   troupe_body_t **ret_body)
 {
-    if (!send_is_valid(self, protocol, key) || (body == NULL && size > 0) || ret_body == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, !send_is_valid(self, protocol, key),
+                  "the protocol is NULL or not built, or its format cannot express the key");
+    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
+    TRP_REFUSE_NULL(self, ret_body);
     if (!troupe_is_inside(self)) {
         return TROUPE_ETHREAD;
     }
@@ -146,10 +148,11 @@ static troupe_err_t send_json_around(troupe_actor_t *self, const troupe_protocol
                                      troupe_key_t key, const cJSON *json)
 {
     uint32_t dispatcher = troupe_dispatcher(self);
-    if (!cJSON_IsObject(json) ||
-        cJSON_GetObjectItemCaseSensitive(json, protocol->options.key_member) != NULL) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_protocol_send_json", NULL};
+    TRP_REFUSE_IF(caller,
+                  !cJSON_IsObject(json) ||
+                      cJSON_GetObjectItemCaseSensitive(json, protocol->options.key_member) != NULL,
+                  "json must be an object without the member of the key");
     trp_scratch_t *scratch = trp_scratch_take(&protocol->scratches, dispatcher);
     if (scratch == NULL) {
         return TROUPE_ENOMEM;
@@ -165,9 +168,9 @@ static troupe_err_t send_json_around(troupe_actor_t *self, const troupe_protocol
 troupe_err_t troupe_protocol_send_json(troupe_actor_t *self, const troupe_protocol_t *protocol,
                                        troupe_key_t key, const struct cJSON *json)
 {
-    if (!send_is_valid(self, protocol, key) || json == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, !send_is_valid(self, protocol, key),
+                  "the protocol is NULL or not built, or its format cannot express the key");
+    TRP_REFUSE_NULL(self, json);
     if (!troupe_is_inside(self)) {
         return TROUPE_ETHREAD;
     }
@@ -179,12 +182,13 @@ troupe_err_t troupe_protocol_send_json(troupe_actor_t *self, const troupe_protoc
 
 troupe_err_t troupe_protocol_refuse(troupe_incoming_t *in, uint32_t code, const char *text)
 {
-    if (in == NULL || text == NULL || !in->protocol->options.has_error_key || code > UINT16_MAX) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, in);
+    TRP_REFUSE_NULL(NULL, text);
+    TRP_REFUSE_IF(NULL, !in->protocol->options.has_error_key, "the protocol has no error_key");
+    TRP_REFUSE_IF(NULL, code > UINT16_MAX, "code exceeds 65535");
     trp_view_t view = trp_view_from_string(text);
-    if (view.size > TROUPE_ERROR_TEXT_SIZE_MAX || !trp_text_is_utf8(view.data, view.size)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(NULL,
+                  view.size > TROUPE_ERROR_TEXT_SIZE_MAX || !trp_text_is_utf8(view.data, view.size),
+                  "text must be at most TROUPE_ERROR_TEXT_SIZE_MAX bytes of UTF-8");
     return trp_send_error(in->self, in->protocol, code, trp_view_make(in->key, in->key_size), view);
 }

@@ -181,13 +181,17 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
 troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, troupe_ready_fn check,
                                       void *user)
 {
-    if (!trp_node_is_usable(node) || check == NULL ||
-        !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_NULL(node, check);
+    TRP_REFUSE_IF(node, !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX),
+                  "name must be 1 to TROUPE_MONITOR_NAME_SIZE_MAX bytes of UTF-8");
     return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check,
                         &(troupe_meter_t *){NULL});
 }
+
+#define MONITOR_FAMILY_RULE                                                                        \
+    "name must be a Prometheus name that does not begin with troupe_, and help must be UTF-8 and " \
+    "not empty"
 
 static bool family_is_good(const char *name, const char *help)
 {
@@ -198,15 +202,16 @@ static bool family_is_good(const char *name, const char *help)
 troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_t *metric)
 {
     metric = TRP_SIZED_READ(metric);
-    if (!trp_node_is_usable(node) || metric == NULL || metric->read == NULL ||
-        !family_is_good(metric->name, metric->help)) {
-        return TROUPE_EINVAL;
-    }
-    if (metric->label != NULL &&
-        (!name_is_good(metric->label) ||
-         !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX))) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, metric == NULL, TRP_RULE_SIZED(metric));
+    TRP_REFUSE_IF(node, metric->read == NULL, "metric.read is NULL");
+    TRP_REFUSE_IF(node, !family_is_good(metric->name, metric->help), MONITOR_FAMILY_RULE);
+    TRP_REFUSE_IF(node,
+                  metric->label != NULL &&
+                      (!name_is_good(metric->label) ||
+                       !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX)),
+                  "label must be a Prometheus name, and label_value 1 to "
+                  "TROUPE_MONITOR_NAME_SIZE_MAX bytes of UTF-8");
     return addition_add(node, metric, NULL, &(troupe_meter_t *){NULL});
 }
 
@@ -246,10 +251,10 @@ troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t
                                troupe_meter_t **ret_meter)
 {
     options = TRP_SIZED_READ(options);
-    if (!trp_node_is_usable(node) || options == NULL || ret_meter == NULL ||
-        !family_is_good(options->name, options->help)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_NULL(node, ret_meter);
+    TRP_REFUSE_IF(node, !family_is_good(options->name, options->help), MONITOR_FAMILY_RULE);
     troupe_meter_t *made = trp_calloc(1, sizeof(*made));
     if (made == NULL) {
         return TROUPE_ENOMEM;
@@ -257,7 +262,11 @@ troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t
     const troupe_metric_t family = {.name = options->name, .help = options->help};
     troupe_meter_t *found = made;
     const troupe_err_t err =
-        meter_init(made, options) ? addition_add(node, &family, NULL, &found) : TROUPE_EINVAL;
+        meter_init(made, options)
+            ? addition_add(node, &family, NULL, &found)
+            : TRP_REFUSAL(node,
+                          "labels must be at most TROUPE_METER_LABELS_MAX distinct Prometheus "
+                          "names, and bounds at most TROUPE_METER_BOUNDS_MAX rising numbers");
     const bool is_open = err == TROUPE_OK || found != made;
     if (is_open) {
         *ret_meter = found;

@@ -322,9 +322,10 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
     trp_pubsub_shard_t *shard = NULL;
     trp_route_cache_topic_t *topic = NULL;
     trp_confirm_t *confirm = NULL;
-    if (body == NULL || used == NULL || (unsigned)used->routing > TROUPE_ROUTING_HASH) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(self, body);
+    TRP_REFUSE_IF(self, used == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(self, (unsigned)used->routing > TROUPE_ROUTING_HASH,
+                  "options.routing is unknown");
     troupe_err_t err = trp_pubsub_shard_get(self, &shard);
     if (err == TROUPE_OK) {
         err = trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);

@@ -87,10 +87,10 @@ troupe_err_t troupe_publish_committed(troupe_actor_t *self, const char *topic,
 {
     trp_pubsub_shard_t *shard = NULL;
     options = TRP_SIZED_READ_OPTIONAL(options);
-    if (topic == NULL || !trp_publish_options_are_valid(options) ||
-        !troupe_ref_is_none(options->from)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(self, topic);
+    TRP_REFUSE_IF(self, !trp_publish_options_are_valid(options),
+                  "options have a wrong `size`, or an unknown `to` or `routing`");
+    TRP_REFUSE_IF(self, !troupe_ref_is_none(options->from), "options.from is only for ports");
     troupe_err_t err = trp_pubsub_shard_get(self, &shard);
     if (err != TROUPE_OK) {
         return err;

@@ -45,12 +45,16 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
 {
     uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_view_t encoded;
+    const trp_caller_t caller = {"a send with headers", runtime};
     troupe_err_t err = trp_publish_headers_encode(headers, len, buffer, &encoded);
     if (err != TROUPE_OK) {
-        return err;
+        return trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
     }
     if (bytes.size == TROUPE_SIZE_OBJECT) {
-        return trp_object_copy(runtime, (troupe_type_t){type}, bytes.data, encoded, ret_body);
+        err = trp_object_copy(runtime, (troupe_type_t){type}, bytes.data, encoded, ret_body);
+        return err == TROUPE_OK ? err
+                                : trp_refusal_of_body(caller, err, (troupe_type_t){type},
+                                                      bytes.data, bytes.size);
     }
     *ret_body = trp_body_with_headers(runtime->depot, type, bytes, encoded);
     return *ret_body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;

@@ -16,6 +16,9 @@
 #include "actor/api/runtime.h"
 #include "base/view.h"
 
+#define TRP_PUBLISH_HEADERS_RULE                                                                   \
+    "a header needs a name of 1 to 255 bytes, and its texts must not be NULL"
+
 /* Encodes a program's headers into `buffer`. EINVAL, ETOOBIG. */
 troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
                                         uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX],

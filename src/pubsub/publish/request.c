@@ -100,6 +100,9 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
     if (trp_id_is_ask(spec->sender)) {
         request_prepare(d, topic->name, &what);
     }
+    if (TRP_UNLIKELY(err == TROUPE_EINVAL)) {
+        trp_refusal_log(TRP_CALLER_AS("a publish or a request", NULL), TRP_PUBLISH_HEADERS_RULE);
+    }
     if (err == TROUPE_OK) {
         err = is_object ? request_copy_object(shard, topic, spec, &what)
                         : trp_publish_admit(shard, topic, spec->size);
@@ -127,10 +130,9 @@ troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t handle,
     static const troupe_publish_options_t defaults = TROUPE_PUBLISH_OPTIONS_INIT;
     trp_letter_spec_t spec = {troupe_ref_none(), 0, type, body, size};
     options = options != NULL ? TRP_SIZED_READ(options) : &defaults;
-    if (TRP_UNLIKELY(!trp_publish_options_are_valid(options) ||
-                     !troupe_ref_is_none(options->from))) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, !trp_publish_options_are_valid(options),
+                  "options have a wrong `size`, or an unknown `to` or `routing`");
+    TRP_REFUSE_IF(self, !troupe_ref_is_none(options->from), "options.from is only for ports");
     trp_pubsub_shard_t *shard = NULL;
     trp_route_cache_topic_t *topic = NULL;
     troupe_err_t err = trp_pubsub_shard_get(self, &shard);
@@ -162,9 +164,9 @@ troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(self->dispatcher);
     trp_route_cache_topic_t *topic = NULL;
-    if (request->topic.data == NULL || request->options == NULL) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_*request", NULL};
+    TRP_REFUSE_IF(caller, request->topic.data == NULL, "topic is NULL");
+    TRP_REFUSE_IF(caller, request->options == NULL, TRP_RULE_SIZED(options));
     troupe_err_t err = shard != NULL ? trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC,
                                                                request->topic, &topic)
                                      : TROUPE_ENOTREADY;
@@ -187,8 +189,9 @@ troupe_err_t troupe_request(troupe_actor_t *self, const char *topic,
                             troupe_reply_fn on_reply, void *context)
 {
     uint64_t ask_id = 0;
-    if (!trp_is_here(self) || topic == NULL) {
-        return topic == NULL ? TROUPE_EINVAL : trp_here_error(self);
+    TRP_REFUSE_NULL(self, topic);
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
     }
     const trp_topic_request_t request = {trp_view_from_string(topic),
                                          TRP_SIZED_READ_OPTIONAL(options), type,

@@ -369,12 +369,16 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (request == NULL || request->proxy == NULL || request->method == NULL || on_result == NULL ||
-        (request->method->flags & TROUPE_METHOD_ONEWAY) != 0 ||
-        (request->proxy->connection == NULL && !trp_ask_is_actor(request->proxy)) ||
-        trp_rpc_shard_of(self->dispatcher) == NULL) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"an actor's call", NULL};
+    TRP_REFUSE_NULL(caller, request);
+    TRP_REFUSE_IF(caller, request->proxy == NULL, "request.proxy is NULL");
+    TRP_REFUSE_IF(caller, request->method == NULL, "request.method is NULL");
+    TRP_REFUSE_NULL(caller, on_result);
+    TRP_REFUSE_IF(caller, (request->method->flags & TROUPE_METHOD_ONEWAY) != 0,
+                  "the method is one-way, so it has no result");
+    TRP_REFUSE_IF(caller, request->proxy->connection == NULL && !trp_ask_is_actor(request->proxy),
+                  "the proxy belongs to another node");
+    TRP_REFUSE_IF(caller, trp_rpc_shard_of(self->dispatcher) == NULL, "the node has no services");
     troupe_err_t err = trp_proxy_ref(request->proxy);
     if (err != TROUPE_OK) {
         return err;

@@ -150,7 +150,10 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
         proxy->dispatch_timeout_ms = rpc != NULL ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
     }
     if (is_endpoint(options)) {
-        return proxy_bind_endpoint(proxy, options);
+        return trp_refusal_of_rule(TRP_CALLER_AS("troupe_proxy_open", node),
+                                   proxy_bind_endpoint(proxy, options),
+                                   "address must be troupe+tcp://HOST:PORT, or "
+                                   "troupe+tls://HOST:PORT with usable `tls` options");
     }
     if (rpc == NULL) {
         return TROUPE_ENOTREADY;
@@ -180,9 +183,10 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
 {
     TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ(options);
-    if (options == NULL || ret_proxy == NULL || !options_are_good(node, options)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_NULL(node, ret_proxy);
+    TRP_REFUSE_IF(node, !options_are_good(node, options),
+                  "options need a service, and at most one of servant and address");
     troupe_proxy_options_t whole = *options;
     const trp_client_t *client = proxy_client(node, options);
     if (client != NULL) {
@@ -192,8 +196,8 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
     if (proxy == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err =
-        trp_interceptors_copy(options->interceptors, options->interceptor_len, proxy->interceptors);
+    troupe_err_t err = trp_interceptors_copy(TRP_CALLER(node), options->interceptors,
+                                             options->interceptor_len, proxy->interceptors);
     proxy->interceptor_len = err == TROUPE_OK ? (uint32_t)options->interceptor_len : 0;
     if (err == TROUPE_OK) {
         err = trp_random_system(&proxy->number, sizeof(proxy->number));
@@ -309,9 +313,7 @@ void trp_proxy_replace(troupe_proxy_t **proxy_p, troupe_proxy_t *fresh)
 troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 {
     TRP_CANCEL_ON_ENTRY();
-    if (!trp_proxy_is_usable(proxy)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(NULL, !trp_proxy_is_usable(proxy), "proxy is NULL");
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     if (*trp_here != NULL || trp_slot_callback_depth > 0) {
         return TROUPE_ETHREAD;

@@ -66,6 +66,22 @@ static inline bool trp_proxy_is_usable(const troupe_proxy_t *proxy)
                                                 : proxy->fork_depth == trp_fork_depth);
 }
 
+/* For TRP_REFUSE_IF. A proxy for an endpoint has no node. */
+static inline trp_caller_t trp_proxy_caller(const char *call, const troupe_proxy_t *proxy)
+{
+    return (trp_caller_t){call, proxy != NULL && proxy->rpc != NULL ? proxy->rpc->runtime : NULL};
+}
+
+static inline trp_caller_t trp_request_caller(const troupe_request_t *request)
+{
+    return trp_proxy_caller("a call of a service", request->proxy);
+}
+
+static inline trp_caller_t trp_slot_caller(const char *call, const troupe_slot_t *slot)
+{
+    return trp_proxy_caller(call, slot != NULL ? slot->inflight.proxy : NULL);
+}
+
 /* Takes a reference for a new call. EFULL: `calls_max` is reached. */
 troupe_err_t trp_proxy_ref(troupe_proxy_t *proxy);
 void trp_proxy_unref(troupe_proxy_t *proxy);

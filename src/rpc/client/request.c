@@ -24,13 +24,17 @@ static troupe_err_t request_check(const troupe_request_t *request)
 {
     const troupe_method_t *method = request->method;
     const troupe_call_options_t *options = request->options;
-    if (!trp_proxy_has_method(request->proxy, method) ||
-        (method->request != NULL) != (request->message != NULL)) {
-        return TROUPE_EINVAL;
-    }
-    bool is_good = options != NULL && options->key.size <= TRP_KEY_SIZE_MAX &&
-                   (options->headers != NULL || options->header_len == 0);
-    return is_good ? TROUPE_OK : TROUPE_EINVAL;
+    TRP_REFUSE_IF(trp_request_caller(request), !trp_proxy_has_method(request->proxy, method),
+                  "the method is not of the proxy's service");
+    TRP_REFUSE_IF(trp_request_caller(request),
+                  (method->request != NULL) != (request->message != NULL),
+                  "message must be set if the method takes one, and NULL otherwise");
+    TRP_REFUSE_IF(trp_request_caller(request), options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(trp_request_caller(request), options->key.size > TRP_KEY_SIZE_MAX,
+                  "options.key exceeds 255 bytes");
+    TRP_REFUSE_IF(trp_request_caller(request), options->headers == NULL && options->header_len > 0,
+                  "options.headers is NULL");
+    return TROUPE_OK;
 }
 
 /* The deadline of an answered call is not inherited. Neither is a stream's, which restarts with each pull. A deferred
@@ -94,10 +98,11 @@ troupe_err_t troupe_call_as(troupe_actor_t *self, const troupe_text_t *principal
     }
     trp_rpc_shard_t *shard = trp_rpc_shard_of(self->dispatcher);
     const troupe_text_t name = principal != NULL ? *principal : troupe_text_from("");
-    if (shard == NULL || fn == NULL || name.size > TROUPE_HEADERS_SIZE_MAX ||
-        (name.data == NULL && name.size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, shard == NULL, "the node has no services");
+    TRP_REFUSE_NULL(self, fn);
+    TRP_REFUSE_IF(self, name.size > TROUPE_HEADERS_SIZE_MAX,
+                  "principal exceeds TROUPE_HEADERS_SIZE_MAX");
+    TRP_REFUSE_IF(self, name.data == NULL && name.size > 0, "principal.data is NULL");
     const trp_handler_t *before = self->dispatcher->handler;
     trp_handler_t handler = before != NULL ? *before : (trp_handler_t){0};
     if (handler.call != NULL) {
@@ -220,7 +225,9 @@ static troupe_err_t rpc_request_choose(trp_rpc_request_t *outgoing, const troupe
     }
     *ret_key = rpc_request_key(outgoing, request);
     if (ret_key->size == 0) {
-        return outgoing->choice.instances == TROUPE_INSTANCE_KEY ? TROUPE_EINVAL : TROUPE_OK;
+        TRP_REFUSE_IF(trp_request_caller(request),
+                      outgoing->choice.instances == TROUPE_INSTANCE_KEY, "the service needs a key");
+        return TROUPE_OK;
     }
     outgoing->key_hash = trp_key_hash(ret_key->data, ret_key->size);
     return proxy_choose(proxy, outgoing->key_hash, 0, troupe_ref_none(), &outgoing->choice)
@@ -307,6 +314,7 @@ static troupe_err_t rpc_request_add_options(const troupe_request_t *request, trp
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < options->header_len && err == TROUPE_OK; i++) {
         err = trp_headers_add(headers, options->headers[i].name, options->headers[i].value);
+        TRP_REFUSE_IF(trp_request_caller(request), err == TROUPE_EINVAL, TRP_HEADER_RULE);
     }
     return err;
 }
@@ -440,7 +448,11 @@ static troupe_err_t rpc_request_write_body(trp_rpc_request_t *outgoing, const vo
         return TROUPE_OK;
     }
     troupe_err_t err = trp_payload_write(&payload, &buffer);
-    if (err == TROUPE_OK && buffer.size > buffer.capacity) {
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        return trp_refusal_of_message(trp_proxy_caller("a call of a service", outgoing->proxy), err,
+                                      payload.layout, payload.message);
+    }
+    if (buffer.size > buffer.capacity) {
         if (trp_rpc_buffer_reserve(&outgoing->block, buffer.size) == NULL) {
             return TROUPE_ENOMEM;
         }

@@ -184,7 +184,9 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
     if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || result == NULL ||
         slot->inflight.method == NULL ||
         (slot->inflight.method->flags & TROUPE_METHOD_STREAM) == 0) {
-        return trp_result_fail(result, NULL, TROUPE_EINVAL);
+        return trp_result_fail(result, NULL,
+                               TRP_REFUSAL(trp_slot_caller(__func__, slot),
+                                           "slot or result is NULL, or the method is no stream"));
     }
     if (*trp_here != NULL || trp_slot_callback_depth > 0) {
         return trp_result_fail(result, NULL, TROUPE_ETHREAD);

@@ -205,9 +205,12 @@ troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t de
                           void *out, size_t capacity, size_t *ret_size)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
-    if (rpc == NULL || ret_size == NULL || (out == NULL && capacity > 0)) {
-        return rpc == NULL && trp_node_is_usable(node) ? TROUPE_ENOTREADY : TROUPE_EINVAL;
+    TRP_REFUSE_UNUSABLE(node);
+    if (rpc == NULL) {
+        return TROUPE_ENOTREADY;
     }
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_service_describe", node),
+                  ret_size == NULL || (out == NULL && capacity > 0), "out or ret_size is NULL");
     if (trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }

@@ -72,9 +72,8 @@ uint32_t troupe_call_left_ms(const troupe_call_t *call)
 /* Checks that the call can be answered now, and points `*call_p` to its live copy. */
 static troupe_err_t call_check(troupe_call_t **call_p)
 {
-    if (*call_p == NULL) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_call_*", NULL};
+    TRP_REFUSE_NULL(caller, *call_p);
     if (!trp_is_here((*call_p)->self)) {
         return TROUPE_ETHREAD;
     }
@@ -84,9 +83,8 @@ static troupe_err_t call_check(troupe_call_t **call_p)
 
 troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name, troupe_text_t value)
 {
-    if (name == NULL || (value.data == NULL && value.size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, name);
+    TRP_REFUSE_IF(NULL, value.data == NULL && value.size > 0, "value.data is NULL");
     troupe_err_t err = call_check(&call);
     if (err != TROUPE_OK) {
         return err;
@@ -102,7 +100,8 @@ static troupe_err_t answer_write_body(trp_buf_t *out, size_t headers_end, trp_pa
         trp_payload_buffer_t buffer = {out->data, headers_end, out->capacity};
         troupe_err_t err = trp_payload_write(payload, &buffer);
         if (err != TROUPE_OK) {
-            return err;
+            return trp_refusal_of_message(TRP_CALLER_AS("a servant's reply", NULL), err,
+                                          payload->layout, payload->message);
         }
         if (buffer.size <= buffer.capacity) {
             out->size = buffer.size;
@@ -256,9 +255,8 @@ troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply)
     if (err != TROUPE_OK) {
         return err;
     }
-    if ((call->method->reply != NULL) != (reply != NULL)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(NULL, (call->method->reply != NULL) != (reply != NULL),
+                  "reply must be set if the method has one, and NULL otherwise");
     const trp_reply_t answer = {.layout = call->method->reply, .message = reply};
     if ((call->method->flags & TROUPE_METHOD_STREAM) != 0) {
         err = trp_reply_stream_put(call->due, reply);
@@ -275,8 +273,9 @@ troupe_err_t troupe_call_end(troupe_call_t *call)
         return err;
     }
     const trp_reply_t answer = {.status = TROUPE_OK};
-    return (call->method->flags & TROUPE_METHOD_STREAM) != 0 ? trp_call_answer(call, &answer)
-                                                             : TROUPE_EINVAL;
+    return (call->method->flags & TROUPE_METHOD_STREAM) != 0
+               ? trp_call_answer(call, &answer)
+               : TRP_REFUSAL(NULL, "the method is no stream");
 }
 
 troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error, const void *data)
@@ -285,9 +284,8 @@ troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error
     if (err != TROUPE_OK) {
         return err;
     }
-    if (error == NULL || data == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, error);
+    TRP_REFUSE_NULL(NULL, data);
     for (uint32_t i = 0; i < call->method->error_len; i++) {
         if (call->method->errors[i] == error) {
             const trp_reply_t answer = {.status = TROUPE_ERAISED,
@@ -297,7 +295,7 @@ troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error
             return trp_call_answer(call, &answer);
         }
     }
-    return TROUPE_EINVAL;
+    return TRP_REFUSAL(NULL, "the method does not declare this error");
 }
 
 troupe_err_t troupe_call_fail(troupe_call_t *call, troupe_err_t error, const char *text)
@@ -306,9 +304,8 @@ troupe_err_t troupe_call_fail(troupe_call_t *call, troupe_err_t error, const cha
     if (err != TROUPE_OK) {
         return err;
     }
-    if (error == TROUPE_OK || error == TROUPE_ERAISED) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(NULL, error == TROUPE_OK || error == TROUPE_ERAISED,
+                  "`error` is TROUPE_OK or TROUPE_ERAISED");
     const trp_reply_t answer = {.status = error, .text = troupe_text_from(text)};
     return trp_call_answer(call, &answer);
 }

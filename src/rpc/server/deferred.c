@@ -156,9 +156,8 @@ static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_du
 
 TRP_NOINLINE troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret_due)
 {
-    if (call == NULL || ret_due == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, call);
+    TRP_REFUSE_NULL(NULL, ret_due);
     if (!trp_is_here(call->self)) {
         return TROUPE_ETHREAD;
     }

@@ -206,8 +206,9 @@ static troupe_err_t served_new(trp_rpc_t *rpc, const troupe_servant_t *servant,
     if (served == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_interceptors_copy(options->interceptors, options->interceptor_len,
-                                             served->interceptors);
+    troupe_err_t err =
+        trp_interceptors_copy(TRP_CALLER_AS("troupe_serve", rpc->runtime), options->interceptors,
+                              options->interceptor_len, served->interceptors);
     if (err != TROUPE_OK) {
         trp_free(served);
         return err;
@@ -339,10 +340,13 @@ troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
 {
     troupe_serve_options_t own;
     trp_rpc_t *rpc = trp_rpc_of(node);
-    if (!trp_node_is_usable(node) || !servant_is_good(servant) ||
-        !options_take(TRP_SIZED_READ_OPTIONAL(options), &own)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(
+        node, !servant_is_good(servant),
+        "servant needs a service and functions, and it and its behavior need their `size`");
+    TRP_REFUSE_IF(node, !options_take(TRP_SIZED_READ_OPTIONAL(options), &own),
+                  "options have a wrong `size` or `instances`, both permit and permit_key, or a "
+                  "kind that is private or not by key");
     options = &own;
     if (rpc == NULL) {
         return TROUPE_ENOTREADY;

@@ -188,7 +188,8 @@ static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload,
     trp_payload_buffer_t buffer = {items->data, at, items->capacity};
     troupe_err_t err = trp_payload_write(payload, &buffer);
     if (err != TROUPE_OK) {
-        return err;
+        return trp_refusal_of_message(TRP_CALLER_AS("a servant's reply", NULL), err,
+                                      payload->layout, payload->message);
     }
     bool is_first = items->size == TRP_ANSWER_SIZE; /* The first reply may exceed the limit. */
     if (!is_first && buffer.size > STREAM_SIZE_MAX) {

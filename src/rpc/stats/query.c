@@ -81,8 +81,9 @@ troupe_err_t troupe_service_dump(troupe_node_t *node, const char *service, bool 
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     troupe_err_t err = TROUPE_ENOENT;
+    TRP_REFUSE_UNUSABLE(node);
     if (rpc == NULL) {
-        return trp_node_is_usable(node) ? TROUPE_ENOTREADY : TROUPE_EINVAL;
+        return TROUPE_ENOTREADY;
     }
     (void)pthread_mutex_lock(&rpc->mutex);
     for (const trp_served_t *served = rpc->served; served != NULL; served = served->next) {

@@ -9,6 +9,7 @@
 
 #include <troupe/type.h>
 
+#include "actor/api/runtime.h"
 #include "base/assert.h"
 #include "base/sized.h"
 #include "base/utf8.h"
@@ -443,7 +444,8 @@ static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, ui
         err = framer->head(framer->context, body_size, ret_head, &size);
     }
     if (err == TROUPE_OK && size > TRP_FRAMER_HEAD_MAX) {
-        err = TROUPE_EINVAL;
+        err = TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL),
+                          "the framing's head exceeds TROUPE_FRAME_HEAD_SIZE_MAX");
     }
     if (err == TROUPE_OK) {
         *ret_size = size;
@@ -454,6 +456,7 @@ static troupe_err_t head_custom(const trp_framer_t *framer, size_t body_size, ui
 troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
                              uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_size)
 {
+    const trp_caller_t caller = {"a send to a client", NULL};
     size_t size = 0;
     if (body_size > framer->frame_size_max) {
         return TROUPE_ETOOBIG;
@@ -472,9 +475,8 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
         size = trp_ws_head_put(ret_head, framer->opcode, body_size);
         break;
     case TROUPE_FRAMING_FIXED:
-        if (body_size != framer->fixed_size) {
-            return TROUPE_EINVAL;
-        }
+        TRP_REFUSE_IF(caller, body_size != framer->fixed_size,
+                      "the size is not the framing's fixed size");
         break;
     case TROUPE_FRAMING_NONE:
     case TROUPE_FRAMING_DELIMITER:
@@ -513,7 +515,10 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
 static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
 {
     if (framer->opcode == TRP_WS_TEXT) {
-        return trp_utf8_check(body.data, body.size) ? TROUPE_OK : TROUPE_EINVAL;
+        return trp_utf8_check(body.data, body.size)
+                   ? TROUPE_OK
+                   : TRP_REFUSAL(TRP_CALLER_AS("a send to a client", NULL),
+                                 "a text frame must be UTF-8");
     }
     if (framer->delimiter_size == 0) {
         return TROUPE_OK;
@@ -521,7 +526,10 @@ static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
     bool loses_cr =
         framer->kind == TROUPE_FRAMING_LINE && body.size > 0 && body.data[body.size - 1] == '\r';
     bool is_good = !loses_cr && !check_holds(body, framer) && !check_ends_early(framer, body);
-    return is_good ? TROUPE_OK : TROUPE_EINVAL;
+    return is_good ? TROUPE_OK
+                   : TRP_REFUSAL(
+                         TRP_CALLER_AS("a send to a client", NULL),
+                         "the body contains the framing's delimiter, or ends with a part of it");
 }
 
 troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,

@@ -61,13 +61,11 @@ troupe_err_t troupe_audience_open(troupe_node_t *node, const troupe_audience_opt
 {
     trp_framer_t framer;
     const char *text = "options of another size";
-    if (!trp_node_is_usable(node) || options == NULL || ret_audience == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_NULL(node, ret_audience);
     trp_runtime_t *runtime = trp_node_runtime(node);
-    if (trp_gateway_of(runtime) == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(node, trp_gateway_of(runtime) == NULL, "the node has no gateways");
     options = TRP_SIZED_READ(options);
     if (options == NULL || trp_framer_init(&options->framing, &framer, &text) != TROUPE_OK) {
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "audience.options", "text=%s",
@@ -95,9 +93,7 @@ void troupe_audience_close(troupe_audience_t **audience)
 
 troupe_err_t troupe_audience_get(troupe_audience_t *audience, troupe_audience_info_t *ret_info)
 {
-    if (audience == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(NULL, audience);
     troupe_audience_info_t info = {.members = atomic_load(&audience->members_len)};
     for (uint32_t i = 0; i < audience->parts_len; i++) {
         const trp_audience_part_t *part = &audience->parts[i];
@@ -105,6 +101,7 @@ troupe_err_t troupe_audience_get(troupe_audience_t *audience, troupe_audience_in
         info.deliveries += atomic_load_explicit(&part->deliveries, memory_order_relaxed);
         info.dropped += atomic_load_explicit(&part->dropped, memory_order_relaxed);
     }
+    TRP_REFUSE_IF(NULL, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     return TRP_SIZED_WRITE(ret_info, &info);
 }
 
@@ -188,17 +185,19 @@ static const trp_output_hooks_t membership_hooks = {
 
 static troupe_err_t join_check(trp_gateway_session_t *session, const troupe_audience_t *audience)
 {
-    if (session == NULL || audience == NULL || audience->gateway != session->shard->gateway ||
-        !trp_framer_is_same(&audience->framer, &session->source->framer)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_audience_join", NULL};
+    TRP_REFUSE_IF(caller, session == NULL, "the actor is no session");
+    TRP_REFUSE_NULL(caller, audience);
+    TRP_REFUSE_IF(caller, audience->gateway != session->shard->gateway,
+                  "the audience belongs to another node");
+    TRP_REFUSE_IF(caller, !trp_framer_is_same(&audience->framer, &session->source->framer),
+                  "the audience's framing is not the session's");
     if (trp_session_is_broken(&session->state)) {
         return TROUPE_ESTOPPED;
     }
     const trp_websocket_t *ws = trp_websocket_of(session);
-    if (ws != NULL && session->source->host != NULL) {
-        return TROUPE_EINVAL; /* A client masks each frame separately. */
-    }
+    TRP_REFUSE_IF(caller, ws != NULL && session->source->host != NULL,
+                  "a WebSocket client masks each frame separately, so it joins no audience");
     if (ws != NULL && ws->state != TRP_WS_OPEN) {
         return TROUPE_ENOTREADY;
     }
@@ -244,9 +243,8 @@ troupe_err_t troupe_audience_leave(troupe_actor_t *self, troupe_audience_t *audi
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || audience == NULL) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(self, session == NULL, "the actor is no session");
+    TRP_REFUSE_NULL(self, audience);
     trp_membership_t **at = membership_find(session, audience);
     if (*at == NULL) {
         return TROUPE_ENOENT;
@@ -264,14 +262,13 @@ static troupe_err_t audience_send(troupe_actor_t *self, troupe_audience_t *audie
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (self == NULL || audience == NULL || (body == NULL && size > 0)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_audience_send*", NULL};
+    TRP_REFUSE_NULL(caller, audience);
+    TRP_REFUSE_IF(caller, body == NULL && size > 0, "body is NULL");
     trp_dispatcher_t *d = self->dispatcher;
     const trp_gateway_shard_t *shard = trp_gateway_shard_of(d);
-    if (shard == NULL || shard->gateway != audience->gateway) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_IF(caller, shard == NULL || shard->gateway != audience->gateway,
+                  "the audience belongs to another node");
     trp_audience_part_t *part = trp_audience_part(audience, d);
     troupe_err_t err = audience_put(part, key, trp_view_make(body, size));
     audience_pace(part);

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "actor/api/runtime.h"
+
 struct trp_attribute_value {
     trp_attribute_value_t *next;
     const troupe_attribute_t *attribute;
@@ -44,9 +46,10 @@ troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool
         }
         len++;
     }
-    if (attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"troupe_attribute_*", NULL};
+    TRP_REFUSE_IF(caller,
+                  attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX,
+                  "attribute.value_size must be 1 to TROUPE_ATTRIBUTE_SIZE_MAX");
     return len < TROUPE_ATTRIBUTES_MAX ? value_create(values, pool, attribute, ret_value)
                                        : TROUPE_EFULL;
 }

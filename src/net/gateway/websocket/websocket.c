@@ -319,9 +319,10 @@ troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
         parts->body.size > session->source->framer.frame_size_max) {
         return TROUPE_ETOOBIG;
     }
-    if (opcode == TRP_WS_TEXT && !trp_utf8_check(parts->body.data, parts->body.size)) {
-        return TROUPE_EINVAL;
-    }
+    const trp_caller_t caller = {"a send to a client", NULL};
+    TRP_REFUSE_IF(caller,
+                  opcode == TRP_WS_TEXT && !trp_utf8_check(parts->body.data, parts->body.size),
+                  "a text frame must be UTF-8");
     trp_ws_frame(session, opcode, head, parts);
     return session->source->host != NULL ? frame_mask(&session->shard->websockets, head, parts)
                                          : TROUPE_OK;

@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include "actor/api/runtime.h"
 #include "base/ascii.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -209,13 +210,11 @@ static troupe_err_t rpc_servers_begin(const rpc_servers_job_t *job, troupe_node_
 troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node,
                                  const troupe_servant_t *servants, size_t len)
 {
-    if (config == NULL || (servants == NULL && len > 0)) {
-        return TROUPE_EINVAL;
-    }
+    TRP_REFUSE_NULL(node, config);
+    TRP_REFUSE_IF(node, servants == NULL && len > 0, "servants is NULL");
     for (size_t i = 0; i < len; i++) {
-        if (!TRP_SIZED_IS_CURRENT(&servants[i]) || servants[i].service == NULL) {
-            return TROUPE_EINVAL;
-        }
+        TRP_REFUSE_IF(node, !TRP_SIZED_IS_CURRENT(&servants[i]) || servants[i].service == NULL,
+                      "a servant has a wrong `size`, or no service");
     }
     trp_config_begin(config);
     rpc_servers_job_t job = {

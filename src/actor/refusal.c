@@ -1,0 +1,104 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The record `api.refused`, which tells a program why a call has returned EINVAL or EBODY. */
+
+#include <troupe/object.h>
+
+#include "actor/runtime.h"
+#include "base/clock.h"
+
+#define REFUSAL_INTERVAL_NS (60 * TRP_LOG_LIMIT_NS)
+
+/* Each rule has its own limit, so that a frequent mistake hides no other. Relaxed: the keys order nothing. */
+static trp_log_limit_t *refusal_limit(const trp_runtime_t *runtime, const void *rule)
+{
+    trp_refusal_limit_t *at = trp_runtime_core(runtime)->refusal_limits;
+    for (const trp_refusal_limit_t *last = at + TRP_REFUSAL_LIMITS_LEN - 1; at != last; at++) {
+        const void *key = atomic_load_explicit(&at->rule, memory_order_relaxed);
+        if ((key == NULL && atomic_compare_exchange_strong(&at->rule, &key, rule)) || key == rule) {
+            break;
+        }
+    }
+    return &at->limit;
+}
+
+/* Returns the log if a record is due, or NULL. In a forked child, the sink's locks may be held for good. */
+static trp_log_t *refusal_admit(const trp_runtime_t *given, const void *rule,
+                                uint64_t *ret_suppressed)
+{
+    const trp_runtime_t *runtime = given != NULL ? given : trp_here_runtime();
+    const bool is_due = runtime != NULL && !trp_runtime_is_inherited(runtime) &&
+                        trp_log_is_on(runtime->log, TROUPE_LOG_BASE, TROUPE_LOG_WARN) &&
+                        trp_log_limit_pass(refusal_limit(runtime, rule), trp_clock_now(),
+                                           REFUSAL_INTERVAL_NS, ret_suppressed);
+    return is_due ? runtime->log : NULL;
+}
+
+void trp_refusal_log(trp_caller_t caller, const char *rule)
+{
+    uint64_t suppressed = 0;
+    trp_log_t *log = refusal_admit(caller.runtime, rule, &suppressed);
+    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused", "call=%s text=%s suppressed=%llu",
+            caller.call, rule, (unsigned long long)suppressed);
+}
+
+troupe_err_t trp_refusal_of_rule(trp_caller_t caller, troupe_err_t err, const char *rule)
+{
+    if (err == TROUPE_EINVAL) {
+        trp_refusal_log(caller, rule);
+    }
+    return err;
+}
+
+/* `rule` applies if `layout` is NULL, or finds no fault in the message. */
+static void refusal_log_typed(trp_caller_t caller, const char *type, const troupe_layout_t *layout,
+                              const void *message, const char *rule)
+{
+    uint64_t suppressed = 0;
+    troupe_problem_t problem = {""};
+    trp_log_t *log = refusal_admit(caller.runtime, type, &suppressed);
+    if (log != NULL && layout != NULL) {
+        (void)!troupe_layout_check(layout, message, &problem);
+    }
+    TRP_LOG(log, TROUPE_LOG_BASE, TROUPE_LOG_WARN, "api.refused",
+            "call=%s type=%s text=%s suppressed=%llu", caller.call, type,
+            problem.text[0] != '\0' ? problem.text : rule, (unsigned long long)suppressed);
+}
+
+troupe_err_t trp_refusal_of_message(trp_caller_t caller, troupe_err_t err,
+                                    const troupe_layout_t *layout, const void *message)
+{
+    if (err == TROUPE_EINVAL || err == TROUPE_EBODY) {
+        refusal_log_typed(caller, layout != NULL ? layout->name : "JSON", layout, message,
+                          layout != NULL && message == NULL
+                              ? "the message is NULL"
+                              : "the data is malformed, or has more than 32 levels");
+    }
+    return err;
+}
+
+troupe_err_t trp_refusal_of_body(trp_caller_t caller, troupe_err_t err, troupe_type_t id,
+                                 const void *body, size_t size)
+{
+    const trp_runtime_t *runtime = caller.runtime != NULL ? caller.runtime : trp_here_runtime();
+    if (runtime == NULL || (err != TROUPE_EINVAL && err != TROUPE_EBODY)) {
+        return err;
+    }
+    const trp_type_t *type = trp_types_at(&trp_runtime_core(runtime)->api.types, id.id);
+    const bool is_object = type != NULL && type->encode != NULL;
+    const troupe_layout_t *layout = NULL;
+    const char *rule = "size is less than the type's fixed_size";
+    if (body == NULL && size > 0) {
+        rule = "body is NULL";
+    } else if (is_object != (size == TROUPE_SIZE_OBJECT)) {
+        rule = is_object ? "the type is an object, and the call has sent bytes; where it takes "
+                           "objects, use TROUPE_BODY"
+                         : "size is TROUPE_SIZE_OBJECT, but the type is one of bytes";
+    } else if (is_object) {
+        layout = type->is_generated ? type->layout : NULL;
+        rule = "the type's encode or decode has refused the object";
+    }
+    refusal_log_typed(caller, type != NULL ? type->name : "unknown", layout, body, rule);
+    return err;
+}
