@@ -84,8 +84,8 @@ typedef struct trp_hub_shard {
     trp_list_t lagging; /* broadcast/fanout.h */
     trp_alarm_t lag_alarm;
     trp_log_limit_t log_limit;
-    trp_log_limit_t
-        invalid_log_limit; /* Clients cause these records, which must not hide the others. */
+    /* Clients cause the records of invalid requests, which must not hide the others. */
+    trp_log_limit_t invalid_log_limit;
     trp_buf_t buffers[TRP_HUB_BUFFER_LEN];
     _Atomic uint64_t counters[TRP_HUB_COUNTER_LEN];
 } trp_hub_shard_t;

@@ -11,7 +11,8 @@
 #include "entity/lane/shard.h"
 #include "entity/state/transaction.h"
 
-static troupe_err_t send_check(const trp_runtime_t *runtime, const troupe_entity_t *to)
+static TRP_ALWAYS_INLINE troupe_err_t send_check(const trp_runtime_t *runtime,
+                                                 const troupe_entity_t *to)
 {
     const trp_caller_t caller = {"troupe_*entity_*", runtime};
     TRP_REFUSE_IF(caller, to->kind == NULL, "the entity's kind is NULL");

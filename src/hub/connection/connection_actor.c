@@ -42,6 +42,8 @@ static troupe_err_t connection_open_sink(trp_hub_connection_t *connection)
     }
     troupe_err_t err =
         args->session != NULL ? trp_hub_identity_create(args->session, &identity) : TROUPE_OK;
+    TRP_REFUSE_IF(TRP_CALLER_AS("troupe_hub_probe_open", NULL), err == TROUPE_EINVAL,
+                  TRP_HUB_RULE_SESSION);
     if (err == TROUPE_OK) {
         trp_hub_auth_open(connection, identity);
     }

@@ -3,7 +3,6 @@
 
 #include "hub/connection/identity.h"
 
-#include "actor/api/runtime.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "hub/codec/broadcast_message.h"
@@ -27,9 +26,9 @@ static size_t session_size(const troupe_hub_session_t *session)
 troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session,
                                      trp_hub_identity_t **ret_identity)
 {
-    TRP_REFUSE_IF(TRP_CALLER_AS("a hub's login", NULL), !session_check(session),
-                  "a session's id, user and groups must each be 1 to 255 bytes of UTF-8, with at "
-                  "most TROUPE_HUB_GROUPS_MAX groups");
+    if (!session_check(session)) {
+        return TROUPE_EINVAL;
+    }
     trp_hub_identity_t *identity = trp_alloc(sizeof(*identity) + session_size(session));
     if (identity == NULL) {
         return TROUPE_ENOMEM;

@@ -64,8 +64,11 @@ troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
     if (call == NULL) {
         return TROUPE_EBUSY;
     }
-    err = call->id.size == 0 ? trp_hub_identity_create(session, &call->admitted)
-                             : TRP_REFUSAL(NULL, "the request is no login");
+    err = call->id.size == 0
+              ? trp_refusal_of_rule(TRP_CALLER_AS("troupe_hub_admit*", NULL),
+                                    trp_hub_identity_create(session, &call->admitted),
+                                    TRP_HUB_RULE_SESSION)
+              : TRP_REFUSAL(NULL, "the request is no login");
     troupe_hub_result_t result = {.error = NULL};
     if (err != TROUPE_OK) {
         result = trp_hub_call_failure(call, err);
