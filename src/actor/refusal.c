@@ -3,6 +3,7 @@
 
 /* The record `api.refused`, which tells a program why a call has returned EINVAL or EBODY. */
 
+#include <troupe/contract.h>
 #include <troupe/object.h>
 
 #include "actor/runtime.h"

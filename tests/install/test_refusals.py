@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Calls every public function that takes a node or one of its handles, with wrong arguments. A refusal must be logged."""
+"""Calls every public function that takes a node or a handle of it, with wrong arguments. A refusal must be logged."""
 
 import fnmatch
 import os

@@ -6,6 +6,7 @@
 #include <troupe/contract.h>
 
 #include "base/json.h"
+#include "base/text.h"
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"
 #include "trace/trace.h"

@@ -9,7 +9,7 @@
 #include "calc.h"
 #include "support/check.h"
 
-TROUPE_MESSAGE(calc_pair);
+troupe_err_t calc_pair_type(troupe_node_t *node, troupe_type_t *ret_type);
 TROUPE_MESSAGE_DEFINE(calc_pair);
 
 static troupe_node_t *create_node(void)

@@ -14,6 +14,7 @@
 #include "support/check.h"
 
 #define PATIENCE_MS 20000
+#define TOO_LONG TROUPE_TYPE_OF(scene.node, enter), &too_long, TROUPE_SIZE_OBJECT
 
 typedef struct enter {
     troupe_text_t nickname;
@@ -25,7 +26,7 @@ static const troupe_layout_field_t enter_field = {
     .type = {.value = TROUPE_VALUE_TEXT, .size_max = 8},
     .number = 1,
     .form = TROUPE_FORM_PLAIN};
-TROUPE_MESSAGE(enter);
+troupe_err_t enter_type(troupe_node_t *node, troupe_type_t *ret_type);
 const troupe_layout_t enter_layout = {.name = "lobby.enter",
                                       .fields = &enter_field,
                                       .field_len = 1,
@@ -93,20 +94,16 @@ static troupe_err_t send_too_long(int way)
     troupe_kind_t *kind = NULL;
     switch (way) {
     case 0:
-        return troupe_port_publish(scene.port, "queue", TROUPE_BODY(scene.node, enter, &too_long),
-                                   0);
+        return troupe_port_publish(scene.port, "queue", TOO_LONG, 0);
     case 1:
-        return troupe_inbox_tell(scene.inbox, own, TROUPE_BODY(scene.node, enter, &too_long), 0);
+        return troupe_inbox_tell(scene.inbox, own, TOO_LONG, 0);
     case 2:
-        return troupe_inbox_ask(scene.inbox, own, TROUPE_BODY(scene.node, enter, &too_long),
-                                PATIENCE_MS, &reply);
+        return troupe_inbox_ask(scene.inbox, own, TOO_LONG, PATIENCE_MS, &reply);
     case 3:
-        return troupe_inbox_ask_begin(scene.inbox, own, NULL,
-                                      TROUPE_BODY(scene.node, enter, &too_long));
+        return troupe_inbox_ask_begin(scene.inbox, own, NULL, TOO_LONG);
     default:
         TROUPE_TRY(troupe_kind_open(scene.node, "player", &kind));
-        return troupe_inbox_entity_tell(scene.inbox, troupe_entity(kind, "ann"),
-                                        TROUPE_BODY(scene.node, enter, &too_long), 0);
+        return troupe_inbox_entity_tell(scene.inbox, troupe_entity(kind, "ann"), TOO_LONG, 0);
     }
 }
 
