@@ -148,6 +148,25 @@ def a_forked_child_needs_a_node_of_its_own():
 
 
 @case
+def a_fork_in_c_is_noticed_too() -> None:
+    with join() as node:
+        subscription = node.subscribe("m")
+        for runs_hooks in False, True:  # uWSGI can run the child's hooks, but never the parent's.
+            if (pid := ctypes.PyDLL(None).fork()) == 0:
+                if runs_hooks:
+                    sys.unraisablehook = lambda _: os._exit(1)
+                    ctypes.pythonapi.PyOS_AfterFork_Child()
+                for use in lambda: node.publish("m"), lambda: list(subscription), node.run:
+                    with raises(troupe.Stopped, "fork"):
+                        use()
+                assert node.state == "stopped"
+                sys.exit(0)
+            assert os.waitpid(pid, 0)[1] == 0
+        node.publish("m", 1)
+        assert subscription.receive(PATIENCE).json() == 1
+
+
+@case
 def a_gil_that_is_held_for_15_s_costs_neither_mail_nor_membership():
     with join() as node:
         subscription, address = node.subscribe("g"), node.address
