@@ -305,6 +305,15 @@ def dribblers_are_sent_away_at_each_stage():
         gate.settled()
 
 
+def a_request_for_a_missing_file_is_no_failed_handshake() -> None:
+    with Hubgate() as gate:
+        answers(gate, 404, get("/favicon.ico"))
+        answers(gate, 400, upgrade("/echo", {"Upgrade": None}))  # A proxy has dropped that header.
+        wait(20, "the handshake is logged", lambda: "websocket.upgrade.failed" in gate.log())
+        gate.settled()
+        check(gate.info()["echo"]["handshakes_failed"], 1)
+
+
 SHARED = [
     the_example_of_rfc_6455_has_its_answer,
     an_upgrade_may_be_spelled_in_many_ways,
@@ -330,6 +339,7 @@ OF_THE_STREAM = [
     who_leaves_during_the_upgrade_leaves_nothing,
 ]
 CASES = [
+    a_request_for_a_missing_file_is_no_failed_handshake,
     a_file_that_the_socket_takes_in_pieces_comes_whole,
     origins_are_those_of_the_list,
     one_name_may_have_an_ecdsa_and_an_rsa_certificate,
