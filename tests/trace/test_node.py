@@ -259,6 +259,47 @@ def rejected_spans_of_a_partial_success_are_lost():
         assert "over quota" in node.log()
 
 
+def chunked(body: str) -> str:
+    return f"Transfer-Encoding: chunked\r\n\r\n{len(body):x}\r\n{body}\r\n0\r\n\r\n"
+
+
+def with_length(body: str) -> str:
+    return f"Content-Length: {len(body)}\r\n\r\n{body}"
+
+
+def the_log_has_the_path_and_the_reason_of_a_refusal() -> None:
+    for rest, reason in ((with_length('{"code": 3, "message": "no tenant", "details": []}'), 'no tenant"'),
+                         (chunked('{"message":"no tenant"}'), 'no tenant"'),
+                         (with_length("no page\nmore"), 'no page"'), (chunked("no\x1bpage"), "no\\")):
+        with Collector() as collector:
+            collector.script = ["HTTP/1.1 404 No\r\n" + rest]
+            with Relay("--trace.enabled=true", OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=f"{collector.url}/a?s3cret") as node:
+                node.call()
+                wait(30, "the refusal is logged", lambda: "trace.export_failed" in node.log())
+                assert f"answered 404 at /a: {reason}" in node.log() and "s3cret" not in node.log()
+
+
+def an_answer_above_4_mib_is_not_retried() -> None:
+    body = " " * (5 << 20)
+    for answer in "200 OK\r\n" + with_length(body), "200 OK\r\n" + chunked(body), "503 No\r\n" + with_length(body):
+        with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+            collector.script = ["HTTP/1.1 " + answer]
+            node.call()
+            wait(30, "the queue is empty", lambda: node.counts()["queued"] == 0 and collector.requests)
+            assert node.counts()["lost"]["export"] > 0 and "larger than 4 MiB" in node.log()
+            node.call(SAMPLED)
+            await_tree(collector, nested(CLIENT, SERVER))
+
+
+def a_url_that_has_the_path_does_not_get_it_twice() -> None:
+    for given, path in (("/v1/traces", "/v1/traces"), ("/otlp/v1/traces/", "/otlp/v1/traces"), ("/", "/v1/traces"),
+                        ("/av1/traces", "/av1/traces/v1/traces")):
+        with Collector() as collector:
+            with Relay(f"--trace.endpoint={collector.url}{given}") as node:
+                node.call()
+            assert collector.requests[0][0] == path
+
+
 def a_stop_does_not_wait_for_the_back_off():
     with Collector() as collector:
         collector.idle_s = 0.01
@@ -418,6 +459,9 @@ if __name__ == "__main__":
         a_refused_batch_is_counted_and_later_ones_arrive,
         only_passing_failures_are_retried_and_not_too_early,
         rejected_spans_of_a_partial_success_are_lost,
+        the_log_has_the_path_and_the_reason_of_a_refusal,
+        an_answer_above_4_mib_is_not_retried,
+        a_url_that_has_the_path_does_not_get_it_twice,
         a_stop_does_not_wait_for_the_back_off,
         a_busy_node_exports_whole_traces,
         variables_give_the_resource_and_the_sampling,

@@ -126,13 +126,22 @@ static bool tracing_read_url(const char *url, bool is_whole, trp_collector_t *co
     const bool has_port = host[size - 1] != ']' && memchr(host, ':', size) != NULL;
     (void)trp_text_format(collector->address, sizeof(collector->address), "%.*s%s", (int)size, host,
                           has_port ? "" : port);
-    const char *path = host + size + (host[size] == '/');
-    const char *added = is_whole ? "" : TRACING_PATH;
-    added += !is_whole && (path[0] == '\0' || path[strlen(path) - 1] == '/');
+    const char *path = host + size;
+    size_t path_size = strlen(path);
+    if (!is_whole) {
+        const size_t suffix_size = strlen(TRACING_PATH);
+        path_size -= path_size > 0 && path[path_size - 1] == '/';
+        /* Vendors give their URLs with the suffix, which is then not added twice. */
+        if (path_size >= suffix_size &&
+            memcmp(path + path_size - suffix_size, TRACING_PATH, suffix_size) == 0) {
+            path_size -= suffix_size;
+        }
+    }
     return trp_resolve_parse(collector->address, &target) == TROUPE_OK && target.host[0] != '\0' &&
            trp_buf_append_format(
-               head, "POST /%s%s HTTP/1.1\r\nHost: %.*s\r\nContent-Type: application/json\r\n",
-               path, added, (int)size, host) == TROUPE_OK;
+               head, "POST %s%.*s%s HTTP/1.1\r\nHost: %.*s\r\nContent-Type: application/json\r\n",
+               is_whole && path[0] != '/' ? "/" : "", (int)path_size, path,
+               is_whole ? "" : TRACING_PATH, (int)size, host) == TROUPE_OK;
 }
 
 typedef bool (*tracing_pair_fn)(void *context, const char *name, const char *value);
