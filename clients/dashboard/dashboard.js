@@ -5,7 +5,8 @@
 
 /**
  * @typedef {Record<string, any>} Row
- * @typedef {{uid: string, address: string, name: string, version: string, state: string, report?: Row}} Member
+ * @typedef {{uid: string, address: string, name: string, version: string, state: string, guest: boolean,
+ *     program_name: string, report?: Row}} Member
  * @typedef {{cluster: string, members: Member[]}} View
  * @typedef {[title: string, value: (row: Row) => string | number | undefined]} Column
  */
@@ -13,6 +14,7 @@
 const PERIOD_MS = 1000;
 const TIMEOUT_MS = 5000;
 const HISTORY = 300; // Points of a chart.
+const SPAN_MIN_S = 30; // Of a chart's time axis.
 const ROWS = 10;
 const FINDINGS = 5;
 const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "unlinked", "down",
@@ -33,8 +35,9 @@ function element(tag, className, ...children) {
     return made;
 }
 
-/** @param {Member} member */
-const label = (member) => member.name || member.address || "this node";
+/** A guest's port changes, so its address says little. @param {Member} member */
+const label = ({ name, guest, program_name, address }) =>
+    name || (guest && program_name ? `${program_name}@${address}` : address) || "this node";
 
 /** @param {Member[]} members @param {(report: Row) => number} figure */
 const sum = (members, figure) => members.reduce((all, { report }) => all + (report ? figure(report) : 0), 0);
@@ -87,7 +90,8 @@ function showMembers(members) {
         ["Actors", ({ report }) => report?.actors],
         ["Waiting senders", ({ report }) => report?.waiting_senders],
         ["Message memory %", ({ report }) => report && Math.round(100 * report.memory_bytes / report.memory_limit)],
-        column("Version", "version"), column("Program", "program"), column("Address", "address"),
+        column("Version", "version"), ["Program", (row) => `${row.program_name} ${row.program}`.trim()],
+        column("Address", "address"),
     ]);
 }
 
@@ -105,7 +109,7 @@ function showTopics(members) {
 
 /** @param {Member[]} members */
 function showBalance(members) {
-    const terms = [["made", "made"], ["+ received from other nodes", "received"], ["− taken", "taken"],
+    const terms = [["made", "made"], ["+ received from nodes and clients", "received"], ["− taken", "taken"],
         ["− handed to other nodes", "handed_over"], ["− dropped", "dropped"]];
     showTable("balance", [
         ...terms.map(([term, key]) => ({
@@ -254,7 +258,7 @@ function diagnose(members) {
 function showFindings(findings) {
     byId("findings").replaceChildren(...(findings.length > 0
         ? findings.map((text) => element("li", "bad", text))
-        : [element("li", "good", "All members are up. No slow subscriber, no drops, and no recent failure.")]));
+        : [element("li", "good", "All members are up. No slow subscriber, no current drops, and no recent failure.")]));
 }
 
 // ---- charts
@@ -275,11 +279,15 @@ function chart(id, lines) {
     const range = (_plot, _low, high) => [0, Math.max(10, 1.1 * high)];
     /** @type {(plot: unknown, ticks: number[]) => string[]} */
     const values = (_plot, ticks) => ticks.map((tick) => compact.format(tick));
+    /** Without data, the axis would begin in 1970. */
+    const period = () => [Math.min(data[0][0] ?? Infinity, Date.now() / 1000 - SPAN_MIN_S), Date.now() / 1000];
+    /** @type {(plot: unknown, seconds: number | null) => string} */
+    const clock = (_plot, seconds) => new Date(seconds ? 1000 * seconds : Date.now()).toTimeString().slice(0, 8);
     const plot = new (/** @type {any} */ (window).uPlot)({
         ...size(),
-        scales: { y: { range } },
+        scales: { x: { range: period }, y: { range } },
         axes: [{ ...axis, size: 24, space: 80, values: "{HH}:{mm}:{ss}" }, { ...axis, values }],
-        series: [{ label: "time", value: "{HH}:{mm}:{ss}" },
+        series: [{ label: "time", value: clock },
             ...lines.map(([title, name]) => ({ label: title, stroke: color(name), width: 2, points: { show: false } }))],
     }, data, byId(id));
     new ResizeObserver(() => plot.setSize(size())).observe(byId(id));
@@ -305,7 +313,7 @@ function show({ cluster, members }) {
     showFindings(diagnose(members));
     showTables(members);
     if (members.every(({ report }) => !report || report.interval_ms > 0)) {
-        addTraffic(["taken", "received", "dropped"].map((key) => sum(members, (report) => report[key].per_s)));
+        addTraffic(["taken", "handed_over", "dropped"].map((key) => sum(members, (report) => report[key].per_s)));
         addBacklog([sum(members, (report) => report.in_mailboxes)]);
     }
 }

@@ -134,6 +134,9 @@ troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *ad
 const char *trp_node_release(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_RELEASE_SIZE]);
 /* The same for the version of its program. */
 const char *trp_node_program(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_PROGRAM_SIZE]);
+/* The name under which a member's program was started, or "". Returns `out`. */
+const char *trp_node_program_name(const trp_node_t *node, uint64_t uid,
+                                  char out[TRP_LINK_PROGRAM_SIZE]);
 
 #define TRP_NODE_STATE_BIT(state) (1u << (uint32_t)(state))
 

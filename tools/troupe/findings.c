@@ -20,7 +20,15 @@ static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
 {
     const char *name = findings_text(member, "name");
     cJSON *copy = cJSON_IsObject(row) ? cJSON_Duplicate(row, true) : NULL;
-    name = name[0] != '\0' ? name : findings_text(member, "address");
+    const char *program = findings_text(member, "program_name");
+    char label[2 * TROUPE_NODE_ADDRESS_SIZE];
+    if (name[0] == '\0') { /* A guest's port changes, so its address says little. */
+        const bool is_named =
+            cJSON_IsTrue(cJSON_GetObjectItem(member, "guest")) && *program != '\0';
+        (void)trp_text_format(label, sizeof(label), "%s%s%s", is_named ? program : "",
+                              is_named ? "@" : "", findings_text(member, "address"));
+        name = label;
+    }
     cJSON_AddStringToObject(copy, "node", name[0] != '\0' ? name : "this node");
     if (findings_text(row, "entity")[0] != '\0') { /* An entity's path tells a reader nothing. */
         cJSON_DeleteItemFromObject(copy, "path");

@@ -184,6 +184,8 @@ static void view_write_member(trp_monitor_t *monitor, trp_json_t *json,
     trp_json_text(json, "name", member->name);
     trp_json_text(json, "version", trp_node_release(monitor->node, member->uid, release));
     trp_json_text(json, "program", trp_node_program(monitor->node, member->uid, program));
+    trp_json_text(json, "program_name", trp_node_program_name(monitor->node, member->uid, program));
+    trp_json_bool(json, "guest", troupe_member_has_role(member, TROUPE_ROLE_GUEST));
     trp_json_text(json, "state",
                   member->is_unreachable ? "unreachable"
                   : member->is_unlinked  ? "unlinked"

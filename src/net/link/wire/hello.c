@@ -58,7 +58,8 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
     TRP_ASSERT(hello->section_len <= TRP_LINK_SECTIONS_MAX);
     trp_pack_t writer = {.out = out};
     trp_pack_map(&writer, HELLO_PAIR_KEYS + 10u + (hello->member != 0) + (hello->is_recheck != 0) +
-                              (hello->program.size > 0) + 2u * (hello->stall_ms != 0));
+                              (hello->program.size > 0) + (hello->program_name.size > 0) +
+                              2u * (hello->stall_ms != 0));
     hello_put_uint(&writer, "v", hello->version);
     hello_put_uint(&writer, "min", hello->version_min);
     hello_put_uint(&writer, "uid", hello->uid);
@@ -70,6 +71,9 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
     hello_put_string(&writer, "addr", hello->address);
     if (hello->program.size > 0) {
         hello_put_string(&writer, "program", hello->program);
+    }
+    if (hello->program_name.size > 0) {
+        hello_put_string(&writer, "exe", hello->program_name);
     }
     if (hello->member != 0) {
         hello_put_uint(&writer, "member", hello->member);
@@ -202,6 +206,7 @@ troupe_err_t trp_hello_get(trp_unpack_zone_t *zone, trp_view_t body, trp_hello_t
         {"name", NULL, &hello.name, TRP_LINK_NAME_SIZE_MAX},
         {"release", NULL, &hello.release, TRP_LINK_NAME_SIZE_MAX},
         {"program", NULL, &hello.program, TRP_LINK_NAME_SIZE_MAX},
+        {"exe", NULL, &hello.program_name, TRP_LINK_NAME_SIZE_MAX},
         {"addr", NULL, &hello.address, TRP_LINK_ADDRESS_SIZE_MAX},
         HELLO_PAIR_SLOTS(&hello.pair),
     };
