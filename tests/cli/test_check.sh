@@ -47,6 +47,11 @@ run 0 "$TROUPE" node --check --node.bind=127.0.0.1:0 --monitor.address=127.0.0.1
 run 0 "$TROUPE" node --check --security.insecure=true --node.bind=192.0.2.77:7001
 if [ "$(cat /proc/sys/net/ipv4/ip_nonlocal_bind)" = 0 ]; then
     has ERR "warning: node.bind: 192.0.2.77 is no address of this machine"
+    has OUT "good, but only for another machine"
+    run 1 "$TROUPE" node --security.insecure=true --node.bind=192.0.2.77:7001 --link.direct=true --admin.socket=none
+    has ERR "troupe: node.bind: 192.0.2.77 is no address of this machine"
+    lacks ERR link.direct_port
+    lacks ERR "an argument is not valid"
 fi
 run 0 "$TROUPE" node --check --config "$TROUPE_SOURCE_DIR/deploy/image.yaml"
 

@@ -59,6 +59,9 @@ static tool_exit_t local_keygen_files(const char *out, const char *public_key,
         unlink(out);
         return TOOL_FAILED;
     }
+    if (!is_json && isatty(STDOUT_FILENO)) { /* A script gets only the key. */
+        printf("The secret key is in %s. This is the public key, also in %s:\n", out, public_path);
+    }
     printf(is_json ? "{\"public_key\":\"%s\"}\n" : "%s\n", public_key);
     return TOOL_OK;
 }

@@ -4,6 +4,7 @@
 /* `--check`: opens the files that a node would open only when it starts, or later. It creates and changes nothing. */
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -98,7 +99,7 @@ static void check_warn(const char *name, trp_settings_t *settings)
     }
 }
 
-trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
+trp_exit_t trp_program_check(const char *name, const troupe_config_t *config, bool is_json)
 {
     char problem[TRP_OPTION_PROBLEM_SIZE];
     char log_file[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
@@ -113,12 +114,16 @@ trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
     is_good = check_admin_socket(name, settings.values.node.admin_socket, log_file) && is_good;
     is_good = trp_ports_check(name, &settings.values.node) && is_good;
     is_good = check_keys(name, &settings) && is_good;
-    trp_ports_warn(name, &settings.values.node);
+    const bool is_local = trp_ports_are_local(name, "warning: ", &settings.values.node);
     TRP_MODULES_FOREACH (module, settings.modules, check_files) {
         is_good =
             module->check_files(&settings, &(trp_problems_t){check_complain, &name}) && is_good;
     }
     check_warn(name, &settings);
     trp_settings_fini(&settings);
+    if (is_good) {
+        (void)fprintf(stdout, is_json ? "{\"ok\":true}%s\n" : "the configuration is good%s\n",
+                      is_json || is_local ? "" : ", but only for another machine");
+    }
     return is_good ? TRP_EXIT_OK : TRP_EXIT_USAGE;
 }

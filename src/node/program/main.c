@@ -26,7 +26,8 @@ typedef struct main_args {
     bool is_version;
 } main_args_t;
 
-static bool main_parse(int argc, char **argv, main_args_t *args)
+static bool main_parse(int argc, char **argv, const troupe_main_options_t *options,
+                       main_args_t *args)
 {
     static const char config[] = "--config=";
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
@@ -49,6 +50,9 @@ static bool main_parse(int argc, char **argv, main_args_t *args)
                    strncmp(argv[i + 1], "--", 2) != 0) {
             args->flags[args->flags_len++] = word + 2;
             args->flags[args->flags_len++] = argv[++i];
+        } else if (strncmp(word, "--", 2) == 0 && trp_program_is_switch(options, word + 2)) {
+            args->flags[args->flags_len++] = word + 2;
+            args->flags[args->flags_len++] = "true";
         } else {
             /* A word that is no flag may be a secret that has lost its flag. */
             (void)snprintf(shown, sizeof(shown), "argument %d", i);
@@ -89,14 +93,8 @@ static trp_exit_t main_run(const main_args_t *args, const troupe_main_options_t 
         TROUPE_OK) {
         return TRP_EXIT_USAGE;
     }
-    trp_exit_t code = TRP_EXIT_OK;
-    if (args->is_check) {
-        code = trp_program_check(args->name, config);
-        (void)fputs(code == TRP_EXIT_OK ? "the configuration is good\n" : "", stdout);
-    } else {
-        code = trp_program_run(args->name, config, options);
-    }
-    return code;
+    return args->is_check ? trp_program_check(args->name, config, false)
+                          : trp_program_run(args->name, config, options);
 }
 
 int troupe_main(int argc, char **argv, troupe_setup_fn setup, void *user)
@@ -114,11 +112,11 @@ int troupe_main_with(int argc, char **argv, const troupe_main_options_t *options
     const char *path = argc > 0 && argv != NULL ? argv[0] : "troupe";
     const char *slash = strrchr(path, '/');
     main_args_t args = {.name = slash != NULL ? slash + 1 : path};
-    args.flags = trp_calloc(argc > 0 ? (size_t)argc : 1, sizeof(*args.flags));
+    args.flags = trp_calloc(argc > 0 ? 2 * (size_t)argc : 1, sizeof(*args.flags));
     trp_exit_t code = TRP_EXIT_FAILED;
     if (args.flags != NULL) {
-        code = main_parse(argv != NULL ? argc : 0, argv, &args) ? main_run(&args, options)
-                                                                : TRP_EXIT_USAGE;
+        code = main_parse(argv != NULL ? argc : 0, argv, options, &args) ? main_run(&args, options)
+                                                                         : TRP_EXIT_USAGE;
     }
     trp_free((void *)args.flags);
     return (int)code;

@@ -100,16 +100,20 @@ static bool ports_is_missing(const char *host)
     return is_missing;
 }
 
-void trp_ports_warn(const char *name, const troupe_node_options_t *options)
+bool trp_ports_are_local(const char *name, const char *prefix, const troupe_node_options_t *options)
 {
+    bool are_local = true;
     ports_listener_t list[PORTS_LEN_MAX];
     const size_t len = ports_list(options, list);
     for (size_t i = 0; i < len; i++) {
-        if (ports_is_missing(list[i].address.host)) {
+        /* The direct port has the host of node.bind. */
+        if (strcmp(list[i].key, "link.direct_port") != 0 &&
+            ports_is_missing(list[i].address.host)) {
             trp_program_complain(
-                name,
-                "warning: %s: %s is no address of this machine, so the node cannot start here",
-                list[i].key, list[i].address.host);
+                name, "%s%s: %s is no address of this machine, so the node cannot start here",
+                prefix, list[i].key, list[i].address.host);
+            are_local = false;
         }
     }
+    return are_local;
 }

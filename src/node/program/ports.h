@@ -13,7 +13,9 @@
 /* False: two options need the same port. */
 bool trp_ports_check(const char *name, const troupe_node_options_t *options);
 
-/* Warns of IP addresses that this machine lacks. The node may start on another machine, or get its address later. */
-void trp_ports_warn(const char *name, const troupe_node_options_t *options);
+/* False: this machine lacks an IP address. The node may start on another machine, or get its address later. Each finding
+ * begins with `prefix`. */
+bool trp_ports_are_local(const char *name, const char *prefix,
+                         const troupe_node_options_t *options);
 
 #endif

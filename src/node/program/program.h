@@ -24,7 +24,13 @@ typedef enum trp_exit {
 trp_exit_t trp_program_run(const char *name, troupe_config_t *config,
                            const troupe_main_options_t *hooks);
 
-/* Opens the files of a checked configuration, and reports on standard error. USAGE: the node would not start. */
-trp_exit_t trp_program_check(const char *name, const troupe_config_t *config);
+/* Opens the files of a checked configuration, and reports problems on standard error, and success on standard
+ * output. USAGE: the node would not start. */
+trp_exit_t trp_program_check(const char *name, const troupe_config_t *config, bool is_json);
+
+#define TRP_JOIN_TEXT_SIZE 1024u
+
+/* Appends each seed's last answer to the text. */
+void trp_join_describe_seeds(troupe_node_t *node, char text[TRP_JOIN_TEXT_SIZE]);
 
 #endif

@@ -80,8 +80,8 @@ troupe_err_t trp_program_config_create(const char *name, const troupe_main_optio
 }
 
 /* It goes on after an error, so that all errors are reported at once. */
-troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
-                                     size_t flags_len, troupe_config_t *config)
+bool trp_program_config_read(const char *name, const char *path, const char *const *flags,
+                             size_t flags_len, troupe_config_t *config)
 {
     bool is_good = true;
     for (size_t i = 0; i < flags_len; i++) {
@@ -100,8 +100,34 @@ troupe_err_t trp_program_config_load(const char *name, const char *path, const c
                              "warning: this program ignores TROUPE_CONFIG; to read that file, "
                              "pass --config \"$TROUPE_CONFIG\"");
     }
-    return is_good && config_report(name, config, troupe_config_check(config)) ? TROUPE_OK
-                                                                               : TROUPE_ECONFIG;
+    return is_good;
+}
+
+troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
+                                     size_t flags_len, troupe_config_t *config)
+{
+    if (!trp_program_config_read(name, path, flags, flags_len, config)) {
+        return TROUPE_ECONFIG;
+    }
+    const bool is_good = config_report(name, config, troupe_config_check(config));
+    if (strstr(troupe_config_errors(config), "node.bind: is needed") != NULL) {
+        trp_program_complain(name, "node.bind makes a server, which votes; a worker needs only "
+                                   "--cluster.guest=true");
+    }
+    return is_good ? TROUPE_OK : TROUPE_ECONFIG;
+}
+
+bool trp_program_is_switch(const troupe_main_options_t *program, const char *key)
+{
+    const trp_option_t *option = trp_option_find(key);
+    for (size_t i = 0; program != NULL && program->settings != NULL && i < program->setting_len;
+         i++) {
+        const troupe_setting_t *setting = &program->settings[i];
+        if (setting->key != NULL && strcmp(setting->key, key) == 0) {
+            return setting->kind == TROUPE_SETTING_BOOL;
+        }
+    }
+    return option != NULL && option->kind == TRP_OPTION_BOOL;
 }
 
 const char *trp_program_config_text(const troupe_config_t *config, const char *key, char *out,

@@ -26,6 +26,12 @@ troupe_err_t trp_program_config_create(const char *name, const troupe_main_optio
  * its value. `path` may be NULL. ECONFIG. */
 troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
                                      size_t flags_len, troupe_config_t *config);
+/* The same without the check. Returns whether all sources are good. */
+bool trp_program_config_read(const char *name, const char *path, const char *const *flags,
+                             size_t flags_len, troupe_config_t *config);
+
+/* Whether the option or setting is true or false, so that its flag needs no value. `program` may be NULL. */
+bool trp_program_is_switch(const troupe_main_options_t *program, const char *key);
 
 /* Lists the program's settings and the node's options on standard output. `config` may be NULL. */
 void trp_program_config_help(const troupe_config_t *config);
