@@ -73,6 +73,13 @@ run 2 "$TROUPE" ping --json=yes
 has ERR "--json takes no value"
 run 2 "$TROUPE" node --cluster.name
 has ERR "give its value as --cluster.name=VALUE"
+for words in shop.yaml "-c shop.yaml" "--cluster.name=shop -c shop.yaml" "--cluster.name=shop $0"; do
+    # shellcheck disable=SC2086
+    run 2 "$TROUPE" node $words
+    has ERR "give --config FILE"
+done
+run 2 "$TROUPE" node --cluster.name= shop
+has ERR "put no blank after ="
 
 # ---- foreign bytes don't reach the terminal
 run 2 "$TROUPE" $'\033[31mred'

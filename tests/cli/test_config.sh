@@ -58,6 +58,9 @@ run 2 "$TROUPE" node --node.bind=192.0.2.1:7001
 has ERR "would listen beyond loopback without keys"
 run 2 "$TROUPE" node --cluster.seeds=127.0.0.1:1
 has ERR "node.bind: is needed with seeds"
+has ERR "a worker needs only --cluster.guest=true"
+run 0 "$TROUPE" node --cluster.guest --check --cluster.seeds=127.0.0.1:1 --link.direct
+run 0 "$TROUPE_BUILD_DIR/tests/troupe-watched" --cluster.guest --check --cluster.seeds=127.0.0.1:1 --link.direct
 
 run 2 "$TROUPE" node --check --services.serve=bank.teller=key
 has ERR "services.serve: this program has no service bank.teller"

@@ -50,6 +50,7 @@ def three_hosts_and_a_guest_share_one_key() -> None:
         assert "need keys" in output(3, f"node --cluster.guest=true --cluster.seeds={network.host(0)}:7001", 1)
         for host in range(3):
             output(host, "ping --up --timeout 30s")
+        assert output(3, "members --config shop.yaml --timeout 30s").count(" up ") == 3
         start(3, "node --config shop.yaml --cluster.guest=true")
         assert output(3, "ping --up --timeout 30s").startswith(network.host(3))
         assert '"encrypted":true' in output(3, "info --json")

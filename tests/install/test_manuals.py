@@ -25,7 +25,9 @@ DEADLINE_S = 60
 COMPLETIONS = [
     ("memb\t", "members"),
     ("help keyg\t", "help keygen"),
-    ("pub news --conf\t", "pub news --confirm"),
+    ("pub news --confir\t", "pub news --confirm"),
+    ("members --see\ta:1", "members --seeds a:1"),
+    ("stats --see\t", "stats --see"),
     ("members --sock\t/run/a", "members --socket /run/a"),
     ("keygen --sock\t", "keygen --sock"),
     ("node --cluster.nam\tblue", "node --cluster.name blue"),

@@ -6,6 +6,7 @@
 
 import json
 import os
+import re
 import sys
 import time
 
@@ -75,6 +76,41 @@ def the_page_names_the_slow_subscriber_of_another_node():
             assert browser.texts("#findings li")[0].startswith("The store of shop-1 is unavailable: ")
 
 
+def the_page_names_guests_and_shows_only_real_times_and_traffic() -> None:
+    with cluster(1) as (server,), Fleet(1, Watched, seeds=[server.address]) as (guest,), chromium() as browser:
+        browser.visit(f"http://127.0.0.1:{server.monitor}/")
+        wait(30, "the page's own requests are counted", lambda: sum(
+            int(text) for text in column(browser, "members", 5) if text) > 0)
+        assert browser.texts("#traffic .u-value")[2] == "0"  # Between nodes.
+        # A chart that has no point yet.
+        start, end, legend = browser.call("""async () => {
+            const Plot = window.uPlot;
+            let made;
+            window.uPlot = function (...args) { return made = new Plot(...args); };
+            window.fetch = () => new Promise(() => {});
+            await import("./dashboard.js?again");
+            await new Promise(requestAnimationFrame);
+            return [made.scales.x.min, made.scales.x.max, made.root.querySelector(".u-value").textContent];
+        }""")
+        assert time.time() - 600 < start < end <= time.time() and re.fullmatch(r"\d\d:\d\d:\d\d", legend)
+
+        guest.options |= {"cluster.guest": "true", "node.name": "", "node.program_version": "1.2"}
+        guest.start()
+        browser.visit(f"http://127.0.0.1:{server.monitor}/")
+        wait(30, "the guest has its program's name",
+             lambda: f"troupe-watched@{guest.address}" in column(browser, "members", 1))
+        assert sorted(column(browser, "members", 12)) == ["troupe-watched", "troupe-watched 1.2"]
+        look(browser, "guest", 1280, 820)
+
+
+def drops_that_have_ended_are_not_denied() -> None:
+    with cluster(1) as (node,):
+        node.tool("pub", "nobody", "lost")
+        wait(30, "the drop is over", lambda: node.tool("top").startswith("All members are up."))
+        view = node.tool("top")
+        assert "no subscriber" in view and "no current drops" in view
+
+
 def top_shows_the_same_without_a_monitor_address():
     with cluster(3, **{"monitor.address": "null"}) as fleet:
         overload(fleet)
@@ -94,4 +130,6 @@ def top_shows_the_same_without_a_monitor_address():
         assert [row["version"] for row in json.loads(fleet[0].tool("members", "--json"))] == [version] * 3
 
 
-sys.exit(run([the_page_names_the_slow_subscriber_of_another_node, top_shows_the_same_without_a_monitor_address]))
+sys.exit(run([the_page_names_the_slow_subscriber_of_another_node,
+              the_page_names_guests_and_shows_only_real_times_and_traffic, drops_that_have_ended_are_not_denied,
+              top_shows_the_same_without_a_monitor_address]))

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "allocation.h"
 #include "base/text.h"
@@ -28,6 +29,12 @@ const tool_flag_t tool_remote_flags[] = {
     {TOOL_FLAG_TEXT, "socket", "PATH", "admin socket of the node"},
     {TOOL_FLAG_TEXT, "via", "NODE", "a node of `troupe ps`, by pid, program, name or address"},
     {TOOL_FLAG_MS, "timeout", "MS", "wait at most this long (5000)"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+const tool_flag_t tool_guest_flags[] = {
+    {TOOL_FLAG_TEXT, "seeds", "ADDRESSES", "join as a guest by these servers: host:port,..."},
+    {TOOL_FLAG_TEXT, "config", "FILE", "join as a guest with this YAML file, also a server's"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -57,8 +64,11 @@ static const tool_flag_t *args_find(const tool_command_t *command, const char *n
     if (flag == NULL) {
         flag = args_find_in(tool_common_flags, name, size);
     }
-    if (flag == NULL && !command->is_local) {
+    if (flag == NULL && command->reach != TOOL_LOCAL) {
         flag = args_find_in(tool_remote_flags, name, size);
+    }
+    if (flag == NULL && command->reach != TOOL_LOCAL) { /* Some only to say why they refuse it. */
+        flag = args_find_in(tool_guest_flags, name, size);
     }
     return flag;
 }
@@ -78,7 +88,8 @@ static void args_complain_flag(const tool_command_t *command, const char *name)
     char word[64];
     size_t len = args_names(tool_common_flags, names, 0);
     len = args_names(command->flags, names, len);
-    len = command->is_local ? len : args_names(tool_remote_flags, names, len);
+    len = command->reach == TOOL_LOCAL ? len : args_names(tool_remote_flags, names, len);
+    len = command->reach < TOOL_ANY_MEMBER ? len : args_names(tool_guest_flags, names, len);
     trp_option_show_key(word, sizeof(word), name);
     const char *near = trp_text_suggest(word, names, len);
     if (near == NULL && command->has_options) {
@@ -115,6 +126,16 @@ static bool args_is_good(const tool_flag_t *flag, const char *value)
            args_number(flag, value, &number);
 }
 
+/* Without a `value`, the key is "key=value". */
+static void args_add_setting(tool_args_t *args, const char *key, const char *value)
+{
+    args->is_guest |= args->command->reach != TOOL_LOCAL && strstr(key, "cluster.seeds") == key;
+    args->settings[args->settings_len++] = key;
+    if (value != NULL) {
+        args->settings[args->settings_len++] = value;
+    }
+}
+
 static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const char *value)
 {
     if (strcmp(flag->name, "json") == 0) {
@@ -123,6 +144,11 @@ static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const 
         args->socket = value;
     } else if (strcmp(flag->name, "via") == 0) {
         args->via = value;
+    } else if (strcmp(flag->name, "config") == 0) {
+        args->config = value;
+        args->is_guest = args->command->reach != TOOL_LOCAL;
+    } else if (strcmp(flag->name, "seeds") == 0) {
+        args_add_setting(args, "cluster.seeds", value);
     } else if (strcmp(flag->name, "timeout") == 0) {
         args->is_timed = true;
         return args_number(flag, value, &args->timeout_ms) && args->timeout_ms > 0;
@@ -142,7 +168,6 @@ static bool args_store(tool_args_t *args, const tool_flag_t *flag, const char *v
     }
     if (is_good && is_own) {
         args->given[index] = value;
-        return true;
     }
     if (is_good && args_store_common(args, flag, value)) {
         return true;
@@ -157,8 +182,11 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     const char *name = argv[*at] + 2;
     size_t size = strcspn(name, "=");
     const char *value = name[size] == '=' ? name + size + 1 : NULL;
-    if (args->command->has_options && memchr(name, '.', size) != NULL) {
-        if (value == NULL && (*at + 1 == argc || strncmp(argv[*at + 1], "--", 2) == 0)) {
+    if ((args->command->has_options || args->command->reach != TOOL_LOCAL) &&
+        memchr(name, '.', size) != NULL) {
+        const bool is_bare =
+            value == NULL && (*at + 1 == argc || strncmp(argv[*at + 1], "--", 2) == 0);
+        if (is_bare && !trp_program_is_switch(NULL, name)) {
             char key[TRP_OPTION_KEY_SIZE_MAX];
             trp_option_show_key(key, sizeof(key), name);
             const char *dots = strstr(key, "...");
@@ -166,9 +194,10 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
                           dots != NULL ? (int)(dots - key) : (int)strlen(key), key);
             return false;
         }
-        args->options[args->options_len++] = name;
-        if (value == NULL) {
-            args->options[args->options_len++] = argv[++*at];
+        if (value != NULL) {
+            args_add_setting(args, name, NULL);
+        } else {
+            args_add_setting(args, name, is_bare ? "true" : argv[++*at]);
         }
         return true;
     }
@@ -200,10 +229,13 @@ static bool args_take_item(tool_args_t *args, const char *item, int at)
     char shown[128];
     /* Beside options and headers, the word may be a secret that has lost its flag. */
     if (args->len >= args->command->len_max &&
-        (args->command->has_options || args->options_len > 0)) {
-        tool_complain("%s: too many arguments, at number %d; put no blank after =, and quote a "
-                      "value that has blanks",
-                      args->command->name, at + 1);
+        (args->command->has_options || args->options_len + args->settings_len > 0)) {
+        const bool is_file =
+            args->command->has_options &&
+            (args->settings_len == 0 || strcmp(item, "-c") == 0 || access(item, F_OK) == 0);
+        tool_complain("%s: too many arguments, at number %d; %s", args->command->name, at + 1,
+                      is_file ? "to read a configuration, give --config FILE"
+                              : "put no blank after =, and quote a value that has blanks");
         return false;
     }
     if (args->len >= args->command->len_max) {
@@ -223,6 +255,42 @@ static bool args_is_help(const char *item, int at)
     return strcmp(item, "--help") == 0 || (at == 0 && strcmp(item, "-h") == 0);
 }
 
+/* Returns NULL, or why the command would only reach the guest itself. */
+static const char *args_why_no_guest(const tool_args_t *args)
+{
+    const char *name = args->command->name;
+    if (args->command->reach == TOOL_ONE_NODE) {
+        return "this command is about one node, so --seeds and --config would only reach its own "
+               "guest; run it on that node's host, or see `troupe top`";
+    }
+    if ((strcmp(name, "ping") == 0 && args->len == 0) ||
+        (strcmp(name, "leave") == 0 && tool_flag(args, "node") == NULL)) {
+        return "with --seeds or --config, name a MEMBER of `troupe members`";
+    }
+    if (strcmp(name, "durable") == 0 && args->len == 0) {
+        return "with --seeds or --config, name a TOPIC; only a server can list them";
+    }
+    if ((strcmp(name, "tell") == 0 || strcmp(name, "ask") == 0) && args->items[0][0] == '/') {
+        return "with --seeds or --config, name the actor's node too: troupe://host:port/user/x";
+    }
+    return NULL;
+}
+
+static bool args_check_guest(const tool_args_t *args)
+{
+    const char *problem = args->is_guest ? args_why_no_guest(args) : NULL;
+    if (args->is_guest &&
+        (args->socket != NULL || args->via != NULL || tool_flag(args, "at") != NULL)) {
+        problem = "--seeds and --config do not go with --socket, --via or --at";
+    } else if (!args->is_guest && args->command->reach != TOOL_LOCAL && args->settings_len > 0) {
+        problem = "a node's options go only with --seeds or --config";
+    }
+    if (problem != NULL) {
+        tool_complain("%s: %s", args->command->name, problem);
+    }
+    return problem == NULL;
+}
+
 bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args,
                      bool *ret_is_help)
 {
@@ -230,7 +298,8 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
     ret_args->command = command;
     ret_args->timeout_ms = ARGS_TIMEOUT_MS;
     ret_args->options = calloc((size_t)argc + 1, sizeof(*ret_args->options));
-    if (ret_args->options == NULL) {
+    ret_args->settings = calloc(2 * (size_t)argc + 1, sizeof(*ret_args->settings));
+    if (ret_args->options == NULL || ret_args->settings == NULL) {
         tool_exit_without_memory();
     }
     bool is_flags_end = false;
@@ -257,13 +326,14 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
                       command->name);
         is_good = false;
     }
-    return is_good;
+    return is_good && args_check_guest(ret_args);
 }
 
 void tool_args_fini(tool_args_t *args)
 {
     free(args->options);
-    args->options = NULL;
+    free(args->settings);
+    args->options = args->settings = NULL;
 }
 
 const char *tool_flag(const tool_args_t *args, const char *name)
@@ -301,12 +371,16 @@ void tool_help(const tool_command_t *command)
     }
     printf("\nFlags:\n");
     help_flags(command->flags);
-    if (!command->is_local) {
+    if (command->reach != TOOL_LOCAL) {
         help_flags(tool_remote_flags);
     }
+    if (command->reach >= TOOL_ANY_MEMBER) {
+        help_flags(tool_guest_flags);
+    }
     help_flags(tool_common_flags);
-    if (!command->is_local) {
-        printf("\n%s", TOOL_REMOTE_HELP);
+    if (command->reach != TOOL_LOCAL) {
+        printf("\n%s%s", TOOL_REMOTE_HELP,
+               command->reach >= TOOL_ANY_MEMBER ? TOOL_GUEST_HELP : "");
     }
     if (command->has_options) {
         trp_program_config_help(NULL);

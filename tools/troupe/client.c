@@ -21,6 +21,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/text.h"
+#include "guest.h"
 #include "local_nodes.h"
 #include "node/admin/admin.h"
 #include "node/admin/admin_frame.h"
@@ -58,10 +59,14 @@ void tool_client_complain(const tool_client_t *client)
 {
     struct sockaddr_un address;
     const int cause = errno;
+    if (client->args->is_guest && client->fd < 0) {
+        return; /* The guest has said why it cannot join. */
+    }
     if (errno == EAGAIN) {
         tool_complain("the node did not answer in time");
     } else if (errno == ECONNRESET) {
-        tool_complain("the node has closed the connection");
+        tool_complain(client->args->is_guest ? "the guest has lost its cluster"
+                                             : "the node has closed the connection");
     } else if (errno == EPROTO) {
         tool_complain("the node's answer is not valid JSON");
     } else if (errno == EMSGSIZE) {
@@ -191,6 +196,9 @@ tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
     trp_buf_init(&client->in, TRP_ADMIN_REPLY_SIZE_MAX);
     client->fd = -1;
     client->args = args;
+    if (args->is_guest) {
+        return tool_guest_connect(args, &client->fd);
+    }
     if (args->via != NULL) {
         return client_open_via(client);
     }
@@ -342,6 +350,7 @@ tool_exit_t tool_client_take(tool_client_t *client, uint64_t deadline_ns, cJSON 
     *ret_answer = NULL;
     troupe_err_t err = trp_admin_frame_read(client->fd, -1, deadline_ns, &client->in);
     if (tool_check_memory(err) != TROUPE_OK) {
+        tool_guest_await_signal_exit();
         errno = err == TROUPE_ETIMEOUT ? EAGAIN : ECONNRESET;
         return err == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_UNREACHABLE;
     }

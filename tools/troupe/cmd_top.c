@@ -17,6 +17,7 @@
 #include "base/clock.h"
 #include "client.h"
 #include "findings.h"
+#include "guest.h"
 #include "print.h"
 
 #define TOP_ROWS 10 /* Of each sorted list. */
@@ -27,7 +28,7 @@ typedef struct top_list {
     const char *key; /* In a member's report. */
     const char
         *order; /* The field whose largest values come first; NULL: the order of the reports. */
-    print_column_t columns[12];
+    print_column_t columns[13];
 } top_list_t;
 
 static const top_list_t top_lists[] = {
@@ -45,7 +46,8 @@ static const top_list_t top_lists[] = {
       {"IN/s", "received", true},
       {"OUT/s", "handed_over", true},
       {"VERSION", "version", false},
-      {"PROGRAM", "program", false}}},
+      {"PROGRAM", "program_name", false},
+      {"PROGRAM VERSION", "program", false}}},
     {"Slowest subscribers and receivers",
      "mailboxes",
      "mail",
@@ -210,7 +212,8 @@ static void top_print(FILE *out, const cJSON *view, bool has_tree)
     if (len > TOP_ROWS) {
         fprintf(out, "! And %d more.\n", len - TOP_ROWS);
     } else if (len == 0) {
-        fputs("All members are up. No slow subscriber, no drops, and no recent failure.\n", out);
+        fputs("All members are up. No slow subscriber, no current drops, and no recent failure.\n",
+              out);
     }
     cJSON_Delete(findings);
     for (size_t i = 0; i < TRP_ARRAY_LEN(top_lists); i++) {
@@ -340,6 +343,7 @@ tool_exit_t tool_run_top(const tool_args_t *args)
         cJSON *view = NULL;
         code = tool_call(args, tool_request("top"), &view);
         cJSON_DeleteItemFromObjectCaseSensitive(view, "ok");
+        tool_guest_hide(cJSON_GetObjectItemCaseSensitive(view, "members"));
         if (i > 0 && code == TOOL_OK) {
             if (args->is_json) {
                 print_json(view);

@@ -12,8 +12,10 @@
 
 static void completion_flags(const tool_command_t *command, void (*write)(const tool_flag_t *flag))
 {
-    const tool_flag_t *const tables[] = {command->flags, tool_common_flags, tool_remote_flags};
-    for (size_t i = 0; i < (command->is_local ? 2u : 3u); i++) {
+    const tool_flag_t *const tables[] = {command->flags, tool_common_flags, tool_remote_flags,
+                                         tool_guest_flags};
+    const size_t len = 2u + (command->reach != TOOL_LOCAL) + (command->reach >= TOOL_ANY_MEMBER);
+    for (size_t i = 0; i < len; i++) {
         for (const tool_flag_t *flag = tables[i]; flag->kind != TOOL_FLAG_END; flag++) {
             write(flag);
         }

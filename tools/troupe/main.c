@@ -16,6 +16,7 @@
 #include "allocation.h"
 #include "base/text.h"
 #include "client.h"
+#include "guest.h"
 #include "message_types.h"
 #include "node/config/option.h"
 #include "tool.h"
@@ -85,6 +86,7 @@ static tool_exit_t main_run(const tool_command_t *command, int argc, char **argv
     if (tool_client_last_refusal() == TROUPE_ETYPE && tool_flag(&args, "type") != NULL) {
         tool_types_suggest(&args, tool_flag(&args, "type"));
     }
+    code = tool_guest_leave(code);
     tool_args_fini(&args);
     return code;
 }

@@ -60,7 +60,8 @@ static void manual_command(const tool_command_t *command)
     manual_text(command->items);
     printf("\n%c", toupper((unsigned char)command->summary[0]));
     manual_text(command->summary + 1);
-    printf(".%s%s\n", command->is_local ? " Takes no \\-\\-socket." : "",
+    printf(".%s%s%s\n", command->reach == TOOL_LOCAL ? " Takes no \\-\\-socket." : "",
+           command->reach >= TOOL_ANY_MEMBER ? " Can join as a guest." : "",
            command->has_options ? " Takes the NODE OPTIONS below." : "");
     if (command->help != NULL) {
         printf(".PP\n");
@@ -100,6 +101,10 @@ void tool_write_manual(void)
     manual_flags(tool_remote_flags);
     printf(".PP\n");
     manual_text(TOOL_REMOTE_HELP);
+    printf(".PP\nCommands that can join as a guest also take:\n");
+    manual_flags(tool_guest_flags);
+    printf(".PP\n");
+    manual_text(TOOL_GUEST_HELP);
     printf(".SH COMMANDS\n");
     for (const tool_command_t *command = tool_commands; command->name != NULL; command++) {
         manual_command(command);

@@ -5,6 +5,12 @@
 
 #include "settings.h"
 
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "allocation.h"
+#include "base/text.h"
+#include "node/config/config_private.h"
 #include "node/program/program_config.h"
 
 tool_exit_t tool_load_config(const tool_args_t *args, troupe_config_t **ret_config)
@@ -14,11 +20,90 @@ tool_exit_t tool_load_config(const tool_args_t *args, troupe_config_t **ret_conf
                                   &config) != TROUPE_OK) {
         return TOOL_FAILED;
     }
-    if (trp_program_config_load("troupe", tool_flag(args, "config"), args->options,
-                                args->options_len, config) != TROUPE_OK) {
+    if (trp_program_config_load("troupe", args->config, args->settings, args->settings_len,
+                                config) != TROUPE_OK) {
         troupe_config_destroy(&config);
         return TOOL_USAGE;
     }
     *ret_config = config;
+    return TOOL_OK;
+}
+
+/* A guest needs these options of a server. The others name what the server owns, or would make the guest a worker. */
+static bool settings_is_shared(const char *key)
+{
+    static const char *const prefixes[] = {
+        "security.", "cluster.", "pubsub.", "link.", "limits.", "flow.", "node.stop_timeout_ms"};
+    bool is_shared = false;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(prefixes); i++) {
+        is_shared |= strstr(key, prefixes[i]) == key;
+    }
+    return is_shared && strcmp(key, "cluster.peers_file") != 0 && strcmp(key, "cluster.roles") != 0;
+}
+
+/* Overrides the file and the variables, but no flag. */
+static troupe_err_t settings_override(troupe_config_t *config, const char *key, const char *value)
+{
+    const trp_config_place_t place = {TROUPE_CONFIG_ENVIRONMENT, "command line", 0};
+    return trp_config_assign_text(config, &place, trp_option_find(key), value);
+}
+
+static troupe_err_t settings_make_guest(troupe_config_t *config)
+{
+    const troupe_node_options_t server = config->values.node;
+    char port[sizeof("127.0.0.1:65535")];
+    for (size_t i = 0; i < trp_option_len(); i++) {
+        const troupe_config_option_t *option = troupe_config_option(i);
+        if (!settings_is_shared(option->key)) {
+            TROUPE_TRY(settings_override(config, option->key, option->default_text));
+        }
+    }
+    /* A server without seeds has founded its cluster. */
+    if (server.seeds.len == 0 && server.seeds_file == NULL && server.seeds_dns == NULL) {
+        const char *own = server.advertise != NULL ? server.advertise : server.bind;
+        (void)trp_text_format(port, sizeof(port), "127.0.0.1:%u", server.bind_port);
+        if (own != NULL || server.bind_port != 0) {
+            TROUPE_TRY(settings_override(config, "cluster.seeds", own != NULL ? own : port));
+        }
+    }
+    if (server.pubsub_role != NULL) {
+        TROUPE_TRY(settings_override(config, "cluster.roles", server.pubsub_role));
+    }
+    TROUPE_TRY(settings_override(config, "dispatchers.threads", "1"));
+    return settings_override(config, "log.level", "warn");
+}
+
+tool_exit_t tool_load_guest_config(const tool_args_t *args, troupe_config_t **ret_config)
+{
+    const char *path = getenv("TROUPE_CONFIG"); /* NOLINT(concurrency-mt-unsafe) */
+    if (args->config != NULL || path == NULL || path[0] == '\0') {
+        path = args->config;
+    }
+    TRP_CLEANUP(troupe_config_destroy) troupe_config_t *config = NULL;
+    (void)!tool_check_memory(troupe_config_create(&config));
+    troupe_config_set_log(config, troupe_log_to_stderr, NULL);
+    config->allows_unknown_keys = true;
+    /* This comes first, because a server would read store.url_file at once. */
+    (void)!tool_check_memory(
+        troupe_config_set(config, TROUPE_CONFIG_FLAG, "cluster.guest", "true"));
+    if (!trp_program_config_read("troupe", path, args->settings, args->settings_len, config)) {
+        return TOOL_USAGE;
+    }
+    const troupe_node_options_t *node = &config->values.node;
+    trp_config_begin(config);
+    if (tool_check_memory(settings_make_guest(config)) != TROUPE_OK) {
+        (void)fputs(troupe_config_errors(config), stderr);
+        return TOOL_USAGE;
+    }
+    if (!node->guest) {
+        tool_complain("a command joins only as a guest; leave out --cluster.guest");
+        return TOOL_USAGE;
+    }
+    if (node->seeds.len == 0 && node->seeds_file == NULL && node->seeds_dns == NULL) {
+        tool_complain("the configuration names no server; give --seeds host:port");
+        return TOOL_USAGE;
+    }
+    *ret_config = config;
+    config = NULL;
     return TOOL_OK;
 }

@@ -14,4 +14,7 @@
  * troupe_config_destroy. */
 tool_exit_t tool_load_config(const tool_args_t *args, troupe_config_t **ret_config);
 
+/* The same for a command's guest, which may be given a server's file and environment. The check is left to the node. */
+tool_exit_t tool_load_guest_config(const tool_args_t *args, troupe_config_t **ret_config);
+
 #endif

@@ -42,6 +42,14 @@ typedef struct tool_flag {
     const char *help;
 } tool_flag_t;
 
+/* Which node can run a command. */
+typedef enum tool_reach {
+    TOOL_LOCAL,      /* It needs none, and has no --socket. */
+    TOOL_ONE_NODE,   /* It is about the node at the admin socket. */
+    TOOL_ANY_MEMBER, /* It is about the cluster, so it can also join as a guest. */
+    TOOL_PUBLISHER,  /* The same, but no answer shows whether it has missed a subscriber. */
+} tool_reach_t;
+
 typedef struct tool_command tool_command_t;
 
 typedef struct tool_args {
@@ -53,11 +61,14 @@ typedef struct tool_args {
     bool is_json;
     const char *socket; /* NULL: the default. */
     const char *via;    /* Chooses among the default sockets; may be NULL. */
+    const char *config; /* The configuration file; may be NULL. */
+    bool is_guest;      /* The command joins the cluster, and uses no admin socket. */
     uint32_t timeout_ms;
-    bool is_timed; /* --timeout was given. */
-    /* Values of a flag that may be given often; of `troupe node` flags with a dot in them, "key=value". */
-    const char **options;
+    bool is_timed;        /* --timeout was given. */
+    const char **options; /* Values of a flag that may be given often. */
     size_t options_len;
+    const char **settings; /* Options of a node: "key=value", or "key" and then its value. */
+    size_t settings_len;
 } tool_args_t;
 
 struct tool_command {
@@ -68,7 +79,7 @@ struct tool_command {
     size_t len_min;      /* Of the arguments. */
     size_t len_max;
     const tool_flag_t *flags;
-    bool is_local;    /* Talks to no node: has no --socket. */
+    tool_reach_t reach;
     bool has_options; /* Takes the options of a node as flags. */
     tool_exit_t (*run)(const tool_args_t *args);
 };
@@ -76,9 +87,15 @@ struct tool_command {
 /* All commands, ended by one without a name (commands.c). */
 extern const tool_command_t tool_commands[];
 
-/* The flags of every command, and those of every command that talks to a node (args.c). */
+/* The flags of every command, of those that talk to a node, and of those that can join as a guest (args.c). */
 extern const tool_flag_t tool_common_flags[];
 extern const tool_flag_t tool_remote_flags[];
+extern const tool_flag_t tool_guest_flags[];
+
+#define TOOL_GUEST_HELP                                                                            \
+    "With --seeds or --config, the command needs no running node. It joins the cluster as a\n"     \
+    "guest, and takes a node's options too, such as --cluster.name=shop. It ignores a file's\n"    \
+    "listeners, store, log and admin socket. The exit code is 5 if the cluster refuses it.\n"
 
 #define TOOL_REMOTE_HELP                                                                           \
     "Without --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"            \

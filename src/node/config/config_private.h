@@ -44,6 +44,7 @@ struct troupe_config {
     uint32_t reading;               /* File loads so far. */
     const char *url_of_file;        /* The last content of store.url_file. */
     trp_config_setting_t *settings; /* In the order of their declaration. */
+    bool allows_unknown_keys;       /* A file may have the settings of another program. */
     size_t problems_len;
     trp_buf_t errors; /* Zero-terminated lines, or empty. */
     trp_buf_t warnings;

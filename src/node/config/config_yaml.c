@@ -142,6 +142,17 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
 static troupe_err_t config_read_mapping(config_reader_t *reader, const char *section,
                                         const trp_yaml_node_t *mapping);
 
+/* In a section of the node, an unknown key is more likely a mistake than a program's setting. */
+static troupe_err_t config_skip_key(troupe_config_t *config, const trp_config_place_t *place,
+                                    char *key)
+{
+    key[strcspn(key, ".")] = '\0';
+    if (trp_option_is_section(key)) {
+        trp_config_warn(config, place, "an unknown key of the section %s is ignored", key);
+    }
+    return TROUPE_OK;
+}
+
 static troupe_err_t config_read_entry(config_reader_t *reader, const char *section,
                                       const trp_yaml_item_t *item)
 {
@@ -167,6 +178,9 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
         /* Top-level keys that begin with x- hold anchors, as in Compose files. */
         if (strncmp(key, "x-", 2) == 0) {
             return TROUPE_OK;
+        }
+        if (config->allows_unknown_keys) {
+            return config_skip_key(config, &place, key);
         }
         /* A lone word may be a secret that a comma has cut off. */
         bool is_lone = item->value->kind == TRP_YAML_NULL && strchr(key, ':') == NULL &&

@@ -1,0 +1,202 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Joins as a guest for one command, and leaves when the command ends or a signal comes. */
+
+#include "guest.h"
+
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/thread.h"
+#include "client.h"
+#include "node/admin/ops/admin_ops.h"
+#include "node/program/program_config.h"
+#include "settings.h"
+
+#define GUEST_SAME_SIGNAL_NS TRP_NS_PER_S /* `timeout` and other tools send a signal twice. */
+
+static struct {
+    pthread_mutex_t mutex; /* For the node and the session. A signal's thread never unlocks it. */
+    troupe_node_t *node;
+    tool_exit_t joined; /* A failed join is not repeated. */
+    bool lacks_subscriptions;
+    uint32_t stop_timeout_ms;
+    pthread_t session;
+    int session_fd; /* -1: there is no session. */
+    sigset_t signals;
+    uint64_t deaf_until_ns; /* 0: no signal has come. */
+} guest = {.mutex = PTHREAD_MUTEX_INITIALIZER, .session_fd = -1};
+
+static void *guest_serve(void *unused)
+{
+    trp_admin_session_run(trp_node_of(guest.node), guest.session_fd, -1);
+    (void)shutdown(guest.session_fd, SHUT_RDWR);
+    return unused;
+}
+
+static void guest_end_session(void)
+{
+    if (guest.session_fd >= 0) {
+        (void)shutdown(guest.session_fd, SHUT_RDWR);
+        (void)pthread_join(guest.session, NULL);
+        (void)close(guest.session_fd);
+        guest.session_fd = -1;
+    }
+}
+
+/* The session ends first, because the stop would wait for the unread mail of its inbox. */
+static troupe_err_t guest_stop(void)
+{
+    guest_end_session();
+    return guest.node != NULL ? troupe_node_stop(guest.node, guest.stop_timeout_ms) : TROUPE_OK;
+}
+
+/* Leaves, and then lets the signal end the process. Meanwhile, a second thread waits for a second signal. */
+static void *guest_await_signal(void *unused)
+{
+    int number = 0;
+    pthread_t second;
+    do {
+        (void)sigwait(&guest.signals, &number);
+    } while (trp_clock_now() < guest.deaf_until_ns);
+    if (guest.deaf_until_ns == 0) {
+        guest.deaf_until_ns = trp_clock_now() + GUEST_SAME_SIGNAL_NS;
+        (void)!trp_thread_start("troupe-signals", guest_await_signal, NULL, &second);
+        (void)pthread_mutex_lock(&guest.mutex);
+        (void)!guest_stop();
+    }
+    (void)raise(number);
+    (void)pthread_sigmask(SIG_UNBLOCK, &guest.signals, NULL);
+    return unused;
+}
+
+/* A signal that is ignored, as under nohup, stays so. */
+static troupe_err_t guest_take_signals(void)
+{
+    static const int numbers[] = {SIGINT, SIGTERM, SIGHUP};
+    struct sigaction action;
+    pthread_t thread;
+    (void)sigemptyset(&guest.signals);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
+        if (sigaction(numbers[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN) {
+            (void)sigaddset(&guest.signals, numbers[i]);
+        }
+    }
+    (void)pthread_sigmask(SIG_BLOCK, &guest.signals, NULL);
+    return trp_thread_start("troupe-signals", guest_await_signal, NULL, &thread);
+}
+
+void tool_guest_await_signal_exit(void)
+{
+    (void)pthread_mutex_lock(&guest.mutex);
+    (void)pthread_mutex_unlock(&guest.mutex);
+}
+
+static tool_exit_t guest_await_up(const tool_args_t *args)
+{
+    trp_node_t *node = trp_node_of(guest.node);
+    const uint64_t deadline_ns = tool_client_deadline(args->timeout_ms);
+    const troupe_err_t err = troupe_node_wait_up(guest.node, trp_clock_left_ms(deadline_ns));
+    tool_guest_await_signal_exit();
+    if (err != TROUPE_OK) {
+        char text[TRP_JOIN_TEXT_SIZE] = "cannot join the cluster";
+        trp_join_describe_seeds(guest.node, text);
+        tool_complain("%s", text);
+        return err == TROUPE_ETIMEOUT ? TOOL_UNREACHABLE : TOOL_REFUSED;
+    }
+    /* A node is up without the subscriptions of unreachable members, so a publish waits until they are back or down. */
+    if (args->command->reach == TOOL_PUBLISHER && tool_flag(args, "durable") == NULL) {
+        do {
+            guest.lacks_subscriptions = node->pubsub != NULL && !trp_pubsub_knows_all(node->pubsub);
+        } while (guest.lacks_subscriptions && trp_node_rest(node, deadline_ns) == TROUPE_OK);
+    }
+    return TOOL_OK;
+}
+
+static tool_exit_t guest_join(const tool_args_t *args)
+{
+    TRP_CLEANUP(troupe_config_destroy) troupe_config_t *config = NULL;
+    const tool_exit_t code = tool_load_guest_config(args, &config);
+    if (code != TOOL_OK) {
+        return code;
+    }
+    guest.stop_timeout_ms = trp_program_config_number(config, "node.stop_timeout_ms");
+    troupe_err_t err = troupe_node_create_from_config(config, &guest.node);
+    if (err == TROUPE_ECONFIG) {
+        (void)fputs(troupe_config_errors(config), stderr);
+        return TOOL_USAGE;
+    }
+    if (err == TROUPE_OK) {
+        guest.node->runtime->types.adopts = true; /* As `troupe node` does. */
+        err = guest_take_signals();
+    }
+    err = err == TROUPE_OK ? troupe_node_start(guest.node) : err;
+    if (err != TROUPE_OK) {
+        tool_guest_await_signal_exit();
+        tool_complain("the guest cannot start: %s", troupe_err_text(err));
+        return TOOL_FAILED;
+    }
+    return guest_await_up(args);
+}
+
+tool_exit_t tool_guest_connect(const tool_args_t *args, int *ret_fd)
+{
+    int fds[2];
+    if (guest.node == NULL && guest.joined == TOOL_OK) {
+        guest.joined = guest_join(args);
+    }
+    if (guest.joined != TOOL_OK) {
+        return guest.joined;
+    }
+    (void)pthread_mutex_lock(&guest.mutex);
+    guest_end_session();
+    tool_exit_t code = TOOL_FAILED;
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) == 0) {
+        guest.session_fd = fds[0];
+        if (trp_thread_start("troupe-admin", guest_serve, NULL, &guest.session) == TROUPE_OK) {
+            *ret_fd = fds[1];
+            code = TOOL_OK;
+        } else {
+            guest.session_fd = -1;
+        }
+    }
+    (void)pthread_mutex_unlock(&guest.mutex);
+    if (code != TOOL_OK) {
+        tool_complain("the system refuses a socket or a thread");
+    }
+    return code;
+}
+
+void tool_guest_hide(cJSON *members)
+{
+    cJSON *row = guest.node != NULL && members != NULL ? members->child : NULL;
+    for (; row != NULL; row = row->next) {
+        const char *address = cJSON_GetStringValue(cJSON_GetObjectItem(row, "address"));
+        if (address != NULL && strcmp(address, troupe_node_address(guest.node)) == 0) {
+            cJSON_Delete(cJSON_DetachItemViaPointer(members, row));
+            return;
+        }
+    }
+}
+
+tool_exit_t tool_guest_leave(tool_exit_t code)
+{
+    if (guest.node == NULL) {
+        return code;
+    }
+    (void)fflush(stdout); /* The answer need not wait for the leave. */
+    (void)pthread_mutex_lock(&guest.mutex);
+    const troupe_err_t err = guest_stop();
+    troupe_node_destroy(&guest.node);
+    (void)pthread_mutex_unlock(&guest.mutex);
+    if (code != TOOL_OK || (err == TROUPE_OK && !guest.lacks_subscriptions)) {
+        return code;
+    }
+    tool_complain("messages may be lost, because %s; see `troupe members`",
+                  guest.lacks_subscriptions ? "a member has not told its subscriptions"
+                                            : "the guest has not left in time");
+    return TOOL_TIMEOUT;
+}
