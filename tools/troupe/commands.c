@@ -334,8 +334,9 @@ const tool_command_t tool_commands[] = {
      TOOL_ONE_NODE, false, tool_run_log},
     {"keygen", "", "make a pair of CURVE keys", 0, 0, 0, tool_keygen_flags, TOOL_LOCAL, false,
      tool_run_keygen},
-    {"bench", "...", "run the benchmark (troupe-bench), with its own arguments", 0, 0,
-     TOOL_ARGS_MAX, tool_no_flags, TOOL_LOCAL, false, tool_run_bench},
+    {"bench", "...", "run the benchmark (troupe-bench), with its own arguments",
+     "It also answers --help and --version itself.\n", 0, TOOL_ARGS_MAX, tool_no_flags, TOOL_LOCAL,
+     false, tool_run_bench},
     {"version", "", "the version", 0, 0, 0, tool_no_flags, TOOL_LOCAL, false, tool_run_version},
     {0, 0, 0, 0, 0, 0, 0, TOOL_LOCAL, false, 0},
 };
