@@ -5,7 +5,8 @@
 
 #include "guest.h"
 
-#include <string.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -174,8 +175,8 @@ void tool_guest_hide(cJSON *members)
 {
     cJSON *row = guest.node != NULL && members != NULL ? members->child : NULL;
     for (; row != NULL; row = row->next) {
-        const char *address = cJSON_GetStringValue(cJSON_GetObjectItem(row, "address"));
-        if (address != NULL && strcmp(address, troupe_node_address(guest.node)) == 0) {
+        const char *uid = cJSON_GetStringValue(cJSON_GetObjectItem(row, "uid"));
+        if (uid != NULL && strtoull(uid, NULL, 16) == trp_runtime_member_uid(guest.node->runtime)) {
             cJSON_Delete(cJSON_DetachItemViaPointer(members, row));
             return;
         }
