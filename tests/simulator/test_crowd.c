@@ -64,7 +64,7 @@ static void start_crowd(void)
     troupe_sim_sleep(sim, 5000);
 }
 
-/* Counts the members that the node lists in that state or an earlier one. */
+/* Counts the reachable members that the node lists in that state or an earlier one. */
 static uint32_t members_up_to(uint32_t index, troupe_member_state_t state)
 {
     static troupe_member_t members[NODES];
@@ -72,7 +72,7 @@ static uint32_t members_up_to(uint32_t index, troupe_member_state_t state)
     uint32_t count = 0;
     REQUIRE_OK(troupe_cluster_members(troupe_sim_node(sim, index), members, NODES, &len));
     for (size_t i = 0; i < len; i++) {
-        count += members[i].state <= state;
+        count += members[i].state <= state && !members[i].is_unreachable;
     }
     return count;
 }
@@ -114,6 +114,19 @@ static void guests_do_not_ask_each_other_while_their_servers_stall(void)
     troupe_sim_destroy(&sim);
 }
 
+static void a_guest_that_hears_no_server_waits_for_no_other_guest(void)
+{
+    troupe_probe_t *probe = NULL;
+    start_crowd();
+    REQUIRE_OK(troupe_sim_probe(sim, SERVERS, &probe));
+    REQUIRE_OK(troupe_sim_partition(sim, (const uint32_t[]){SERVERS}, 1));
+    troupe_sim_sleep(sim, 12000);
+    const uint64_t since_ms = troupe_sim_now_ms(sim);
+    CHECK_OK(troupe_probe_subscribe(probe, "news"));
+    CHECK_LE_U64(troupe_sim_now_ms(sim) - since_ms, 100);
+    troupe_sim_destroy(&sim);
+}
+
 static void guests_do_not_keep_searching_for_crashed_guests(void)
 {
     start_crowd();
@@ -125,13 +138,13 @@ static void guests_do_not_keep_searching_for_crashed_guests(void)
     troupe_sim_destroy(&sim);
 }
 
-static void guests_repeat_their_handshakes_ever_less_often_and_still_join_at_once(void)
+static void guests_repeat_their_handshakes_less_often_and_still_join_at_once(void)
 {
     create();
     start_servers();
     pause_servers(true);
     start_guests();
-    CHECK(bytes_for_each_guest_in(60000) < 12000);
+    CHECK(bytes_for_each_guest_in(60000) < 17000);
     pause_servers(false);
     troupe_sim_sleep(sim, 3000);
     check_all_list(0, NODES);
@@ -157,8 +170,9 @@ static void servers_admit_a_crowd_a_few_at_a_time(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(guests_do_not_ask_each_other_while_their_servers_stall),
+    CHECK_CASE(a_guest_that_hears_no_server_waits_for_no_other_guest),
     CHECK_CASE(guests_do_not_keep_searching_for_crashed_guests),
-    CHECK_CASE(guests_repeat_their_handshakes_ever_less_often_and_still_join_at_once),
+    CHECK_CASE(guests_repeat_their_handshakes_less_often_and_still_join_at_once),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };
 

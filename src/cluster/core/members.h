@@ -83,6 +83,7 @@ typedef struct trp_member {
     uint64_t confirmed_by[TRP_CONFIRM_MAX];
     uint32_t confirmed_len;
     bool was_asked; /* It was asked to refute the present suspicion. */
+    bool is_guess;  /* A guest suspects it only because it hears no server, and tells nobody. */
     /* On a guest: the state that a server had before it was gone, which the guest goes on reporting; 0: none. */
     troupe_member_state_t reported_state;
 } trp_member_t;

@@ -333,18 +333,41 @@ static void detector_count_failure(trp_cluster_core_t *core, trp_member_t *membe
     }
 }
 
+static bool detector_is_cut_off(const trp_cluster_core_t *core)
+{
+    return core->time.now - core->detector.heard_at >=
+           core->timings.probe_interval * DETECTOR_DEAF_FACTOR;
+}
+
 /* After many intervals without any message, this node is the one that is cut off. It suspects all members at once,
  * since probing each would only take longer, and does not gossip these suspicions. */
 static void detector_suspect_all(trp_cluster_core_t *core)
 {
-    uint64_t silence = core->timings.probe_interval * DETECTOR_DEAF_FACTOR;
-    if (core->time.now - core->detector.heard_at < silence) {
+    if (!detector_is_cut_off(core)) {
         return;
     }
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
-        if (member != core->self && trp_suspicion_is_watcher(core, member)) {
+        const bool is_guess =
+            member->reach == TRP_REACHABLE && !trp_suspicion_is_watcher(core, member);
+        if (member != core->self) {
             trp_suspicion_confirm(core, member, member->incarnation, core->self->uid, false);
+        }
+        if (is_guess) {
+            member->is_guess = true;
+            member->was_asked = true; /* So that nothing is sent. */
+        }
+    }
+}
+
+/* A guest that hears a server again gets the real verdicts from there. */
+static void detector_withdraw_guesses(trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_member_t *member = core->members.items[i];
+        if (member->is_guess && trp_member_is_live(member)) {
+            member->is_guess = false;
+            trp_view_set_reach(core, member, TRP_REACHABLE);
         }
     }
 }
@@ -457,6 +480,9 @@ void trp_detector_on_heard(trp_cluster_core_t *core, trp_member_t *member)
     if (trp_member_is_guest(member)) {
         member->silent_checks = 0;
         return;
+    }
+    if (detector_is_cut_off(core) && core->guests.stop_reason == 0) {
+        detector_withdraw_guesses(core);
     }
     if (core->detector.heard_at != 0 && trp_detector_is_deaf(core) &&
         core->totals.reachable_len < core->totals.servers_len) {

@@ -12,7 +12,7 @@
 
 #include "cluster/core/state.h"
 
-/* Whether this node suspects the member on a rumor, or because it hears nobody. Guests leave each other to the servers,
+/* Whether this node takes part in suspicions of the member. Guests without a session leave each other to the servers,
  * because their questions would pass the servers, and grow with the square of their number. */
 bool trp_suspicion_is_watcher(const trp_cluster_core_t *core, const trp_member_t *member);
 

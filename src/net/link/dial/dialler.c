@@ -318,7 +318,7 @@ void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
     trp_backoff_reset(&dial->backoff);
     dial->last_failure = NULL;
     dial->failing_ns = 0;
-    dial->patience_ns = 0;
+    dial->was_slow = false;
     dial->is_logged = false;
     (void)trp_text_copy(dial->key.text, sizeof(dial->key.text), peer->user_id);
     if (dial == &peer->dial) {

@@ -155,8 +155,8 @@ void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn)
     }
     uint64_t more = OUTBOUND_STEP_FACTOR * (link->now - conn->begun_ns);
     uint64_t max = link->unverified_peer_ns;
-    if (conn->dial != NULL) {
-        more += conn->dial->patience_ns;
+    if (conn->dial != NULL && conn->dial->was_slow && link->options.is_guest) {
+        more += trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS);
     }
     conn->step = TRP_OUTBOUND_HANDSHAKE;
     conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS) + (more < max ? more : max);
@@ -302,9 +302,7 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
     }
     trp_dial_t *dial = conn->dial;
     if (dial != NULL) {
-        const bool is_slow = reason == TROUPE_ETIMEOUT && conn->step == TRP_OUTBOUND_HANDSHAKE;
-        dial->patience_ns =
-            is_slow && link->options.is_guest ? 2 * (link->now - conn->begun_ns) : 0;
+        dial->was_slow = reason == TROUPE_ETIMEOUT && conn->step == TRP_OUTBOUND_HANDSHAKE;
         dial->keys_failed = 0;
         trp_dial_failed(link, dial, reason, text);
     }
