@@ -215,12 +215,13 @@ static void work_add_round(trp_work_t *work, troupe_actor_t *cell)
     }
 }
 
-/* A letter does not know its inbox, so each inbox that another thread reads is charged with all letters. */
+/* An answer does not know its inbox, so each inbox that another thread reads is charged with all answers. */
 static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
 {
     if (work->skips_inboxes) {
         return;
     }
+    const int32_t answers = atomic_load(&trp_runtime_core(cell->dispatcher->runtime)->answers_len);
     trp_letter_queue_t *queue = cell->extra->queue;
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     pthread_mutex_lock(&queue->mutex);
@@ -230,7 +231,8 @@ static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
     const bool was_read = trp_letter_queue_head(queue) > queue->removed;
     if (!was_read || !pthread_equal(queue->reader, work->waiter)) {
         work->unread += backlog.len;
-        const uint64_t in_hand = queue->batches + letters;
+        const uint64_t in_hand =
+            queue->batches + letters + (was_read && answers > 0 ? (uint32_t)answers : 0);
         work->owed += in_hand;
         work->in_flight += in_hand;
     }

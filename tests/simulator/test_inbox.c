@@ -533,6 +533,33 @@ static void a_stop_waits_only_for_letters_that_are_not_kept(void)
     }
 }
 
+static void take_one_and_ask(troupe_node_t *on TRP_UNUSED, void *answer)
+{
+    troupe_letter_t *letter = NULL;
+    CHECK_OK(troupe_inbox_receive(inbox, 0, &letter));
+    troupe_letter_free(&letter);
+    CHECK_OK(troupe_inbox_request(inbox, "work", NULL, TROUPE_TYPE_TEXT, &(uint32_t){1},
+                                  sizeof(uint32_t), 1000, answer, &(size_t){1}));
+}
+
+static void a_stop_waits_for_an_answer_that_is_not_kept(void)
+{
+    for (int keeps = 0; keeps < 2; keeps++) {
+        server_t server = {0};
+        troupe_letter_t *answer = NULL;
+        start(0);
+        serve(1, &server);
+        subscribe("frames", TROUPE_SLOW_MAILBOX, 0);
+        publish("frames", 1, 1);
+        REQUIRE_OK(troupe_sim_thread(sim, 0, take_one_and_ask, &answer));
+        troupe_sim_sleep(sim, 100);
+        troupe_letter_keep(keeps ? answer : NULL);
+        CHECK_ERR(troupe_node_stop(node, 10000), keeps ? TROUPE_OK : TROUPE_ETIMEOUT);
+        troupe_letter_free(&answer);
+        finish();
+    }
+}
+
 static void a_request_stays_behind_the_publishes_of_its_port(void)
 {
     server_t server = {0};
@@ -696,6 +723,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_request_of_a_port_gets_its_last_answer),
     CHECK_CASE(an_inbox_that_keeps_refusals_gets_their_text_from_a_port),
     CHECK_CASE(a_stop_waits_only_for_letters_that_are_not_kept),
+    CHECK_CASE(a_stop_waits_for_an_answer_that_is_not_kept),
     CHECK_CASE(a_request_stays_behind_the_publishes_of_its_port),
     CHECK_CASE(a_client_that_reads_no_replies_waits_and_its_server_does_not),
     CHECK_CASE(a_slow_server_paces_the_requests_of_a_port),

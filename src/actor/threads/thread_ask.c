@@ -64,8 +64,7 @@ static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
         trp_drop_taken(self, view, ask != NULL ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_LATE_REPLY);
         return TROUPE_ENOMEM;
     }
-    trp_runtime_ref_letters(d->runtime, 1);
-    trp_letter_init(letter, d->runtime, d->message);
+    trp_letter_init_answer(letter, d->runtime, d->message);
     trp_link_wait_note(ask->handle, d->message);
     d->fate = TRP_FATE_KEPT;
     ask->replies[ask->replies_len++] = letter;
@@ -86,8 +85,7 @@ static void asker_take_refusal(ask_wait_t *asker, trp_dispatcher_t *d, const tro
     trp_message_t *text = trp_incoming_block(d, &in, false);
     troupe_letter_t *letter = text != NULL ? trp_pool_take(&d->pool, 0, true) : NULL;
     if (letter != NULL) {
-        trp_runtime_ref_letters(d->runtime, 1);
-        trp_letter_init(letter, d->runtime, text);
+        trp_letter_init_answer(letter, d->runtime, text);
         ask->replies[0] = letter;
     } else if (text != NULL) {
         trp_message_free(&d->pool, text);
