@@ -271,7 +271,7 @@ typedef struct troupe_topic_info {
 typedef bool (*troupe_topic_visit_fn)(const troupe_topic_info_t *info, void *context);
 
 /* Visits every topic that has a subscriber on any node, in no order. A topic that only patterns
- * match is included if this node has opened it or published to it. ENOTREADY. */
+ * match is included if this node has opened it or published to it. EINVAL, ENOTREADY. */
 TROUPE_API troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visit,
                                             void *context);
 /* Counts one topic's subscribers. `ret_info->name` is NULL. ENOENT: the handle is closed. */

@@ -65,6 +65,7 @@ troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visi
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
     }
+    TRP_REFUSE_NULL(node, visit);
     trp_directory_visit(&pubsub->directory, visit, context);
     return TROUPE_OK;
 }

@@ -27,8 +27,6 @@ PASSED_ON = {"troupe_ask_fail": "troupe_ask_refuse", "troupe_reply_error": "trou
              "troupe_inbox_history_subscribe": "troupe_history_subscribe",
              "troupe_port_history_append": "troupe_history_append",
              "troupe_port_publish_confirmed": "troupe_body_create"}
-# It refuses nothing, and calls its callback unchecked.
-UNCHECKED = "troupe_topics_visit"
 
 if not (BUILD / "libtroupe.so").exists() or os.environ.get("TROUPE_TEST_SANITIZER"):
     print("skipped: this needs a shared library without a sanitizer")
@@ -40,7 +38,7 @@ def functions():
         text = re.sub(r"/\*.*?\*/", "", header.read_text(), flags=re.S)
         for name, parameters in re.findall(r"TROUPE_API\s+troupe_err_t\s+(\w+)\((.*?)\);", text, re.S):
             parameters = re.split(r", (?![^(]*\))", " ".join(parameters.split()))
-            if any(HANDLE.fullmatch(parameter) for parameter in parameters) and name != UNCHECKED:
+            if any(HANDLE.fullmatch(parameter) for parameter in parameters):
                 yield name, parameters
 
 
