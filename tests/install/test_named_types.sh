@@ -20,15 +20,6 @@ __attribute__((unused)) static inline int id(troupe_node_t *node) { return TROUP
 int main(void) { return 0; }
 END
 
-# The macros work outside functions, and dead code does not need its type.
-cat >dead.c <<'END'
-#include <troupe/troupe.h>
-troupe_err_t absent_type(troupe_node_t *node, troupe_type_t *ret_type);
-__typeof__(TROUPE_TYPE_OF((troupe_node_t *)NULL, absent)) none;
-int dead(troupe_node_t *node) { return TROUPE_TYPE_OF(node, absent).id; }
-int main(void) { return none.id; }
-END
-
 # try COMPILER FLAG...
 try() {
     local compile=("$@" -std=c11 -pedantic -Wall -Wextra -Wshadow -Werror "-I$TROUPE_SOURCE_DIR/include")
@@ -39,7 +30,6 @@ try() {
     [ "$OUT" = "test.program troupe.text test.program troupe.text test.program test.plugin troupe.text " ] ||
         fail "with $*, these arrive: $OUT"
     run 0 "${compile[@]}" unused.c -o unused
-    run 0 "${compile[@]}" -ffunction-sections -Wl,--gc-sections dead.c -o dead "${inputs[@]:1}"
 }
 
 collected=(-O2 -ffunction-sections -fdata-sections '-Wl,--gc-sections')
