@@ -237,6 +237,7 @@ def dead_seeds_and_wrong_arguments_are_explained() -> None:
             ("services --at=troupe+tcp://127.0.0.1:1", "do not go with"), ("members --config=/none", "can't be read"),
             ("members --cluster.guest=false", "only as a guest"), ("members --cluster.nam=a", "cluster.name?")):
         assert text in tool(*words.split(), "--seeds", dead, code=2), words
+    assert "--timeout" in tool("pub", "--seeds", dead, "--timeout=100", "--security.insecure", "news", "tea", code=3)
     for words, text in (("--seeds=", "names no server"), ("--config=/dev/null", "names no server"),
                         ("--seeds=nonsense", "is no address"), ("--seeds=a..invalid:1", "no seed can be reached"),
                         ("--cluster.name=shop", "only with --seeds")):

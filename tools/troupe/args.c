@@ -176,6 +176,16 @@ static bool args_store(tool_args_t *args, const tool_flag_t *flag, const char *v
     return false;
 }
 
+/* Whether an option without "=" has no value. `next` is NULL at the end. After a switch, it may be a topic or a body. */
+static bool args_is_bare(const tool_args_t *args, const char *name, const char *next)
+{
+    if (next == NULL || strncmp(next, "--", 2) == 0) {
+        return true;
+    }
+    return args->command->reach != TOOL_LOCAL && trp_program_is_switch(NULL, name) &&
+           strcmp(next, "true") != 0 && strcmp(next, "false") != 0;
+}
+
 /* One flag at argv[*at]; its value may be the argument after it. */
 static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
 {
@@ -185,7 +195,7 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     if ((args->command->has_options || args->command->reach != TOOL_LOCAL) &&
         memchr(name, '.', size) != NULL) {
         const bool is_bare =
-            value == NULL && (*at + 1 == argc || strncmp(argv[*at + 1], "--", 2) == 0);
+            value == NULL && args_is_bare(args, name, *at + 1 < argc ? argv[*at + 1] : NULL);
         if (is_bare && !trp_program_is_switch(NULL, name)) {
             char key[TRP_OPTION_KEY_SIZE_MAX];
             trp_option_show_key(key, sizeof(key), name);
