@@ -61,8 +61,8 @@ typedef struct troupe_log_record {
     size_t field_count;
 } troupe_log_record_t;
 
-/* Receives the records. Called on any of the node's threads, on several at once; must not block and
- * must not call into the node. */
+/* Receives the records. Called on any of the node's threads, and on a thread that calls the node, on several at once.
+ * It must not block, and must not call into the node. */
 typedef void (*troupe_log_fn)(const troupe_log_record_t *record, void *user);
 
 /* "trace" ... "off"; "?" for an unknown value. Static. */
