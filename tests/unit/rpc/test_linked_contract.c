@@ -43,7 +43,7 @@ static void a_message_that_has_arrived_first_stays_readable(void)
     troupe_type_t type = {0};
     const troupe_type_t arrived = arrive(node);
     CHECK_OK(troupe_type_register_packed(node, &calc_pair_layout, &type));
-    CHECK_EQ_U64(type.id, arrived.id);
+    CHECK_EQ_U64(troupe_type_forms(node, arrived).bytes.id, type.id);
     CHECK_ERR(troupe_type_register(node, TROUPE_WITH(type, .name = "calc.pair"), &type),
               TROUPE_EEXIST);
     troupe_node_destroy(&node);
