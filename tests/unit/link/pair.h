@@ -25,6 +25,7 @@ typedef struct pair_end {
     _Atomic uint32_t events[TRP_LINK_EVENT_DIALLED + 1]; /* Counts by kind. */
     _Atomic uint64_t last_uid;                           /* Of the last UP. */
     _Atomic int last_reason;                             /* Of the last REFUSED or FAILED. */
+    _Atomic int last_refusal; /* The reason of the last REFUSED, which no failed dial replaces. */
     _Atomic bool last_by_us;
     _Atomic uint32_t verdicts;     /* That this end is no member any more, from others. */
     _Atomic uint32_t failed_dials; /* Not the refusals of other tests that dial a reused port. */
@@ -59,6 +60,9 @@ static void pair_on_event(void *context, trp_dispatcher_t *d, const trp_link_eve
         printf("  event %d uid=%llx reason=%s address=%s text=%s by_us=%d\n", (int)event->kind,
                (unsigned long long)event->uid, troupe_err_name(event->reason), event->address,
                event->text, event->by_us);
+    }
+    if (event->kind == TRP_LINK_EVENT_REFUSED) {
+        atomic_store(&end->last_refusal, (int)event->reason);
     }
     atomic_fetch_add(&end->events[event->kind], 1);
     pair_fn_t on_link = atomic_exchange(&end->on_link, NULL);

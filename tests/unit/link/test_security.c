@@ -270,7 +270,7 @@ static void a_section_of_a_room_above_can_refuse(void)
     section_start(&b, UID_B + 1, two);
     CHECK_OK(trp_link_dial(a.link, trp_link_address(b.link), 0));
     CHECK_EVENTUALLY(pair_events(&a, TRP_LINK_EVENT_REFUSED) >= 1, PAIR_WAIT_MS);
-    CHECK_EQ_I64(atomic_load(&a.last_reason), TROUPE_EVERSION);
+    CHECK_EQ_I64(atomic_load(&a.last_refusal), TROUPE_EVERSION);
     trp_link_destroy(&a.link);
     trp_link_destroy(&b.link);
 }
