@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "net/gateway/websocket/websocket_frame.h"
+#include "gateway/websocket/websocket_frame.h"
 
 #define WIRE_MASK 0x5ac31700u
 #define WIRE_DATA "{\"text\":\"%s\",\"values\":[0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15]}"

@@ -9,9 +9,9 @@
 #include <openssl/sha.h>
 
 #include "base/utf8.h"
+#include "gateway/websocket/websocket_frame.h"
 #include "hub/codec/envelope.h"
 #include "hub_wire.h"
-#include "net/gateway/websocket/websocket_frame.h"
 
 /* Of RFC 6455, 4.2.2. */
 #define WORK_KEY_NAME "Sec-WebSocket-Key: "

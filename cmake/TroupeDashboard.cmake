@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Compiles the files of clients/dashboard into the library, which serves them (src/node/modules/http).
+# Compiles the files of clients/dashboard into the library, which serves them (src/layers/modules/http).
 
 if(troupe_all_sources MATCHES "/node/monitor/")
     include(TroupePage)

@@ -44,18 +44,22 @@ set(troupe_all_sources "")
 if(TROUPE_CORE_ONLY)
     set(TROUPE_ROOMS base contract actor net/link cluster pubsub node)
 endif()
-foreach(room IN LISTS TROUPE_ROOMS)
-    file(GLOB_RECURSE room_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${room}/*.c")
-    list(APPEND troupe_all_sources ${room_sources})
+set(troupe_module_folders ${TROUPE_ROOMS})
+list(TRANSFORM troupe_module_folders REPLACE "^(net/|node/)(gateway|protocol|modules)$" "\\2") # Their names until 0.7.0.
+list(TRANSFORM troupe_module_folders PREPEND "layers/"
+     REGEX "^(gateway|protocol|rpc|entity|durable|store|hub|nats|trace|modules)(/|$)")
+foreach(folder IN LISTS troupe_module_folders)
+    file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${folder}/*.c")
+    list(APPEND troupe_all_sources ${sources})
 endforeach()
 list(FILTER troupe_all_sources EXCLUDE REGEX "/testkit/(store/)?[^/]*$") # That is libtroupe-sim (TroupeSim.cmake).
 list(FILTER troupe_all_sources EXCLUDE REGEX "/store/(engine\\.c|(sqlite|postgres)/[^/]*)$") # TroupeStore.cmake
 if(TROUPE_CORE_ONLY)
-    list(FILTER troupe_all_sources EXCLUDE REGEX "/node/modules/[a-z]+/[^/]*$")
     list(FILTER troupe_all_sources EXCLUDE REGEX "/net/link/direct/psk\\.c$") # It needs OpenSSL.
 elseif(NOT TROUPE_HUB)
-    # The checkout itself may lie below a folder src/hub, so the files are listed instead of matched.
-    file(GLOB_RECURSE hub_sources "${PROJECT_SOURCE_DIR}/src/./hub/*.c" "${PROJECT_SOURCE_DIR}/src/hub/*.c")
+    # The checkout itself may lie below a folder layers/hub, so the files are listed instead of matched.
+    file(GLOB_RECURSE hub_sources "${PROJECT_SOURCE_DIR}/src/./layers/hub/*.c"
+                                  "${PROJECT_SOURCE_DIR}/src/layers/hub/*.c")
     list(REMOVE_ITEM troupe_all_sources ${hub_sources})
 elseif(NOT TROUPE_REDIS)
     list(FILTER troupe_all_sources EXCLUDE REGEX "/hub/backplane/redis[^/]*$")
@@ -123,7 +127,7 @@ elseif(NOT TROUPE_CORE_ONLY)
     file(CONFIGURE OUTPUT "${llhttp_renames}" CONTENT "${llhttp_names}")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${llhttp_sources})
     set_source_files_properties(
-        ${llhttp_sources} "${PROJECT_SOURCE_DIR}/src/net/gateway/websocket/http.c"
+        ${llhttp_sources} "${PROJECT_SOURCE_DIR}/src/layers/gateway/websocket/http.c"
         PROPERTIES COMPILE_FLAGS "-isystem ${TRP_LLHTTP_HEADER_DIR} -DLLHTTP_STRICT_MODE=1 -include \"${llhttp_renames}\"")
     set_source_files_properties(${llhttp_sources} PROPERTIES COMPILE_OPTIONS "-w;-O1;-fno-lto")
     list(APPEND troupe_all_sources ${llhttp_sources})

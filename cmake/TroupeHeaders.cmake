@@ -14,7 +14,7 @@ endif()
 
 file(GLOB public_headers CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/include/troupe/*.h")
 set(inner_headers "")
-foreach(room IN LISTS TROUPE_ROOMS)
+foreach(room IN LISTS troupe_module_folders)
     file(GLOB_RECURSE room_headers CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${room}/*.h")
     foreach(header IN LISTS room_headers)
         string(REGEX REPLACE "h$" "c" own_source "${header}")

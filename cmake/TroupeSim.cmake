@@ -7,7 +7,7 @@
 file(GLOB_RECURSE testkit_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/testkit/*.c")
 add_library(troupe_testkit OBJECT ${testkit_sources})
 target_compile_options(troupe_testkit PRIVATE ${troupe_library_level})
-target_include_directories(troupe_testkit PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/include")
+target_include_directories(troupe_testkit PRIVATE ${troupe_private_includes} "${PROJECT_SOURCE_DIR}/include")
 target_include_directories(troupe_testkit SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 target_link_libraries(troupe_testkit PRIVATE troupe_flags PkgConfig::TRP_ZMQ)
 

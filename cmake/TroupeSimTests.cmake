@@ -7,18 +7,18 @@ set(folder "${PROJECT_SOURCE_DIR}/tests/simulator")
 
 
 add_library(troupe_sim_counts OBJECT "${folder}/final_counts.c")
-target_include_directories(troupe_sim_counts PRIVATE "${PROJECT_SOURCE_DIR}/src")
+target_include_directories(troupe_sim_counts PRIVATE ${troupe_private_includes})
 target_link_libraries(troupe_sim_counts PRIVATE troupe_flags)
 
 function(troupe_add_sim_program target)
     add_executable(${target} ${ARGN})
     target_link_libraries(${target} PRIVATE troupe_flags troupe_sim_counts troupe_sim)
-    target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
+    target_include_directories(${target} PRIVATE ${troupe_private_includes} "${PROJECT_SOURCE_DIR}/tests")
     set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 endfunction()
 
 add_library(troupe_sim_checks OBJECT "${PROJECT_SOURCE_DIR}/tests/support/check.c")
-target_include_directories(troupe_sim_checks PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
+target_include_directories(troupe_sim_checks PRIVATE ${troupe_private_includes} "${PROJECT_SOURCE_DIR}/tests")
 target_include_directories(troupe_sim_checks SYSTEM PRIVATE "${TRP_CUNIT_INCLUDE_DIR}")
 target_link_libraries(troupe_sim_checks PUBLIC troupe_flags troupe_sim "${TRP_CUNIT_LIBRARY}" m)
 
@@ -89,7 +89,7 @@ foreach(kind nodes edges)
 endforeach()
 target_link_libraries(troupe-growth-nodes PRIVATE troupe_flags troupe_sim)
 target_link_libraries(troupe-growth-edges PRIVATE troupe_flags troupe_static ${troupe_dependencies})
-target_include_directories(troupe-growth-edges PRIVATE "${PROJECT_SOURCE_DIR}/src")
+target_include_directories(troupe-growth-edges PRIVATE ${troupe_private_includes})
 
 file(GLOB scripts CONFIGURE_DEPENDS "${folder}/test_*.sh")
 foreach(script IN LISTS scripts)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # The engines of the store: libtroupe-sqlite and libtroupe-postgres. libtroupe loads them by their sonames
-# (src/store/load.c). They do not link libtroupe, but have hidden copies of what they use of src/base.
+# (src/layers/store/load.c). They do not link libtroupe, but have hidden copies of what they use of src/base.
 
 set(troupe_engines "")
 set(engine_base assert clock file_path hash memory random text thread)
@@ -10,11 +10,11 @@ list(TRANSFORM engine_base REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/base/\\0.c")
 
 function(troupe_add_engine name)
     string(TOUPPER TRP_${name} prefix)
-    file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/store/${name}/*.c")
-    add_library(troupe_${name}_objects OBJECT ${sources} "${PROJECT_SOURCE_DIR}/src/store/engine.c")
+    file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/layers/store/${name}/*.c")
+    add_library(troupe_${name}_objects OBJECT ${sources} "${PROJECT_SOURCE_DIR}/src/layers/store/engine.c")
     add_library(troupe_${name} SHARED ${engine_base})
     foreach(target troupe_${name}_objects troupe_${name})
-        target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/include")
+        target_include_directories(${target} PRIVATE ${troupe_private_includes} "${PROJECT_SOURCE_DIR}/include")
     endforeach()
     target_link_libraries(troupe_${name}_objects PRIVATE troupe_flags PUBLIC PkgConfig::${prefix})
     target_link_libraries(troupe_${name} PRIVATE troupe_flags troupe_${name}_objects)

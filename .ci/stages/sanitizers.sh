@@ -69,8 +69,8 @@ stage_hub_coverage() {
     build_targets "$folder" troupe troupe-hubgate "${targets[@]}"
     find "$folder" -name '*.gcda' -delete
     tests "$folder" -R '^(unit\.hub|hub\.|fuzz\.(hub|backplane))' -E "nats|$javascript_tests"
-    gcovr --root . --filter src/hub/ --gcov-ignore-parse-errors --print-summary --fail-under-line 90 \
-        --fail-under-branch 80 "$folder/CMakeFiles/troupe_objects.dir/src/hub" | tail -n 4
+    gcovr --root . --filter src/layers/hub/ --gcov-ignore-parse-errors --print-summary --fail-under-line 90 \
+        --fail-under-branch 80 "$folder/CMakeFiles/troupe_objects.dir/src/layers/hub" | tail -n 4
 }
 
 # CMake reads TROUPE_TEST_FULL too, for the tests' time limits.

@@ -12,7 +12,7 @@
 #include <wslay/wslay.h>
 
 #include "base/clock.h"
-#include "net/gateway/websocket/websocket_frame.h"
+#include "gateway/websocket/websocket_frame.h"
 
 enum { PAYLOAD_SIZE = 364, FRAME_SIZE = 8 + PAYLOAD_SIZE, FRAMES = 44, READS = 1000, RUNS = 5 };
 

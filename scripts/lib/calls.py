@@ -24,7 +24,7 @@ CORE_CYCLE_FILES_MAX = 37
 # A failed connection ends its session, which has the dialler open the next connection.
 LINK_CYCLE_FILES_MAX = 9
 MODULE_CYCLE_FILES_MAX = {"actor": CORE_CYCLE_FILES_MAX, "net/link": LINK_CYCLE_FILES_MAX}
-OTHER_LIBRARIES = ("src/testkit/", "src/store/engine.c", "src/store/sqlite/", "src/store/postgres/")
+OTHER_LIBRARIES = ("src/testkit/", "src/layers/store/engine.c", "src/layers/store/sqlite/", "src/layers/store/postgres/")
 
 INLINE_FUNCTION = re.compile(r"^static [^;{=]*?(\w+)\([^;{]*\n\{\n(.*?)^\}", re.M | re.S)
 
@@ -84,7 +84,7 @@ def read_code(path: pathlib.Path) -> str:
 def layer_errors(calls: Calls) -> list[str]:
     errors = []
     for source, targets in calls.items():
-        layer = "node/modules" if source.endswith(MODULE_TABLE) else layer_of(source) or ""
+        layer = "modules" if source == MODULE_TABLE else layer_of(source) or ""
         for target, symbol in targets.items():
             if layer_of(target) not in (layer, *BELOW.get(layer, [])):
                 errors.append(f"{source}: {layer} must not call {layer_of(target)} ({symbol})")

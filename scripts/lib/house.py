@@ -24,20 +24,20 @@ from refusals import check_refusals
 # Foreign headers and the only places that may include them.
 FOREIGN = [
     (r"zmq\.h", r"src/net/link/|src/testkit/(connection|fake_zmq)\.c|bench/|tests/"),
-    (r"openssl/", r"src/net/gateway/(tls/|websocket/websocket_handshake)|src/net/gateway/connector/client_socket\.c|"
+    (r"openssl/", r"src/layers/gateway/(tls/|websocket/websocket_handshake)|src/layers/gateway/connector/client_socket\.c|"
                   r"src/net/link/direct/psk\.c|bench/|tests/"),
-    (r"msgpack", r"src/base/(un)?pack\.c|src/net/protocol/msgpack_body\.c|tests/|bench/"),
-    (r"zlib\.h", r"src/net/gateway/websocket/deflate\.c|tests/"),
-    (r"llhttp\.h", r"src/net/gateway/websocket/http\.c"),
-    (r"hiredis/", r"src/hub/backplane/redis_connection\.c|bench/|tests/"),
-    (r"sqlite3\.h", r"src/store/sqlite/|bench/|tests/"),
-    (r"libpq-fe\.h", r"src/store/postgres/|bench/|tests/"),
+    (r"msgpack", r"src/base/(un)?pack\.c|src/layers/protocol/msgpack_body\.c|tests/|bench/"),
+    (r"zlib\.h", r"src/layers/gateway/websocket/deflate\.c|tests/"),
+    (r"llhttp\.h", r"src/layers/gateway/websocket/http\.c"),
+    (r"hiredis/", r"src/layers/hub/backplane/redis_connection\.c|bench/|tests/"),
+    (r"sqlite3\.h", r"src/layers/store/sqlite/|bench/|tests/"),
+    (r"libpq-fe\.h", r"src/layers/store/postgres/|bench/|tests/"),
     (r"nats/nats\.h", r"examples/nats_backplane/|bench/peers/|tests/nats/"),
-    (r"crypt\.h", r"src/nats/users\.c"),
+    (r"crypt\.h", r"src/layers/nats/users\.c"),
     (r"zenoh\.h", r"bench/peers/"),
     (r"uthash\.h", r"src/base/table\.h"),
     (r"libfyaml\.h", r"src/node/"),
-    (r"cjson/", r"src/node/|src/net/protocol/|tools/|bench/|tests/|examples/"),
+    (r"cjson/", r"src/node/|src/layers/protocol/|tools/|bench/|tests/|examples/"),
     (r"troupe/troupe\.h", r"examples/|tests/|tools/|bench/|include/troupe/cpp/|README"),
 ]
 
@@ -58,7 +58,7 @@ PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell", "tro
 # which spawn, which asks the dispatcher. This is how many modules do; it may sink, never rise.
 KNOTTED_MODULES_MAX = 53
 FOLDER_FILES_MAX = 25
-FLAT_FOLDERS = {"src/base", "src/contract", "src/net/protocol"}
+FLAT_FOLDERS = {"src/base", "src/contract", "src/layers/protocol"}
 
 # Calls that the library makes in one place at most: the door to the allocator, the clocks, the seeded
 # randomness, the start of threads; and those that no library should make.
@@ -80,10 +80,15 @@ def files(*folders):
     return sorted(found)
 
 
+def include_name(path: pathlib.Path, root: str) -> str:
+    """The name under which a file is included. The optional layers have an include folder of their own."""
+    return str(path.relative_to(root)).removeprefix("layers/")
+
+
 def guard_of(path):
     parts = path.parts
     parts = parts[2:] if parts[0] == "include" else parts[1:]
-    if parts[0] == "net":
+    if parts[0] in ("net", "layers"):
         parts = parts[1:]
     return "TROUPE_" + re.sub(r"[^A-Z0-9]", "_", "_".join(parts).upper())
 
@@ -105,7 +110,7 @@ def check_heads(errors):
 def check_own_headers(errors):
     """A source includes its own header first: that shows that the header compiles alone."""
     for path in files("src"):
-        header = str(path.with_suffix(".h").relative_to("src"))
+        header = include_name(path.with_suffix(".h"), "src")
         if path.suffix == ".c" and path.with_suffix(".h").exists():
             first = INCLUDE.search(path.read_text())
             if first is None or first.group(2) != header:
@@ -125,7 +130,7 @@ def check_arrows(errors):
             if kind == '"' and target not in (room, None) and target not in BELOW[room]:
                 errors.append(f"{path}: {room} must not include {target} ({name})")
         if room == "node" and re.search(r"[>.](of_)?modules\.\w", strip(path.read_text())):
-            errors.append(f"{path}: only src/node/modules may use the fields of modules")
+            errors.append(f"{path}: only src/layers/modules may use the fields of modules")
 
 
 def check_foreign(errors):
@@ -183,13 +188,14 @@ def read_graph(root, prefix, pattern="*.[ch]"):
     """Modules (pairs of .c and .h) and the modules that they include; only those of their headers with
     the pattern *.h."""
     graph = {}
+    known = {include_name(path, prefix) for path in files(root)}
     for path in files(root):
         if not path.match(pattern):
             continue
-        module = module_of(str(path.relative_to(prefix)))
+        module = module_of(include_name(path, prefix))
         wanted = graph.setdefault(module, set())
         for _, name in INCLUDE.findall(path.read_text()):
-            if (pathlib.Path(prefix) / name).exists() and module_of(name) != module:
+            if name in known and module_of(name) != module:
                 wanted.add(module_of(name))
     return graph
 

@@ -16,7 +16,7 @@
 #include "base/text_file.h"
 #include "node/admin/admin_request.h"
 #include "node/config/option.h"
-#include "node/modules/table.h"
+#include "node/module_table.h"
 
 typedef struct trp_admin_session trp_admin_session_t;
 typedef struct trp_dispatcher trp_dispatcher_t;

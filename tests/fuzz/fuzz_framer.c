@@ -11,7 +11,7 @@
 
 #include "base/assert.h"
 #include "base/random.h"
-#include "net/gateway/framing/framer.h"
+#include "gateway/framing/framer.h"
 
 #define INPUT_SIZE_MAX 4096u
 #define OPTIONS_SIZE 5u

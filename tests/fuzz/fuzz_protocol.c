@@ -17,9 +17,9 @@
 
 #include "base/assert.h"
 #include "contract/description.h"
-#include "net/protocol/frame.h"
-#include "net/protocol/json_body.h"
-#include "net/protocol/pipeline.h"
+#include "protocol/frame.h"
+#include "protocol/json_body.h"
+#include "protocol/pipeline.h"
 
 #define KINDS 7u
 #define STATE_USER 2u

@@ -13,8 +13,8 @@
 #include <troupe/framing.h>
 
 #include "base/text.h"
+#include "gateway/websocket/websocket_frame.h"
 #include "lender.h"
-#include "net/gateway/websocket/websocket_frame.h"
 
 typedef struct reading {
     trp_ws_rules_t rules;

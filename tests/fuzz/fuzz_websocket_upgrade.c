@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "net/gateway/websocket/websocket_handshake.h"
+#include "gateway/websocket/websocket_handshake.h"
 
 static const troupe_websocket_route_t routes[] = {{.path = "/chat", .query = "v=2"},
                                                   {.path = "/any/*"}};

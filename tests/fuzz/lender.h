@@ -9,7 +9,7 @@
 
 #include "actor/memory/pool.h"
 #include "base/assert.h"
-#include "net/gateway/websocket/deflate.h"
+#include "gateway/websocket/deflate.h"
 
 /* So low that blocks which are not given back soon show as TROUPE_EOVERLOAD. */
 #define LENDER_CEILING ((size_t)8 << 20)

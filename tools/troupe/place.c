@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/attr.h"
-#include "net/gateway/tls/tls_config.h"
+#include "gateway/tls/tls_config.h"
 
 typedef struct place_paper {
     const char *flag;

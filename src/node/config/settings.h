@@ -19,7 +19,7 @@
 #include "net/link/link.h"
 #include "node/config/option.h"
 #include "node/discovery/address.h"
-#include "node/modules/table.h"
+#include "node/module_table.h"
 
 #define TRP_SETTINGS_GROUPS_MAX 14u   /* The runtime's limit, less its two built-in groups. */
 #define TRP_SETTINGS_THREADS_MAX 120u /* Dispatchers of all groups. */

@@ -22,9 +22,9 @@
 #include <troupe/traffic.h>
 
 #include "base/memory.h"
-#include "net/gateway/gateway.h"
-#include "net/gateway/session/session.h"
-#include "net/gateway/sockaddr.h"
+#include "gateway/gateway.h"
+#include "gateway/session/session.h"
+#include "gateway/sockaddr.h"
 #include "support/runtime.h"
 
 #define LOBBY_PATIENCE_S 20

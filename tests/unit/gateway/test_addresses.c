@@ -12,8 +12,8 @@
 #include <troupe/client.h>
 
 #include "base/clock.h"
+#include "gateway/connector/resolve.h"
 #include "lobby.h"
-#include "net/gateway/connector/resolve.h"
 #include "papers.h"
 
 #define NAME "both.test"

@@ -8,9 +8,9 @@
 
 #include <troupe/audience.h>
 
+#include "gateway/listener/listener.h"
+#include "gateway/output/audience.h"
 #include "lobby.h"
-#include "net/gateway/listener/listener.h"
-#include "net/gateway/output/audience.h"
 
 #define CROWD 8u
 #define KEYS 10u /* Of news. */

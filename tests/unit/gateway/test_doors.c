@@ -6,8 +6,8 @@
 #include <fcntl.h>
 
 #include "actor/scheduler/dispatcher.h"
+#include "gateway/listener/listener.h"
 #include "lobby.h"
-#include "net/gateway/listener/listener.h"
 #include "papers.h"
 
 static lobby_t lobby;

@@ -3,9 +3,9 @@
 
 /* What is read, and when: a stream has no holes, whatever its actor or the node is short of. */
 
+#include "gateway/limits.h"
+#include "gateway/session/session.h"
 #include "lobby.h"
-#include "net/gateway/limits.h"
-#include "net/gateway/session/session.h"
 
 #define MIB ((size_t)1024 * 1024)
 #define LARGE_SIZE 3000u /* Of a frame that is put aside. */

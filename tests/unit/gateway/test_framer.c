@@ -8,7 +8,7 @@
 #include <sys/mman.h>
 
 #include "base/random.h"
-#include "net/gateway/framing/framer.h"
+#include "gateway/framing/framer.h"
 #include "support/check.h"
 
 #define STREAM_SIZE_MAX 65536u

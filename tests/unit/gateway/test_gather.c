@@ -6,10 +6,10 @@
 #include <troupe/audience.h>
 
 #include "actor/scheduler/dispatcher.h"
+#include "gateway/limits.h"
+#include "gateway/output/audience.h"
+#include "gateway/shard.h"
 #include "lobby.h"
-#include "net/gateway/limits.h"
-#include "net/gateway/output/audience.h"
-#include "net/gateway/shard.h"
 
 #define WORDS 200u
 #define WORD_SIZE 32u

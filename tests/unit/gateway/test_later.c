@@ -7,8 +7,8 @@
 #include <pthread.h>
 
 #include "base/clock.h"
+#include "gateway/listener/listener.h"
 #include "lobby.h"
-#include "net/gateway/listener/listener.h"
 
 #define BEAT_MS 1000
 

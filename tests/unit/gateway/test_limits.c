@@ -4,8 +4,8 @@
 /* Clients that take their time, come in crowds, or do not read: each has a bound, and nobody else feels it. */
 
 #include "base/clock.h"
+#include "gateway/listener/listener.h"
 #include "lobby.h"
-#include "net/gateway/listener/listener.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */
 

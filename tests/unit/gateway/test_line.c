@@ -7,8 +7,8 @@
 
 #include <troupe/client.h>
 
+#include "gateway/udp/udp.h"
 #include "lobby.h"
-#include "net/gateway/udp/udp.h"
 
 static lobby_t lobby; /* The server's side. */
 static troupe_connect_options_t options;

@@ -5,8 +5,8 @@
 
 #include <troupe/client.h>
 
+#include "gateway/udp/udp.h"
 #include "lobby.h"
-#include "net/gateway/udp/udp.h"
 #include "tls_client.h"
 #include "udp.h"
 

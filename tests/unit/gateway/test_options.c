@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "net/gateway/connector/connector.h"
-#include "net/gateway/listener/listener.h"
+#include "gateway/connector/connector.h"
+#include "gateway/listener/listener.h"
 #include "support/check.h"
 
 static troupe_err_t guest_receive(troupe_actor_t *self, void *state,

@@ -10,9 +10,9 @@
 #include <troupe/send.h>
 
 #include "base/clock.h"
-#include "net/gateway/listener/listener.h"
-#include "net/gateway/output/output_memory.h"
-#include "net/gateway/shard.h"
+#include "gateway/listener/listener.h"
+#include "gateway/output/output_memory.h"
+#include "gateway/shard.h"
 #include "tls_client.h"
 
 /* ---- a session that sends as many frames as it is asked for ----------------------------------- */

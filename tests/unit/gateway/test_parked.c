@@ -3,8 +3,8 @@
 
 /* A session that outruns an actor of another dispatcher waits for it, and is read again afterwards. */
 
+#include "gateway/limits.h"
 #include "lobby.h"
-#include "net/gateway/limits.h"
 
 #define FRAMES 3000u
 #define BURST 3000u /* More than the way to another dispatcher holds. */

@@ -3,7 +3,7 @@
 
 /* The arithmetic of waiting for a client, against a plain model of it. */
 
-#include "net/gateway/session/timeouts.h"
+#include "gateway/session/timeouts.h"
 #include "support/check.h"
 
 static const trp_timeouts_limits_t limits = {

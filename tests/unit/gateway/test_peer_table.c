@@ -3,7 +3,7 @@
 
 /* The table of peers, beside a plain array that says what must be in it. */
 
-#include "net/gateway/udp/peer_table.h"
+#include "gateway/udp/peer_table.h"
 
 #include "base/hash.h"
 #include "base/memory.h"

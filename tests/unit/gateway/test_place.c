@@ -8,8 +8,8 @@
 
 #include <troupe/client.h>
 
+#include "gateway/listener/address_limit.h"
 #include "lobby.h"
-#include "net/gateway/listener/address_limit.h"
 
 static lobby_t lobby;
 static _Atomic uint64_t echoes;

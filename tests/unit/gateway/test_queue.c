@@ -5,8 +5,8 @@
 
 #include "actor/memory/pool.h"
 #include "base/memory.h"
-#include "net/gateway/output/conflation.h"
-#include "net/gateway/output/slow_clients.h"
+#include "gateway/output/conflation.h"
+#include "gateway/output/slow_clients.h"
 #include "support/check.h"
 
 typedef struct scene {

@@ -7,8 +7,8 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "gateway/limits.h"
 #include "lobby.h"
-#include "net/gateway/limits.h"
 #include "support/unsent.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */

@@ -5,8 +5,8 @@
 
 #include "actor/delivery/deliver.h"
 #include "base/bytes.h"
+#include "gateway/limits.h"
 #include "lobby.h"
-#include "net/gateway/limits.h"
 
 #define FRAMES 1000u
 #define FRAME_SIZE 64u /* A length, a number, and zeroes. */

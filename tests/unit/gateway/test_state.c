@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "net/gateway/session/state.h"
+#include "gateway/session/state.h"
 #include "support/check.h"
 
 #define EVENTS_LEN (TRP_SESSION_ON_READ_OUT + 1)

@@ -5,8 +5,8 @@
 
 #include <fcntl.h>
 
-#include "net/gateway/listener/listener.h"
-#include "net/gateway/shard.h"
+#include "gateway/listener/listener.h"
+#include "gateway/shard.h"
 #include "tls_client.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */

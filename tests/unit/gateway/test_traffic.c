@@ -8,8 +8,8 @@
 #include <troupe/traffic.h>
 
 #include "base/clock.h"
+#include "gateway/stats/top_sessions.h"
 #include "lobby.h"
-#include "net/gateway/stats/top_sessions.h"
 
 static lobby_t lobby;
 static lobby_book_t book;

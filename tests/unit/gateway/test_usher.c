@@ -3,8 +3,8 @@
 
 /* Who may come in, and to which dispatcher. */
 
+#include "gateway/listener/listener.h"
 #include "lobby.h"
-#include "net/gateway/listener/listener.h"
 
 #define CLIENTS_LEN 20u
 

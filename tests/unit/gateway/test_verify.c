@@ -7,8 +7,8 @@
 
 #include <troupe/client.h>
 
-#include "net/gateway/tls/tls_client.h"
-#include "net/gateway/tls/tls_context.h"
+#include "gateway/tls/tls_client.h"
+#include "gateway/tls/tls_context.h"
 #include "tls_client.h"
 
 #define DAY_S 86400

@@ -12,9 +12,9 @@
 #include <troupe/send.h>
 #include <troupe/websocket.h>
 
+#include "gateway/websocket/deflate.h"
+#include "gateway/websocket/websocket_frame.h"
 #include "lobby.h"
-#include "net/gateway/websocket/deflate.h"
-#include "net/gateway/websocket/websocket_frame.h"
 
 #define LARGE_SIZE 60000u
 #define HUGE_SIZE (1u << 20)

@@ -6,7 +6,7 @@
 #include <troupe/audience.h>
 #include <troupe/send.h>
 
-#include "net/gateway/output/writer.h"
+#include "gateway/output/writer.h"
 #include "tls_client.h"
 
 #define ANSWERS 30u

@@ -12,8 +12,8 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "gateway/listener/listener.h"
 #include "lobby.h"
-#include "net/gateway/listener/listener.h"
 #include "papers.h"
 
 /* ---- clients --------------------------------------------------------------------------------- */

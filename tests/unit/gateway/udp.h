@@ -10,8 +10,8 @@
 #include <netinet/udp.h>
 #include <sys/syscall.h>
 
+#include "gateway/udp/udp.h"
 #include "lobby.h"
-#include "net/gateway/udp/udp.h"
 
 /* ---- the kernel's answers -------------------------------------------------------------------- */
 

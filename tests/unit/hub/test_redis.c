@@ -8,8 +8,8 @@
 #include <troupe/redis.h>
 
 #include "base/memory.h"
+#include "gateway/sockaddr.h"
 #include "hub/backplane/redis_connection.h"
-#include "net/gateway/sockaddr.h"
 #include "redis_server.h"
 
 #define CHANNEL "test"

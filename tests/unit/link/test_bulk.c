@@ -3,7 +3,7 @@
 
 /* Large bodies between two nodes: many at once, and mail that waits behind them. */
 
-#include "net/gateway/sockaddr.h"
+#include "gateway/sockaddr.h"
 #include "net/link/limits.h"
 #include "scene.h"
 

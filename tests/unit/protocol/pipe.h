@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "base/memory.h"
-#include "net/protocol/pipeline.h"
+#include "protocol/pipeline.h"
 #include "support/check.h"
 
 #define PIPE_TRACE_SIZE 256u

@@ -12,8 +12,8 @@
 
 #include "base/memory.h"
 #include "base/random.h"
-#include "net/protocol/json_body.h"
-#include "net/protocol/msgpack_body.h"
+#include "protocol/json_body.h"
+#include "protocol/msgpack_body.h"
 #include "support/check.h"
 
 static const trp_scan_limits_t wide = {TROUPE_BODY_DEPTH_MAX, TROUPE_BODY_VALUES_MAX};

@@ -5,8 +5,8 @@
 
 #include <cjson/cJSON.h>
 
-#include "net/protocol/json_body.h"
-#include "net/protocol/json_print.h"
+#include "protocol/json_body.h"
+#include "protocol/json_print.h"
 #include "support/check.h"
 
 static void check_echo(const char *text, const char *expected)

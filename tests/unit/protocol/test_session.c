@@ -11,7 +11,7 @@
 #include <troupe/protocol.h>
 
 #include "base/bytes.h"
-#include "net/protocol/limits.h"
+#include "protocol/limits.h"
 #include "unit/gateway/lobby.h"
 
 #define STATE_USER 2u

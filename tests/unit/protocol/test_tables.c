@@ -8,10 +8,10 @@
 
 #include "base/memory.h"
 #include "base/random.h"
-#include "net/protocol/key_table.h"
-#include "net/protocol/rate.h"
-#include "net/protocol/scratch.h"
-#include "net/protocol/stats.h"
+#include "protocol/key_table.h"
+#include "protocol/rate.h"
+#include "protocol/scratch.h"
+#include "protocol/stats.h"
 #include "support/check.h"
 
 #define NUMBERS_LEN 3000u

@@ -1,0 +1,321 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "gateway/connector/client_socket.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include <openssl/err.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "gateway/tls/tls.h"
+
+#define CLIENT_SOCKET_SLICE_MS 50u /* The longest single wait, so that threads can be cancelled. */
+#define CLIENT_SOCKET_STALL_MS 30000u /* TCP_USER_TIMEOUT. */
+#define CLIENT_SOCKET_KEEPALIVE_MS 15000u
+
+bool trp_client_socket_poll(int fd, short events, uint64_t deadline_ns)
+{
+    struct pollfd entry = {.fd = fd, .events = events};
+    uint64_t now = 0;
+    do { /* Poll at least once. */
+        now = trp_clock_now();
+        uint64_t left_ns = deadline_ns > now ? deadline_ns - now : 0;
+        uint64_t left_ms = (left_ns + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+        if (poll(&entry, 1, left_ms < INT32_MAX ? (int)left_ms : INT32_MAX) > 0) {
+            return true;
+        }
+    } while (now < deadline_ns);
+    return false;
+}
+
+/* Like trp_client_socket_poll, but `is_over` cancels the wait. */
+static bool client_socket_wait(const trp_client_socket_t *sock, short events, uint64_t deadline_ns)
+{
+    uint64_t now = trp_clock_now();
+    while (now < deadline_ns && !atomic_load(sock->is_over)) {
+        uint64_t slice = now + trp_clock_from_ms(CLIENT_SOCKET_SLICE_MS);
+        if (trp_client_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
+            return true;
+        }
+        now = trp_clock_now();
+    }
+    return false;
+}
+
+/* ---- TLS ------------------------------------------------------------------------------------- */
+
+/* Whether the OpenSSL call would block. `ret_events` receives the events to poll for. */
+static bool tls_waits(const SSL *ssl, int result, short *ret_events)
+{
+    int error = SSL_get_error(ssl, result);
+    *ret_events = error == SSL_ERROR_WANT_WRITE ? POLLOUT : POLLIN;
+    return error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
+}
+
+/* These calls run on application threads, where a leftover error would confuse the application's SSL_get_error. */
+static void tls_clear_errors(bool is_good)
+{
+    if (!is_good) {
+        ERR_clear_error();
+    }
+}
+
+static troupe_err_t socket_tls_explain(const SSL *ssl, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+{
+    long verdict =
+        SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE ? SSL_get_verify_result(ssl) : X509_V_OK;
+    const char *reason = verdict != X509_V_OK ? X509_verify_cert_error_string(verdict)
+                                              : ERR_reason_error_string(ERR_peek_error());
+    trp_text_format(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, "TLS: %s",
+                    reason != NULL ? reason : "the server has gone");
+    if (verdict != X509_V_OK) {
+        return TROUPE_EAUTH;
+    }
+    /* A server that stops closes its unfinished handshakes, which OpenSSL 3 reports as an error of the protocol. */
+    return reason == NULL || ERR_GET_REASON(ERR_peek_error()) == SSL_R_UNEXPECTED_EOF_WHILE_READING
+               ? TROUPE_EUNREACHABLE
+               : TROUPE_EPROTOCOL;
+}
+
+static troupe_err_t tls_handshake(const trp_client_socket_t *sock, uint64_t deadline_ns,
+                                  char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+{
+    for (;;) {
+        short events = 0;
+        ERR_clear_error();
+        int result = SSL_do_handshake(sock->ssl);
+        if (result == 1) {
+            return TROUPE_OK;
+        }
+        if (!tls_waits(sock->ssl, result, &events)) {
+            troupe_err_t err = socket_tls_explain(sock->ssl, ret_text);
+            ERR_clear_error();
+            return err;
+        }
+        if (!client_socket_wait(sock, events, deadline_ns)) {
+            trp_text_copy(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, "TLS: no answer to the handshake");
+            return TROUPE_ETIMEOUT;
+        }
+    }
+}
+
+static troupe_err_t tls_start(trp_client_socket_t *sock, trp_tls_client_t *tls,
+                              uint64_t deadline_ns, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+{
+    char files[TRP_TLS_TEXT_SIZE] = "";
+    troupe_err_t stale = trp_tls_client_renew(tls, files);
+    BIO *bio = trp_tls_socket_new(sock->fd);
+    sock->ssl = bio != NULL ? trp_tls_client_connect(tls) : NULL;
+    if (sock->ssl == NULL) {
+        BIO_free(bio);
+        ERR_clear_error();
+        return TROUPE_ENOMEM;
+    }
+    SSL_set_bio(sock->ssl, bio, bio);
+    troupe_err_t err = tls_handshake(sock, deadline_ns, ret_text);
+    if (err != TROUPE_OK && stale != TROUPE_OK) {
+        size_t size = strlen(ret_text);
+        trp_text_format(ret_text + size, TRP_CLIENT_SOCKET_TEXT_SIZE - size, "; changed files: %s",
+                        files);
+    }
+    return err;
+}
+
+/* Reads without blocking. After EAGAIN, poll for `ret_events`. */
+static troupe_err_t socket_tls_read(trp_client_socket_t *sock, void *data, size_t capacity,
+                                    size_t *ret_size, short *ret_events)
+{
+    (void)pthread_mutex_lock(&sock->mutex);
+    ERR_clear_error();
+    int result = SSL_read_ex(sock->ssl, data, capacity, ret_size);
+    bool waits = result != 1 && tls_waits(sock->ssl, result, ret_events);
+    if (result != 1 && !waits) {
+        sock->tls_problem = ERR_reason_error_string(ERR_peek_error());
+    }
+    tls_clear_errors(result == 1 || waits);
+    (void)pthread_mutex_unlock(&sock->mutex);
+    return result == 1 ? TROUPE_OK : waits ? TROUPE_EAGAIN : TROUPE_EUNREACHABLE;
+}
+
+static troupe_err_t socket_tls_write(trp_client_socket_t *sock, trp_view_t bytes, size_t *ret_size)
+{
+    short events = 0;
+    size_t size = 0;
+    (void)pthread_mutex_lock(&sock->mutex);
+    ERR_clear_error();
+    int result = SSL_write_ex(sock->ssl, bytes.data, bytes.size, &size);
+    bool waits = result != 1 && tls_waits(sock->ssl, result, &events);
+    tls_clear_errors(result == 1 || waits);
+    (void)pthread_mutex_unlock(&sock->mutex);
+    *ret_size = result == 1 ? size : 0;
+    return result == 1 || waits ? TROUPE_OK : TROUPE_EUNREACHABLE;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_client_socket_init(trp_client_socket_t *sock, const _Atomic bool *is_over)
+{
+    sock->is_over = is_over;
+    sock->tls_problem = NULL;
+    sock->fd = -1;
+    sock->ssl = NULL;
+    (void)pthread_mutex_init(&sock->mutex, NULL);
+}
+
+void trp_client_socket_fini(trp_client_socket_t *sock)
+{
+    trp_client_socket_close(sock);
+    (void)pthread_mutex_destroy(&sock->mutex);
+}
+
+/* Makes reads block for up to one slice, so that a quick reply needs no poll. */
+static bool client_socket_set_blocking(int fd)
+{
+    const struct timeval slice = {0, CLIENT_SOCKET_SLICE_MS * 1000L};
+    int flags = fcntl(fd, F_GETFL);
+    return flags >= 0 && fcntl(fd, F_SETFL, flags & ~O_NONBLOCK) == 0 &&
+           setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &slice, sizeof(slice)) == 0;
+}
+
+static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint,
+                                          uint64_t deadline_ns,
+                                          char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+{
+    int error = 0;
+    socklen_t size = sizeof(error);
+    sock->fd =
+        trp_sockaddr_connect(endpoint, CLIENT_SOCKET_STALL_MS, CLIENT_SOCKET_KEEPALIVE_MS, 0);
+    if (sock->fd < 0) {
+        error = errno;
+    } else if (!client_socket_wait(sock, POLLOUT, deadline_ns)) {
+        error = ETIMEDOUT;
+    } else if (getsockopt(sock->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0 ||
+               (error == 0 && !client_socket_set_blocking(sock->fd))) {
+        error = errno;
+    }
+    if (error == 0) {
+        return TROUPE_OK;
+    }
+    trp_text_copy(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, trp_text_of_errno(error));
+    return error == ETIMEDOUT ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
+}
+
+troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint,
+                                    trp_tls_client_t *tls, uint64_t deadline_ns,
+                                    char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+{
+    TRP_ASSERT(sock->fd < 0);
+    ret_text[0] = '\0';
+    sock->tls_problem = NULL;
+    troupe_err_t err = client_socket_connect(sock, endpoint, deadline_ns, ret_text);
+    if (err == TROUPE_OK && tls != NULL) {
+        err = tls_start(sock, tls, deadline_ns, ret_text);
+    }
+    if (err != TROUPE_OK) {
+        trp_client_socket_close(sock);
+    }
+    return err;
+}
+
+void trp_client_socket_close(trp_client_socket_t *sock)
+{
+    if (sock->ssl != NULL) {
+        ERR_clear_error();
+        (void)SSL_shutdown(sock->ssl); /* Best-effort close_notify. */
+        SSL_free(sock->ssl);
+        sock->ssl = NULL;
+        ERR_clear_error();
+    }
+    if (sock->fd >= 0) {
+        (void)close(sock->fd);
+        sock->fd = -1;
+    }
+}
+
+void trp_client_socket_move(trp_client_socket_t *to, trp_client_socket_t *from)
+{
+    TRP_ASSERT(to->fd < 0);
+    to->fd = from->fd;
+    to->ssl = from->ssl;
+    from->fd = -1;
+    from->ssl = NULL;
+}
+
+void trp_client_socket_cut(const trp_client_socket_t *sock)
+{
+    (void)shutdown(sock->fd, SHUT_RDWR);
+}
+
+/* ---- bytes ----------------------------------------------------------------------------------- */
+
+static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, void *data,
+                                             size_t capacity, uint64_t deadline_ns,
+                                             size_t *ret_size)
+{
+    /* SO_RCVTIMEO bounds the read, so poll only if the deadline is near. */
+    bool is_soon = deadline_ns < trp_clock_coarse() + 2 * CLIENT_SOCKET_SLICE_MS * TRP_NS_PER_MS;
+    if (is_soon && !trp_client_socket_poll(sock->fd, POLLIN, deadline_ns)) {
+        return TROUPE_ETIMEOUT;
+    }
+    ssize_t got = recv(sock->fd, data, capacity, is_soon ? MSG_DONTWAIT : 0);
+    if (got > 0) {
+        *ret_size = (size_t)got;
+        return TROUPE_OK;
+    }
+    return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
+}
+
+static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data, size_t capacity,
+                                           uint64_t deadline_ns, size_t *ret_size)
+{
+    short events = 0;
+    troupe_err_t err = socket_tls_read(sock, data, capacity, ret_size, &events);
+    if (err != TROUPE_EAGAIN) {
+        return err;
+    }
+    uint64_t slice = trp_clock_now() + trp_clock_from_ms(CLIENT_SOCKET_SLICE_MS);
+    if (!trp_client_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
+        return TROUPE_ETIMEOUT;
+    }
+    err = socket_tls_read(sock, data, capacity, ret_size, &events);
+    return err == TROUPE_EAGAIN ? TROUPE_ETIMEOUT : err; /* An incomplete record. */
+}
+
+troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,
+                                    uint64_t deadline_ns, size_t *ret_size)
+{
+    return sock->ssl != NULL
+               ? client_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
+               : client_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
+}
+
+static troupe_err_t client_socket_write_plain(const trp_client_socket_t *sock, trp_view_t head,
+                                              trp_view_t rest, size_t *ret_size)
+{
+    struct iovec pieces[2] = {{(void *)(uintptr_t)head.data, head.size},
+                              {(void *)(uintptr_t)rest.data, rest.size}};
+    const struct msghdr message = {.msg_iov = pieces, .msg_iovlen = rest.size > 0 ? 2 : 1};
+    ssize_t sent = sendmsg(sock->fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    *ret_size = sent > 0 ? (size_t)sent : 0;
+    bool is_full = sent < 0 && (errno == EAGAIN || errno == EINTR || errno == ENOBUFS);
+    return sent >= 0 || is_full ? TROUPE_OK : TROUPE_EUNREACHABLE;
+}
+
+troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
+                                     size_t *ret_size)
+{
+    if (sock->ssl == NULL) {
+        return client_socket_write_plain(sock, head, rest, ret_size);
+    }
+    TRP_ASSERT(rest.size == 0);
+    return socket_tls_write(sock, head, ret_size);
+}

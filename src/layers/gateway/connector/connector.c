@@ -1,0 +1,254 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "gateway/connector/connector.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/cancel.h"
+#include "base/log.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "gateway/limits.h"
+
+static const char *const state_names[] = {
+    [TROUPE_CONNECTOR_RESOLVING] = "resolving", [TROUPE_CONNECTOR_CONNECTING] = "connecting",
+    [TROUPE_CONNECTOR_GREETING] = "greeting",   [TROUPE_CONNECTOR_CONNECTED] = "connected",
+    [TROUPE_CONNECTOR_WAITING] = "waiting",
+};
+
+const char *troupe_connector_state_name(troupe_connector_state_t state)
+{
+    return (size_t)state < TRP_ARRAY_LEN(state_names) ? state_names[state] : "?";
+}
+
+/* ---- options --------------------------------------------------------------------------------- */
+
+/* Returns an error text if an option does not apply to datagrams, or NULL. */
+static const char *datagram_validate(const troupe_connect_options_t *options)
+{
+    if (strncmp(options->address, "unix:", 5) == 0) {
+        return "address is a unix socket, which carries only streams; give host:port for datagrams";
+    }
+    if (options->tls != NULL) {
+        return "tls applies only to streams; leave it unset for datagrams";
+    }
+    return options->connect_ms != 0 ? "connect_ms applies only to streams; leave it 0 for datagrams"
+                                    : NULL;
+}
+
+/* Checks all but the session options. Returns an error text, or NULL. */
+static const char *options_validate(const troupe_connect_options_t *options)
+{
+    if (options->address == NULL || strlen(options->address) >= TROUPE_CONNECT_ADDRESS_SIZE) {
+        return "address is missing, or too long";
+    }
+    if (options->backoff_min_ms > 0 && options->backoff_max_ms > 0 &&
+        options->backoff_min_ms > options->backoff_max_ms) {
+        return "backoff_min_ms is more than backoff_max_ms";
+    }
+    return options->session.transport == TROUPE_TRANSPORT_DATAGRAM ? datagram_validate(options)
+                                                                   : NULL;
+}
+
+/* If only one backoff bound is given, the other's default is adjusted to fit it. */
+static void configure_times(const troupe_connect_options_t *options, trp_connector_config_t *config)
+{
+    uint32_t min_ms = options->backoff_min_ms;
+    uint32_t max_ms = options->backoff_max_ms;
+    if (max_ms == 0) {
+        max_ms = min_ms > TRP_GATEWAY_BACKOFF_MAX_MS ? min_ms : TRP_GATEWAY_BACKOFF_MAX_MS;
+    }
+    if (min_ms == 0) {
+        min_ms = max_ms < TRP_GATEWAY_BACKOFF_MIN_MS ? max_ms : TRP_GATEWAY_BACKOFF_MIN_MS;
+    }
+    config->backoff_min_ms = min_ms;
+    config->backoff_max_ms = max_ms;
+    config->connect_ms = options->connect_ms != 0 ? options->connect_ms : TRP_GATEWAY_CONNECT_MS;
+    config->attempts_max = options->attempts_max;
+    config->is_once = options->is_once;
+}
+
+troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
+                                     trp_connector_args_t *ret_args, const char **ret_text)
+{
+    TRP_DEFER_CANCEL();
+    trp_connector_config_t *config = &ret_args->config;
+    memset(ret_args, 0, sizeof(*ret_args));
+    *ret_text = options_validate(options);
+    if (*ret_text == NULL && trp_resolve_parse(options->address, &config->target) != TROUPE_OK) {
+        *ret_text =
+            "address is invalid; give one such as chat.example.org:7000, [::1]:7000 or unix:/path";
+    }
+    if (*ret_text != NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_session_rules_init(&options->session, &config->rules, ret_text);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    (void)trp_text_copy(config->address, sizeof(config->address), options->address);
+    configure_times(options, config);
+    config->rules.has_tls = options->tls != NULL;
+    return options->tls != NULL ? trp_tls_client_configure(options->tls, &ret_args->tls, ret_text)
+                                : TROUPE_OK;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static void connector_log_tls_error(const trp_connector_t *connector, const char *text)
+{
+    TRP_LOG(connector->config.gateway->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR,
+            "tls.options", "connector=%s text=%s", connector->config.address, text);
+}
+
+static troupe_err_t connector_encrypt(trp_connector_t *connector,
+                                      const trp_tls_client_config_t *config)
+{
+    char text[TRP_TLS_TEXT_SIZE] = "";
+    char host[TROUPE_TLS_NAME_SIZE];
+    (void)trp_text_copy(host, sizeof(host), connector->config.target.host);
+    host[strcspn(host, "%")] = '\0'; /* Certificates have no IPv6 zone. */
+    troupe_err_t err = trp_tls_client_create(config, host, text, &connector->tls);
+    if (err != TROUPE_OK) {
+        connector_log_tls_error(connector, text);
+    }
+    return err;
+}
+
+void trp_connector_renew_tls(trp_connector_t *connector)
+{
+    char text[TRP_TLS_TEXT_SIZE] = "";
+    if (trp_tls_client_renew(connector->tls, text) != TROUPE_OK) {
+        connector_log_tls_error(connector, text);
+    }
+}
+
+troupe_err_t trp_connector_create(const trp_connector_args_t *args,
+                                  const trp_session_origin_ops_t *ops,
+                                  trp_connector_t **ret_connector)
+{
+    trp_connector_t *connector = trp_calloc(1, sizeof(*connector));
+    if (connector == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    connector->config = args->config;
+    trp_session_origin_init(&connector->source, trp_connector_gate(&args->config), ops,
+                            &args->config.rules);
+    (void)trp_text_copy(connector->source.address, sizeof(connector->source.address),
+                        args->config.address);
+    (void)trp_text_copy(connector->info.address, sizeof(connector->info.address),
+                        args->config.address);
+    const bool is_unix = strncmp(args->config.address, "unix:", 5) == 0;
+    connector->source.host = is_unix ? "localhost" : connector->config.address;
+    (void)pthread_mutex_init(&connector->mutex, NULL);
+    troupe_err_t err =
+        args->config.rules.has_tls ? connector_encrypt(connector, &args->tls) : TROUPE_OK;
+    if (err != TROUPE_OK) {
+        trp_session_origin_unref(&connector->source);
+        return err;
+    }
+    *ret_connector = connector;
+    return TROUPE_OK;
+}
+
+void trp_connector_free(trp_session_origin_t *source)
+{
+    trp_connector_t *connector = trp_connector_of(source);
+    trp_tls_client_destroy(&connector->tls);
+    (void)pthread_mutex_destroy(&connector->mutex);
+    trp_free(connector);
+}
+
+trp_connector_t *trp_connector_find(trp_gateway_t *gateway, uint64_t id)
+{
+    trp_connector_t *found = NULL;
+    (void)pthread_mutex_lock(&gateway->mutex);
+    TRP_LIST_FOREACH (at, &gateway->connectors) {
+        trp_connector_t *connector = TRP_CONTAINER_OF(at, trp_connector_t, link);
+        if (connector->id == id) {
+            (void)trp_session_origin_ref(&connector->source);
+            found = connector;
+            break;
+        }
+    }
+    (void)pthread_mutex_unlock(&gateway->mutex);
+    return found;
+}
+
+void trp_connector_get(trp_connector_t *connector, troupe_connector_info_t *ret_info)
+{
+    (void)pthread_mutex_lock(&connector->mutex);
+    *ret_info = connector->info;
+    (void)pthread_mutex_unlock(&connector->mutex);
+    trp_gateway_drops_get(&connector->drops, &ret_info->dropped);
+}
+
+/* ---- failures ----------------------------------------------------------------------------------- */
+
+trp_connect_failure_t trp_connect_failure_of(int error)
+{
+    switch (error) {
+    case ECONNREFUSED:
+    case ENOENT: /* A missing Unix socket. */
+        return TRP_CONNECT_REFUSED;
+    case ETIMEDOUT:
+        return TRP_CONNECT_TIMEOUT;
+    default:
+        return TRP_CONNECT_OTHER;
+    }
+}
+
+/* ---- status --------------------------------------------------------------------- */
+
+void trp_connector_set_state(trp_connector_t *connector, troupe_connector_state_t state)
+{
+    (void)pthread_mutex_lock(&connector->mutex);
+    connector->info.state = state;
+    (void)pthread_mutex_unlock(&connector->mutex);
+}
+
+void trp_connector_set_session(trp_connector_t *connector, troupe_ref_t session)
+{
+    (void)pthread_mutex_lock(&connector->mutex);
+    connector->info.session = session;
+    if (!troupe_ref_is_none(session)) {
+        connector->info.state = TROUPE_CONNECTOR_CONNECTED;
+        connector->info.connections++;
+    }
+    (void)pthread_mutex_unlock(&connector->mutex);
+}
+
+void trp_connector_note_attempt(trp_connector_t *connector)
+{
+    (void)pthread_mutex_lock(&connector->mutex);
+    connector->info.attempts++;
+    (void)pthread_mutex_unlock(&connector->mutex);
+}
+
+static uint64_t *info_counter(troupe_connector_info_t *info, trp_connect_failure_t failure)
+{
+    switch (failure) {
+    case TRP_CONNECT_UNRESOLVED:
+        return &info->unresolved;
+    case TRP_CONNECT_REFUSED:
+        return &info->refused;
+    case TRP_CONNECT_TIMEOUT:
+        return &info->timeouts;
+    case TRP_CONNECT_HANDSHAKE:
+        return &info->handshakes;
+    case TRP_CONNECT_OTHER:
+        break;
+    }
+    return &info->others;
+}
+
+void trp_connector_note_failure(trp_connector_t *connector, trp_connect_failure_t failure,
+                                const char *text)
+{
+    (void)pthread_mutex_lock(&connector->mutex);
+    (*info_counter(&connector->info, failure))++;
+    (void)trp_text_copy(connector->info.error, sizeof(connector->info.error), text);
+    (void)pthread_mutex_unlock(&connector->mutex);
+}

@@ -1,0 +1,621 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "gateway/listener/acceptor.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "base/attr.h"
+#include "gateway/limits.h"
+#include "gateway/listener/handshake.h"
+#include "gateway/listener/listener.h"
+#include "gateway/listener/proxy_header.h"
+#include "gateway/listener/reserve.h"
+#include "gateway/shard.h"
+#include "gateway/stats/disconnect_log.h"
+
+#define ACCEPT_FILTER_NOWHERE UINT32_MAX
+
+#define PEEK_SIZE 1024u
+
+typedef struct acceptor {
+    trp_entrance_t entrance;
+    /* The listening socket; -1: another acceptor listens for this one, or it has closed. */
+    trp_poll_t poll;
+    trp_gateway_shard_t *shard;
+    /* Reference, because a forced dispatcher shutdown may end the listener first. */
+    trp_gateway_listener_t *listener;
+    uint32_t index;
+    uint32_t next; /* The round-robin position, if this acceptor distributes clients. */
+    trp_alarm_t pause;
+    trp_log_limit_t log_limit;
+    trp_gateway_handshake_queue_t handshakes;
+    bool is_polled;
+    bool is_throttled; /* The rate limit has left connections in the backlog. */
+} acceptor_t;
+
+/* An accepted connection on its way to an acceptor. In transit it counts as a connection, so that a drain waits for
+ * it. */
+typedef struct acceptor_handoff {
+    trp_gateway_listener_t *listener; /* Reference. */
+    uint32_t index;
+    bool is_counted;
+    bool is_peeked; /* Already placed by peeking. */
+    trp_gateway_client_t client;
+} acceptor_handoff_t;
+
+/* ---- on the way to another acceptor ---------------------------------------------------------------- */
+
+static void handoff_arrive(trp_dispatcher_t *d, void *payload, size_t size);
+
+static uint32_t accept_filter_choose(const trp_gateway_listener_t *listener,
+                                     const trp_gateway_client_t *client, uint32_t own,
+                                     uint32_t *next);
+
+static void handoff_release(trp_gateway_listener_t *listener)
+{
+    trp_session_origin_leave(&listener->source);
+    trp_gateway_listener_unref(&listener);
+}
+
+static void handoff_refuse(trp_dispatcher_t *d, const acceptor_handoff_t *handoff, const char *text)
+{
+    trp_counter_add_shared(&handoff->listener->source.refused, 1);
+    trp_disconnect_log_refusal(&trp_gateway_shard_of(d)->disconnects, &handoff->listener->source,
+                               (const void *)&handoff->client.address, text);
+    (void)close(handoff->client.fd);
+}
+
+static bool handoff_is_limited(const acceptor_handoff_t *handoff)
+{
+    return !trp_gateway_listener_trusts(handoff->listener, (const void *)&handoff->client.address);
+}
+
+/* Whether a TLS or WebSocket client has closed in the backlog. If such clients used up the rate, a backlog that is
+ * longer than their timeout would admit nobody. A plain client may send and close, so it is always served. */
+static bool handoff_has_given_up(const acceptor_handoff_t *handoff)
+{
+    const trp_session_origin_t *source = &handoff->listener->source;
+    struct pollfd entry = {.fd = handoff->client.fd, .events = POLLRDHUP};
+    return (source->rules.has_tls || source->framer.opcode != 0) && poll(&entry, 1, 0) > 0;
+}
+
+/* The node ends, or has no memory for the task. */
+static void handoff_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)d;
+    (void)size;
+    acceptor_handoff_t *handoff = payload;
+    trp_counter_add_shared(&handoff->listener->source.refused, 1);
+    (void)close(handoff->client.fd);
+    handoff_release(handoff->listener);
+}
+
+static void handoff_send(trp_dispatcher_t *d, acceptor_handoff_t *handoff, uint32_t dispatcher)
+{
+    (void)trp_gateway_listener_ref(handoff->listener);
+    trp_session_origin_enter(&handoff->listener->source);
+    handoff->is_counted = true;
+    trp_task_t task = {handoff_arrive, handoff_abandon, handoff, sizeof(*handoff)};
+    if (trp_dispatcher_post_task(d, dispatcher, &task) != TROUPE_OK) {
+        handoff_abandon(d, handoff, sizeof(*handoff));
+    }
+}
+
+/* Takes the connection from a session that has not started, and frees the session. Holds a reference and a
+ * connection count until handoff_release, so that a drain does not finish meanwhile. */
+static acceptor_handoff_t handoff_from_session(trp_gateway_session_t *session)
+{
+    acceptor_handoff_t handoff = {
+        .listener = trp_gateway_listener_ref(trp_gateway_listener_of(session->source)),
+        .is_counted = true,
+        .client = {.fd = session->poll.fd, .size = session->client_size}};
+    memcpy(&handoff.client.address, &session->client, session->client_size);
+    session->is_paused = true; /* Removes it from this dispatcher's epoll set. */
+    trp_gateway_session_watch(session);
+    trp_session_origin_enter(&handoff.listener->source);
+    trp_gateway_session_forget(session);
+    return handoff;
+}
+
+/* ---- peek ----------------------------------------------------------------------------------- */
+
+/* Moves the connection to another acceptor, with its input unread. */
+static void peek_give(trp_gateway_session_t *session, uint32_t index, uint32_t dispatcher)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    acceptor_handoff_t handoff = handoff_from_session(session);
+    handoff.index = index;
+    handoff.is_peeked = true;
+    handoff_send(d, &handoff, dispatcher);
+    handoff_release(handoff.listener);
+}
+
+/* False: that dispatcher has no acceptor, or not yet. */
+static bool peek_forward(trp_gateway_session_t *session, uint32_t dispatcher)
+{
+    const trp_gateway_listener_t *listener = trp_gateway_listener_of(session->source);
+    for (uint32_t i = 0; i < listener->acceptors_len; i++) {
+        uint64_t id = atomic_load_explicit(&listener->acceptors[i], memory_order_acquire);
+        if (id != 0 && trp_id_dispatcher(id) == dispatcher) {
+            peek_give(session, i, dispatcher);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void peek_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
+{
+    (void)events;
+    uint8_t first[PEEK_SIZE];
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(poll, trp_gateway_session_t, poll);
+    const trp_peek_t *peek = &trp_gateway_listener_of(session->source)->config.peek;
+    ssize_t size = recv(poll->fd, first, sizeof(first), MSG_PEEK | MSG_DONTWAIT);
+    if (size < 0 && (errno == EAGAIN || errno == EINTR)) {
+        return;
+    }
+    uint32_t place = d->index;
+    if (size > 0) { /* Otherwise the session's first read handles the EOF or error. */
+        place = peek->place(peek->context, trp_view_make(first, (size_t)size), d->index);
+    }
+    if (place == d->index || !peek_forward(session, place)) {
+        trp_gateway_handshake_complete(session, NULL);
+    }
+}
+
+/* A silent client stays here. It may expect the server to send first. */
+static void peek_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_gateway_handshake_complete(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline), NULL);
+}
+
+/* May free the session. */
+static void peek_begin(trp_gateway_session_t *session)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    session->poll.fn = peek_on_event;
+    session->deadline.fn = peek_on_deadline;
+    trp_alarm_set(d, &session->deadline,
+                  trp_dispatcher_now_exact(d) + trp_clock_from_ms(TRP_GATEWAY_PEEK_MS));
+    trp_gateway_handshake_wait(session);
+}
+
+/* ---- accepting ------------------------------------------------------------------------------- */
+
+static void acceptor_poll(trp_dispatcher_t *d, acceptor_t *acceptor)
+{
+    acceptor->is_polled = trp_dispatcher_poll_add(d, &acceptor->poll, EPOLLIN) == TROUPE_OK;
+    if (!acceptor->is_polled) {
+        trp_alarm_set(d, &acceptor->pause, d->now + trp_clock_from_ms(TRP_GATEWAY_PAUSE_MS));
+    }
+}
+
+/* Stops polling while accepting is impossible or rate-limited, since epoll would spin. Clients wait in the backlog. */
+static void acceptor_pause(trp_dispatcher_t *d, acceptor_t *acceptor, uint64_t wait_ns)
+{
+    trp_dispatcher_poll_remove(d, &acceptor->poll);
+    acceptor->is_polled = false;
+    trp_alarm_set(d, &acceptor->pause, d->now + wait_ns);
+}
+
+static void acceptor_on_pause(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    acceptor_poll(d, TRP_CONTAINER_OF(alarm, acceptor_t, pause));
+}
+
+static bool acceptor_should_peek(const acceptor_handoff_t *handoff)
+{
+    const trp_gateway_listener_t *listener = handoff->listener;
+    const trp_peek_t *peek = &listener->config.peek;
+    return peek->place != NULL && !handoff->is_peeked && listener->acceptors_len > 1 &&
+           atomic_load_explicit(&listener->source.connections, memory_order_relaxed) <=
+               peek->connections_max &&
+           !trp_session_origin_is_draining(&listener->source);
+}
+
+/* The descriptor is the session's on success only. */
+static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                  const acceptor_handoff_t *handoff)
+{
+    acceptor_t *acceptor = (void *)cell->state;
+    trp_gateway_session_t *session = NULL;
+    troupe_err_t err = trp_gateway_session_open(trp_gateway_shard_of(d), &handoff->listener->source,
+                                                &handoff->client, &session);
+    if (err != TROUPE_OK) {
+        trp_session_origin_note_refusal(&handoff->listener->source, err);
+        if (handoff_is_limited(handoff)) {
+            trp_address_limit_leave(&handoff->listener->address_limit,
+                                    (const void *)&handoff->client.address);
+        }
+        return err;
+    }
+    session->is_counted = handoff_is_limited(handoff);
+    if (acceptor_should_peek(handoff)) {
+        peek_begin(session);
+        return TROUPE_OK;
+    }
+    err = trp_session_origin_has_handshake(&handoff->listener->source)
+              ? trp_gateway_handshake_begin(session, &acceptor->handshakes)
+              : trp_gateway_session_start(session, cell, NULL);
+    if (err != TROUPE_OK) {
+        trp_session_origin_note_refusal(&handoff->listener->source, err);
+        trp_gateway_session_forget(session);
+    }
+    return err;
+}
+
+/* Returns the reason to refuse the client, or NULL after counting it for its address. A drain aborts pending
+ * handshakes, so it also refuses clients in transit that need one. */
+static const char *acceptor_refusal(const acceptor_handoff_t *handoff)
+{
+    trp_gateway_listener_t *listener = handoff->listener;
+    if (trp_session_origin_has_handshake(&listener->source) &&
+        trp_session_origin_is_draining(&listener->source)) {
+        return "the listener drains";
+    }
+    if (!trp_session_origin_has_space(&listener->source, listener->config.connections_max,
+                                      handoff->is_counted)) {
+        trp_counter_add_shared(&listener->source.refused_full, 1);
+        return "see connections_max";
+    }
+    if (handoff_is_limited(handoff) &&
+        !trp_address_limit_enter(&listener->address_limit,
+                                 (const void *)&handoff->client.address)) {
+        trp_counter_add_shared(&listener->refused_address, 1);
+        return "see connections_per_address_max";
+    }
+    return NULL;
+}
+
+/* Takes ownership of the descriptor. */
+static void acceptor_admit(trp_dispatcher_t *d, const acceptor_handoff_t *handoff)
+{
+    trp_gateway_listener_t *listener = handoff->listener;
+    uint64_t id = atomic_load_explicit(&listener->acceptors[handoff->index], memory_order_relaxed);
+    troupe_actor_t *acceptor = trp_cell_find(d, id);
+    const char *refusal = acceptor != NULL ? acceptor_refusal(handoff) : "the listener has ended";
+    troupe_err_t err = refusal == NULL ? acceptor_open(d, acceptor, handoff) : TROUPE_EREFUSED;
+    if (err != TROUPE_OK) {
+        handoff_refuse(d, handoff, refusal != NULL ? refusal : troupe_err_text(err));
+        return;
+    }
+    atomic_fetch_add_explicit(&listener->accepted, handoff->is_peeked ? 0 : 1,
+                              memory_order_relaxed);
+}
+
+static void handoff_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    acceptor_handoff_t *handoff = payload;
+    TRP_ASSERT(size == sizeof(*handoff));
+    acceptor_admit(d, handoff);
+    handoff_release(handoff->listener);
+}
+
+/* Passes the client to the chosen acceptor, or keeps it if that acceptor has not started. */
+static void acceptor_hand_over(trp_dispatcher_t *d, const acceptor_t *acceptor,
+                               acceptor_handoff_t *handoff)
+{
+    uint64_t id =
+        atomic_load_explicit(&acceptor->listener->acceptors[handoff->index], memory_order_acquire);
+    if (id == 0 || trp_id_dispatcher(id) == d->index) {
+        handoff->index = id == 0 ? acceptor->index : handoff->index;
+        acceptor_admit(d, handoff);
+        return;
+    }
+    handoff_send(d, handoff, trp_id_dispatcher(id));
+}
+
+static void acceptor_take(trp_dispatcher_t *d, acceptor_t *acceptor, acceptor_handoff_t *handoff)
+{
+    handoff->index = accept_filter_choose(acceptor->listener, &handoff->client, acceptor->index,
+                                          &acceptor->next);
+    if (handoff->index == ACCEPT_FILTER_NOWHERE) {
+        handoff_refuse(d, handoff, "by the usher");
+    } else if (handoff->index == acceptor->index) {
+        acceptor_admit(d, handoff);
+    } else {
+        acceptor_hand_over(d, acceptor, handoff);
+    }
+}
+
+/* ---- the PROXY protocol ---------------------------------------------------------------------- */
+
+/* A session without an actor waits for the header. The connection is then taken as if it had come from the client. */
+
+/* Consumes the header, and no byte behind it. EAGAIN; EPROTOCOL; EOVERLOAD; ESTOPPED: the proxy has gone. */
+static troupe_err_t proxy_read(trp_gateway_session_t *session, trp_proxy_header_t *ret_header)
+{
+    uint8_t bytes[TRP_PROXY_HEADER_SIZE_MAX];
+    trp_input_t *input = &session->input;
+    const size_t buffered = input->size;
+    const ssize_t got = recv(session->poll.fd, bytes, sizeof(bytes) - buffered, MSG_PEEK);
+    if (got <= 0) {
+        return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_EAGAIN : TROUPE_ESTOPPED;
+    }
+    if (!trp_input_append(input, &session->shard->d->pool, trp_view_make(bytes, (size_t)got),
+                          false)) {
+        return TROUPE_EOVERLOAD;
+    }
+    troupe_err_t err = trp_proxy_header_parse(trp_view_make(input->data, input->size), ret_header);
+    const size_t size = (err == TROUPE_OK ? ret_header->size : input->size) - buffered;
+    return recv(session->poll.fd, bytes, size, 0) == (ssize_t)size ? err : TROUPE_ESTOPPED;
+}
+
+static void proxy_fail(trp_gateway_session_t *session, troupe_err_t err)
+{
+    /* A balancer's health check connects, and sends nothing. */
+    if (err != TROUPE_ESTOPPED || session->input.size > 0) {
+        trp_counter_add_shared(&session->source->handshakes_failed, 1);
+        trp_disconnect_log_refusal(
+            &session->shard->disconnects, session->source, &session->client.any,
+            err == TROUPE_EOVERLOAD ? troupe_err_text(err)
+                                    : "the trusted proxy has sent no valid PROXY header");
+    }
+    trp_gateway_session_free(session);
+}
+
+/* Returns false if the header is incomplete. Otherwise frees the session. */
+static bool proxy_try(trp_dispatcher_t *d, trp_gateway_session_t *session)
+{
+    trp_proxy_header_t header;
+    troupe_actor_t *acceptor = session->source->ops->parent(session->source, d);
+    troupe_err_t err = acceptor != NULL ? proxy_read(session, &header) : TROUPE_ESTOPPED;
+    if (err == TROUPE_EAGAIN) {
+        return false;
+    }
+    if (err != TROUPE_OK) {
+        proxy_fail(session, err);
+        return true;
+    }
+    if (header.client.any.sa_family != AF_UNSPEC) {
+        session->client = header.client;
+        session->client_size = trp_sockaddr_client_size(&header.client.any);
+    }
+    acceptor_handoff_t handoff = handoff_from_session(session);
+    acceptor_take(d, (void *)acceptor->state, &handoff);
+    handoff_release(handoff.listener);
+    return true;
+}
+
+static void proxy_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
+{
+    (void)events;
+    (void)proxy_try(d, TRP_CONTAINER_OF(poll, trp_gateway_session_t, poll));
+}
+
+static void proxy_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
+    if (!proxy_try(d, session)) {
+        proxy_fail(session, TROUPE_ETIMEOUT);
+    }
+}
+
+static void proxy_begin(trp_dispatcher_t *d, const acceptor_handoff_t *handoff)
+{
+    trp_session_origin_t *source = &handoff->listener->source;
+    trp_gateway_session_t *session = NULL;
+    if (!trp_session_origin_has_space(source, handoff->listener->config.connections_max, false)) {
+        trp_counter_add_shared(&source->refused_full, 1);
+        handoff_refuse(d, handoff, "see connections_max");
+        return;
+    }
+    troupe_err_t err =
+        trp_gateway_session_open(trp_gateway_shard_of(d), source, &handoff->client, &session);
+    if (err != TROUPE_OK) {
+        trp_session_origin_note_refusal(source, err);
+        handoff_refuse(d, handoff, troupe_err_text(err));
+        return;
+    }
+    session->poll.fn = proxy_on_event;
+    session->deadline.fn = proxy_on_deadline;
+    if (!proxy_try(d, session)) {
+        trp_alarm_set(d, &session->deadline,
+                      trp_dispatcher_now_exact(d) + trp_clock_from_ms(source->rules.handshake_ms));
+        trp_gateway_handshake_wait(session);
+    }
+}
+
+/* ---- the listening socket -------------------------------------------------------------------- */
+
+/* These errors affect only one connection. */
+static bool acceptor_can_go_on(int error)
+{
+    return error == ECONNABORTED || error == EINTR || error == EPROTO || error == EPERM;
+}
+
+/* Accepts one connection. Returns 0 to continue, or an errno (EAGAIN if the backlog is empty). */
+static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
+{
+    if (trp_gateway_reserve_is_reached(acceptor->listener, acceptor->shard->gateway,
+                                       acceptor->poll.fd)) {
+        return EMFILE;
+    }
+    acceptor_handoff_t handoff = {.listener = acceptor->listener,
+                                  .client.size = sizeof(handoff.client.address)};
+    handoff.client.fd = accept4(acceptor->poll.fd, (struct sockaddr *)&handoff.client.address,
+                                &handoff.client.size, SOCK_CLOEXEC | SOCK_NONBLOCK);
+    if (handoff.client.fd < 0) {
+        return acceptor_can_go_on(errno) ? 0 : errno;
+    }
+    if (acceptor->is_throttled && handoff_has_given_up(&handoff)) {
+        trp_shared_rate_return(&handoff.listener->accepts);
+        handoff_refuse(d, &handoff, "the client gave up waiting: see accepts_per_second_max");
+    } else if (handoff.listener->config.has_proxy_protocol && !handoff_is_limited(&handoff)) {
+        proxy_begin(d, &handoff);
+    } else {
+        acceptor_take(d, acceptor, &handoff);
+    }
+    return 0;
+}
+
+static void acceptor_warn(trp_dispatcher_t *d, acceptor_t *acceptor, int error)
+{
+    TRP_LOG_LIMITED(
+        d->runtime->log, &acceptor->log_limit, d->now, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
+        "listener.paused", "listener=%s errno=%d text=%s", acceptor->listener->source.address,
+        error,
+        error == EMFILE
+            ? "clients wait for file descriptors; raise the limit of open files (ulimit -n)"
+            : "clients wait, because the system cannot accept them");
+}
+
+static void acceptor_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
+{
+    (void)events;
+    acceptor_t *acceptor = TRP_CONTAINER_OF(poll, acceptor_t, poll);
+    trp_shared_rate_t *accepts = &acceptor->listener->accepts;
+    for (uint32_t i = 0; i < TRP_GATEWAY_ACCEPTS_MAX; i++) {
+        if (!trp_shared_rate_take(accepts, d->now)) {
+            acceptor->is_throttled = true;
+            acceptor_pause(d, acceptor, trp_shared_rate_wait(accepts, d->now));
+            return;
+        }
+        int error = acceptor_accept(d, acceptor);
+        if (error != 0) {
+            acceptor->is_throttled = false;
+            trp_shared_rate_return(accepts);
+        }
+        if (error != 0 && error != EAGAIN) {
+            if (i == 0) { /* Later, the backlog may be empty. */
+                acceptor_warn(d, acceptor, error);
+            }
+            acceptor_pause(d, acceptor, trp_clock_from_ms(TRP_GATEWAY_PAUSE_MS));
+        }
+        if (error != 0) {
+            return;
+        }
+    }
+}
+
+static void acceptor_stop_listening(trp_dispatcher_t *d, acceptor_t *acceptor)
+{
+    if (acceptor->is_polled) {
+        trp_dispatcher_poll_remove(d, &acceptor->poll);
+        acceptor->is_polled = false;
+    }
+    trp_alarm_cancel(d, &acceptor->pause);
+    trp_gateway_listener_close_socket(acceptor->listener, acceptor->poll.fd);
+    acceptor->poll.fd = -1;
+}
+
+/* Clients in the backlog already see themselves as connected, so all are accepted now, regardless of the rate limit.
+ * The kernel refuses later ones. */
+static void acceptor_close(trp_entrance_t *entrance)
+{
+    acceptor_t *acceptor = TRP_CONTAINER_OF(entrance, acceptor_t, entrance);
+    trp_dispatcher_t *d = acceptor->shard->d;
+    if (acceptor->poll.fd < 0) {
+        return;
+    }
+    const trp_gateway_listener_config_t *config = &acceptor->listener->config;
+    for (uint32_t i = 0;
+         !trp_session_origin_has_handshake(&acceptor->listener->source) && i <= config->backlog;
+         i++) {
+        if (acceptor_accept(d, acceptor) != 0) {
+            break;
+        }
+    }
+    acceptor_stop_listening(d, acceptor);
+}
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+static troupe_err_t acceptor_init(troupe_actor_t *self, void *state, const void *args)
+{
+    acceptor_t *acceptor = state;
+    const trp_acceptor_args_t *options = args;
+    trp_gateway_listener_t *listener = trp_gateway_find(options->gateway, options->listener);
+    if (listener == NULL) {
+        return TROUPE_ESTOPPED;
+    }
+    bool listens = options->index < listener->sockets_len;
+    int fd = listens ? trp_gateway_listener_take_socket(listener, options->index) : -1;
+    acceptor->poll = (trp_poll_t){acceptor_on_event, fd};
+    acceptor->shard = trp_gateway_shard_of(self->dispatcher);
+    acceptor->listener = listener;
+    acceptor->index = options->index;
+    acceptor->entrance = (trp_entrance_t){.source = &listener->source, .close = acceptor_close};
+    trp_list_push_back(&acceptor->shard->entrances, &acceptor->entrance.link);
+    acceptor->pause.fn = acceptor_on_pause;
+    trp_gateway_handshake_queue_init(&acceptor->handshakes, self->dispatcher,
+                                     &listener->handshakes);
+    if (fd >= 0) {
+        acceptor_poll(self->dispatcher, acceptor);
+    }
+    trp_acceptor_announce(listener, options->index, troupe_self(self).id, &acceptor->entrance);
+    return TROUPE_OK;
+}
+
+static troupe_err_t acceptor_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static void acceptor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)reason;
+    acceptor_t *acceptor = state;
+    acceptor_stop_listening(self->dispatcher, acceptor);
+    trp_list_remove(&acceptor->entrance.link);
+    trp_gateway_handshakes_end(acceptor->shard, &acceptor->listener->source);
+    trp_gateway_handshake_queue_fini(&acceptor->handshakes);
+    trp_gateway_listener_unref(&acceptor->listener);
+}
+
+const troupe_behavior_t trp_acceptor_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "door",
+    .state_size = sizeof(acceptor_t),
+    .init = acceptor_init,
+    .receive = acceptor_receive,
+    .stop = acceptor_stop,
+};
+
+/* ---- the accept filter ----------------------------------------------------------------------- */
+
+/* With a single socket, distributes clients round robin. */
+static uint32_t accept_filter_choose_any(const trp_gateway_listener_t *listener, uint32_t own,
+                                         uint32_t *next)
+{
+    if (listener->sockets_len == listener->acceptors_len) {
+        return own;
+    }
+    uint32_t index = *next;
+    *next = (index + 1) % listener->acceptors_len;
+    return index;
+}
+
+/* Returns the index of the client's acceptor, or ACCEPT_FILTER_NOWHERE. The usher runs here, on the accepting
+ * dispatcher, before the client costs more than a descriptor. `next` is the round-robin position of acceptor `own`. */
+static uint32_t accept_filter_choose(const trp_gateway_listener_t *listener,
+                                     const trp_gateway_client_t *client, uint32_t own,
+                                     uint32_t *next)
+{
+    const trp_gateway_listener_config_t *config = &listener->config;
+    uint32_t place = TROUPE_PLACE_DEFAULT;
+    if (config->usher != NULL) {
+        place = config->usher((const struct sockaddr *)&client->address, client->size,
+                              config->usher_context);
+    }
+    if (place == TROUPE_PLACE_DEFAULT) {
+        return accept_filter_choose_any(listener, own, next);
+    }
+    if (place == TROUPE_PLACE_SAME) {
+        return own;
+    }
+    return place == TROUPE_PLACE_NOWHERE ? ACCEPT_FILTER_NOWHERE
+                                         : (place - TROUPE_PLACE(0)) % listener->acceptors_len;
+}

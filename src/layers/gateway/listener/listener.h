@@ -1,0 +1,136 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The state shared by a listener's acceptors and sessions. Thread rule: immutable once listening, except for the
+ * atomics and `tls`. */
+
+#ifndef TROUPE_GATEWAY_LISTENER_LISTENER_H
+#define TROUPE_GATEWAY_LISTENER_LISTENER_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/gateway.h>
+
+#include "base/list.h"
+#include "gateway/listener/address_limit.h"
+#include "gateway/listener/peek_placement.h"
+#include "gateway/listener/shared_rate.h"
+#include "gateway/listener/trusted_proxies.h"
+#include "gateway/session_origin.h"
+#include "gateway/tls/tls_context.h"
+
+typedef struct trp_gateway trp_gateway_t;
+
+/* The options, copied and checked. */
+typedef struct trp_gateway_listener_config {
+    trp_gateway_t *gateway;
+    trp_runtime_t *runtime;
+    trp_drain_gate_t *drain_gate;
+    char address[TROUPE_CLIENT_ADDRESS_SIZE];
+    trp_session_rules_t rules;
+    uint32_t backlog;
+    uint32_t connections_max;
+    uint32_t connections_per_address_max;
+    uint32_t accepts_per_second_max;
+    const struct troupe_protocol *protocol; /* Borrowed; NULL: none. */
+    uint32_t handshakes_per_second_max;
+    troupe_spread_t spread;
+    troupe_usher_fn usher;
+    void *usher_context;
+    bool replaces_silent;
+    uint32_t amplification_max; /* May be TROUPE_AMPLIFICATION_ANY. */
+    uint32_t unconfirmed_max;   /* 0: no bound. */
+    trp_peek_t peek;
+    bool has_proxy_protocol;
+    bool is_system; /* Its only acceptor is on the system dispatcher. */
+    const trp_trusted_proxies_t *trusted_proxies; /* The gateway's. */
+} trp_gateway_listener_config_t;
+
+/* The args of the listener's actor. The large `tls` member is omitted if unused. */
+typedef struct trp_gateway_listener_args {
+    trp_gateway_listener_config_t config;
+    trp_tls_config_t tls;
+} trp_gateway_listener_args_t;
+
+static inline size_t trp_gateway_listener_args_size(const trp_gateway_listener_args_t *args)
+{
+    return args->config.rules.has_tls ? sizeof(*args) : offsetof(trp_gateway_listener_args_t, tls);
+}
+
+typedef struct trp_gateway_listener {
+    trp_session_origin_t source;
+    trp_gateway_listener_config_t config;
+    char path[TROUPE_CLIENT_ADDRESS_SIZE]; /* The Unix socket's path, or "". */
+    uint32_t acceptors_len;
+    /* One per acceptor, or a single socket whose clients acceptor 0 distributes. */
+    uint32_t sockets_len;
+    _Atomic int sockets[TRP_DISPATCHERS_MAX];        /* -1: an acceptor has taken it over. */
+    _Atomic uint64_t acceptors[TRP_DISPATCHERS_MAX]; /* Actor ids; 0: not started. */
+    uint64_t id;                                     /* The actor's id. */
+    trp_node_link_t link;                            /* In the gateway's list, under its mutex. */
+    pthread_mutex_t tls_mutex;
+    trp_tls_context_t *tls;   /* For new connections. Reference; guarded by `tls_mutex`. */
+    _Atomic bool must_verify; /* Open connections have yet to be checked against `tls`. */
+    /* A request's purpose shows only when it has been read. So a WebSocket listener takes some more connections
+     * from an address, and applies the limit itself to upgrades. */
+    trp_address_limit_t address_limit;
+    trp_address_limit_t upgrade_limit;
+    trp_shared_rate_t accepts; /* Both rates are shared by all acceptors. */
+    trp_shared_rate_t handshakes;
+    _Atomic uint64_t accepted;
+    _Atomic uint64_t refused_address;
+    _Atomic uint64_t refused_rate;
+    trp_gateway_drops_t drops;
+    _Atomic uint64_t errors;
+} trp_gateway_listener_t;
+
+static inline trp_gateway_listener_t *trp_gateway_listener_of(trp_session_origin_t *source)
+{
+    return TRP_CONTAINER_OF(source, trp_gateway_listener_t, source);
+}
+
+/* A trusted proxy stands for many clients, and no limit per address applies to it. */
+static inline bool trp_gateway_listener_trusts(const trp_gateway_listener_t *listener,
+                                               const struct sockaddr *address)
+{
+    return trp_trusted_proxies_contain(listener->config.trusted_proxies, address);
+}
+
+/* EINVAL: `ret_text` says what is wrong with the options. */
+troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
+                                            trp_gateway_listener_args_t *ret_args,
+                                            const char **ret_text);
+
+/* Logs and returns the errors of trp_tls_context_create. */
+troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
+                                         trp_gateway_listener_t **ret_listener);
+static inline trp_gateway_listener_t *trp_gateway_listener_ref(trp_gateway_listener_t *listener)
+{
+    (void)trp_session_origin_ref(&listener->source);
+    return listener;
+}
+/* Nulls the pointer; NULL is allowed. Any thread. */
+void trp_gateway_listener_unref(trp_gateway_listener_t **listener);
+
+/* Transfers a socket to the caller. -1: already taken, or absent. Any thread. */
+int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index);
+/* Closes a descriptor from trp_gateway_listener_take_socket; -1 is allowed. Any thread. */
+void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd);
+
+/* Any thread. */
+void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
+                              troupe_listener_info_t *ret_info);
+
+/* A reference to the TLS context for new connections, or NULL. Any thread. */
+trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener);
+/* Loads certificates for new connections. Any thread. */
+troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
+                                            const trp_tls_config_t *config);
+/* Reloads the files of `before`. Discards the result if that context was replaced meanwhile. */
+troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
+                                             const trp_tls_context_t *before);
+
+#endif

@@ -1,0 +1,322 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "gateway/output/writer.h"
+
+#include <errno.h>
+
+#include <troupe/send.h>
+
+#include "base/assert.h"
+#include "gateway/limits.h"
+#include "gateway/session_origin.h"
+
+/* ---- the session's output limit
+ * ------------------------------------------------------------------------------------ */
+
+/* Conflated frames join the output, until that has `size` bytes. */
+static void writer_join(trp_gateway_session_t *session, size_t size)
+{
+    trp_conflation_join(&session->conflation, &session->output, &session->shard->memory, size);
+}
+
+/* Applies the slow-client policy when `size` more bytes do not fit. Writes first, because this turn's output has not
+ * been offered to the kernel, and the client may have caught up. OK: the frame may be queued. */
+static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *session, size_t size)
+{
+    const trp_session_rules_t *rules = &session->source->rules;
+    trp_writer_push(session);
+    if (!trp_session_takes_output(&session->state)) {
+        return TROUPE_ESTOPPED;
+    }
+    const size_t waiting = trp_gateway_session_waiting(session);
+    if (waiting == 0 || waiting + size <= rules->send_size_max) {
+        return TROUPE_OK;
+    }
+    switch (rules->slow_client) {
+    case TROUPE_SLOW_CLIENT_DROP_OLDEST:
+        if (session->conflation != NULL) { /* Conflated frames must become droppable too. */
+            writer_join(session, SIZE_MAX);
+        }
+        session->frames_overtaken +=
+            trp_output_drop(&session->output, &session->shard->memory,
+                            session->output.size + size - rules->send_size_max);
+        return TROUPE_OK;
+    case TROUPE_SLOW_CLIENT_CLOSE:
+        trp_gateway_session_evict(session);
+        return TROUPE_EFULL;
+    case TROUPE_SLOW_CLIENT_REFUSE:
+        break;
+    }
+    return TROUPE_EFULL;
+}
+
+static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t size)
+{
+    if (!trp_session_takes_output(&session->state)) {
+        return TROUPE_ESTOPPED;
+    }
+    if (TRP_LIKELY(session->output.size + size <= session->source->rules.send_size_max ||
+                   session->output.size == 0)) {
+        return TROUPE_OK;
+    }
+    return writer_check_slow(session, size);
+}
+
+/* ---- putting --------------------------------------------------------------------------------- */
+
+/* Earlier audience frames and conflated frames go first. */
+static inline void writer_settle(trp_gateway_session_t *session)
+{
+    if (TRP_UNLIKELY(session->output_hooks != NULL)) {
+        session->output_hooks->settle(session);
+    }
+    if (TRP_UNLIKELY(session->conflation != NULL)) {
+        writer_join(session, SIZE_MAX);
+    }
+}
+
+static inline troupe_err_t writer_count(trp_gateway_session_t *session, troupe_err_t err,
+                                        uint32_t frames)
+{
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        session->frames_refused += frames;
+        return err;
+    }
+    session->frames_out += frames;
+    return TROUPE_OK;
+}
+
+/* Makes a frame of `parts->body`. */
+static inline troupe_err_t writer_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                                       uint8_t head[TRP_FRAMER_HEAD_MAX], trp_parts_t *parts)
+{
+    if (session->transport->wrap != NULL) {
+        return session->transport->wrap(session, opcode, head, parts);
+    }
+    parts->head.data = head;
+    return trp_framer_wrap(&session->source->framer, parts->body, head, &parts->head.size,
+                           &parts->tail);
+}
+
+static inline trp_ws_opcode_t writer_opcode(const trp_gateway_session_t *session)
+{
+    return (trp_ws_opcode_t)session->source->framer.opcode;
+}
+
+/* Queues a copy of `body`, or a reference to `shared`. Framing comes first, so that an invalid frame cannot trigger
+ * the slow-client policy. */
+static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                                      trp_view_t body, trp_body_t *shared)
+{
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    trp_parts_t parts = {.body = body, .frames = 1};
+    trp_output_memory_t *memory = &session->shard->memory;
+    troupe_err_t err = writer_wrap(session, opcode, head, &parts);
+    const bool is_copied = shared == NULL || parts.body.data != body.data;
+    if (err == TROUPE_OK) {
+        writer_settle(session);
+        err = writer_check(session, trp_parts_size(&parts));
+    }
+    if (err == TROUPE_OK &&
+        !(is_copied ? trp_output_append(&session->output, memory, &parts)
+                    : trp_output_append_shared(&session->output, memory, &parts, shared))) {
+        err = TROUPE_EOVERLOAD;
+    }
+    return writer_count(session, err, 1);
+}
+
+troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body)
+{
+    return trp_writer_put_as(session, writer_opcode(session), body);
+}
+
+troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                               trp_view_t body)
+{
+    return writer_put(session, opcode, body, NULL);
+}
+
+troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body)
+{
+    return writer_put(session, writer_opcode(session),
+                      trp_view_make(trp_body_bytes(body), body->size),
+                      body->size >= TRP_GATEWAY_SHARED_SIZE ? body : NULL);
+}
+
+troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
+                                  size_t len)
+{
+    const trp_framer_t *framer = &session->source->framer;
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    trp_view_t all[1 + TROUPE_PARTS_MAX];
+    size_t head_size = 0;
+    size_t size = 0;
+    TRP_ASSERT(len <= TROUPE_PARTS_MAX && framer->delimiter_size == 0);
+    for (size_t i = 0; i < len; i++) {
+        all[1 + i] = views[i];
+        size += views[i].size;
+    }
+    troupe_err_t err = trp_framer_head(framer, size, head, &head_size);
+    all[0] = trp_view_make(head, head_size);
+    return err == TROUPE_OK ? trp_writer_put_wrapped(session, all, 1 + len, head_size + size)
+                            : writer_count(session, err, 1);
+}
+
+troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views,
+                                    size_t len, size_t size)
+{
+    writer_settle(session);
+    troupe_err_t err = writer_check(session, size);
+    if (err == TROUPE_OK &&
+        !trp_output_append_views(&session->output, &session->shard->memory, views, len)) {
+        err = TROUPE_EOVERLOAD;
+    }
+    return writer_count(session, err, 1);
+}
+
+troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
+                                   uint32_t frames)
+{
+    return trp_writer_put_body(session, body, frames, body->size < TRP_GATEWAY_SHARED_SIZE);
+}
+
+troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames,
+                                 bool is_copied)
+{
+    trp_output_memory_t *memory = &session->shard->memory;
+    const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size),
+                               .frames = frames};
+    if (TRP_UNLIKELY(session->conflation != NULL)) {
+        writer_join(session, SIZE_MAX);
+    }
+    troupe_err_t err = writer_check(session, body->size);
+    if (err == TROUPE_OK &&
+        !(is_copied ? trp_output_append(&session->output, memory, &parts)
+                    : trp_output_append_shared(&session->output, memory, &parts, body))) {
+        err = TROUPE_EOVERLOAD;
+    }
+    return writer_count(session, err, frames);
+}
+
+/* ---- conflation ----------------------------------------------------------------------------------- */
+
+/* Only the growth over the replaced frame counts against the limit. */
+static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_t key,
+                                         const trp_parts_t *parts)
+{
+    size_t size = trp_parts_size(parts);
+    size_t before = trp_conflation_size(session->conflation, key);
+    size_t more = size > before ? size - before : 0;
+    troupe_err_t err = !trp_session_takes_output(&session->state) ? TROUPE_ESTOPPED : TROUPE_OK;
+    if (err == TROUPE_OK && size == 0) { /* An empty unframed message. */
+        session->output.frames_written++;
+        return TROUPE_OK;
+    }
+    if (err == TROUPE_OK &&
+        trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
+        err = more > 0 ? writer_check_slow(session, more) : TROUPE_OK;
+    }
+    if (err == TROUPE_OK && !trp_gateway_session_lags(session)) { /* The client has caught up. */
+        return trp_output_append(&session->output, &session->shard->memory, parts)
+                   ? TROUPE_OK
+                   : TROUPE_EOVERLOAD;
+    }
+    if (err == TROUPE_OK) { /* The previous frame may have moved to the output meanwhile. */
+        before = trp_conflation_size(session->conflation, key);
+        err = trp_conflation_put(&session->conflation, &session->shard->memory,
+                                 &session->shard->d->random, key, parts);
+        session->frames_replaced += err == TROUPE_OK && before > 0 ? 1 : 0;
+    }
+    return err;
+}
+
+troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame)
+{
+    const trp_parts_t parts = {.body = frame, .frames = 1};
+    return writer_count(session, writer_put_conflated(session, key, &parts), 1);
+}
+
+troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body)
+{
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    trp_parts_t parts = {.body = body, .frames = 1};
+    if (session->output_hooks != NULL) {
+        session->output_hooks->settle(session);
+    }
+    if (!trp_gateway_session_lags(session)) {
+        return trp_writer_put(session, body);
+    }
+    troupe_err_t err = writer_wrap(session, writer_opcode(session), head, &parts);
+    if (err == TROUPE_OK) {
+        err = writer_put_conflated(session, key, &parts);
+    }
+    return writer_count(session, err, 1);
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static bool writer_send(trp_gateway_session_t *session)
+{
+    struct iovec pieces[TRP_GATEWAY_PIECES_MAX];
+    size_t len = trp_output_peek(&session->output, pieces, TRP_GATEWAY_PIECES_MAX);
+    ssize_t sent = session->transport->write(session, pieces, len);
+    if (sent < 0) {
+        if (errno != EAGAIN && errno != EINTR && errno != ENOBUFS) {
+            trp_gateway_session_break_output(session);
+        }
+        return false;
+    }
+    session->bytes_out += (uint64_t)sent;
+    trp_output_consume(&session->output, &session->shard->memory, (size_t)sent);
+    return true;
+}
+
+/* Conflated frames follow once the output is empty. */
+static bool writer_has_more(trp_gateway_session_t *session)
+{
+    if (TRP_UNLIKELY(session->output.size == 0 && session->conflation != NULL)) {
+        writer_join(session, TRP_GATEWAY_LATEST_SIZE);
+    }
+    return session->output.size > 0;
+}
+
+void trp_writer_send_some(trp_gateway_session_t *session)
+{
+    if (session->output.size > 0 && !trp_gateway_session_lags(session) && !writer_send(session)) {
+        trp_gateway_session_lag(session);
+    }
+}
+
+void trp_writer_push(trp_gateway_session_t *session)
+{
+    while (writer_has_more(session) && writer_send(session)) {
+    }
+    if (TRP_UNLIKELY(session->output.size > 0 || session->slow_client_rank > 0)) {
+        trp_gateway_session_lag(session);
+    }
+}
+
+static void writer_send_all(trp_gateway_session_t *session)
+{
+    trp_writer_push(session);
+    if (TRP_UNLIKELY(session->output.size > 0)) {
+        trp_memory_pressure_check(session->shard);
+    }
+    if (TRP_UNLIKELY(session->output_hooks != NULL)) {
+        session->output_hooks->sent(session);
+    }
+}
+
+void trp_writer_flush(trp_gateway_session_t *session)
+{
+    writer_send_all(session);
+    if (session->cell == NULL) {
+        trp_gateway_session_finish(session);
+        return;
+    }
+    if (TRP_UNLIKELY(!trp_session_takes_output(&session->state))) {
+        trp_gateway_session_shut(session);
+    }
+    trp_gateway_session_watch(session);
+}

@@ -1,0 +1,67 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "gateway/session/attributes.h"
+
+#include <string.h>
+
+#include "actor/api/runtime.h"
+
+struct trp_attribute_value {
+    trp_attribute_value_t *next;
+    const troupe_attribute_t *attribute;
+    unsigned char bytes[];
+};
+
+_Static_assert(offsetof(trp_attribute_value_t, bytes) % 16 == 0, "a value is 16-byte aligned");
+
+static uint32_t value_class(const troupe_attribute_t *attribute)
+{
+    return trp_pool_class(sizeof(trp_attribute_value_t) + attribute->value_size);
+}
+
+static troupe_err_t value_create(trp_attribute_value_t **values, trp_pool_t *pool,
+                                 const troupe_attribute_t *attribute, void **ret_value)
+{
+    trp_attribute_value_t *value = trp_pool_take(pool, value_class(attribute), false);
+    if (value == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    value->attribute = attribute;
+    value->next = *values;
+    memset(value->bytes, 0, attribute->value_size);
+    *values = value;
+    *ret_value = value->bytes;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool,
+                                const troupe_attribute_t *attribute, void **ret_value)
+{
+    uint32_t len = 0;
+    for (trp_attribute_value_t *value = *values; value != NULL; value = value->next) {
+        if (value->attribute == attribute) {
+            *ret_value = value->bytes;
+            return TROUPE_OK;
+        }
+        len++;
+    }
+    const trp_caller_t caller = {"troupe_attribute_*", NULL};
+    TRP_REFUSE_IF(caller,
+                  attribute->value_size == 0 || attribute->value_size > TROUPE_ATTRIBUTE_SIZE_MAX,
+                  "attribute.value_size must be 1 to TROUPE_ATTRIBUTE_SIZE_MAX");
+    return len < TROUPE_ATTRIBUTES_MAX ? value_create(values, pool, attribute, ret_value)
+                                       : TROUPE_EFULL;
+}
+
+void trp_attributes_end(trp_attribute_value_t **values, trp_pool_t *pool)
+{
+    while (*values != NULL) {
+        trp_attribute_value_t *value = *values;
+        *values = value->next;
+        if (value->attribute->end != NULL) {
+            value->attribute->end(value->bytes);
+        }
+        trp_pool_put(pool, value_class(value->attribute), value);
+    }
+}

@@ -1,0 +1,97 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "gateway/session/state.h"
+
+#include "base/assert.h"
+
+bool trp_session_state_allows(trp_session_state_t state, trp_session_event_t event)
+{
+    const bool has_actor = state.phase == TRP_SESSION_OPEN || state.phase == TRP_SESSION_ABORTED;
+    if (state.phase == TRP_SESSION_GONE) {
+        return false;
+    }
+    switch (event) {
+    case TRP_SESSION_ON_START:
+    case TRP_SESSION_ON_DISMISS:
+        return state.phase == TRP_SESSION_HANDSHAKE;
+    case TRP_SESSION_ON_ABORT:
+        return state.phase == TRP_SESSION_OPEN;
+    case TRP_SESSION_ON_ACTOR_ENDED:
+    case TRP_SESSION_ON_READ_OUT:
+        return has_actor;
+    case TRP_SESSION_ON_FREE:
+        return !has_actor;
+    case TRP_SESSION_ON_HALF_CLOSE:
+        return has_actor && state.input == TRP_SESSION_INPUT_OPEN;
+    case TRP_SESSION_ON_CLIENT_CLOSED:
+        return state.phase == TRP_SESSION_CLOSING || state.phase == TRP_SESSION_LINGERING;
+    case TRP_SESSION_ON_SHUT:
+        return state.output == TRP_SESSION_OUTPUT_FLUSHING;
+    case TRP_SESSION_ON_DRAIN:
+        return state.drain == TRP_SESSION_DRAIN_NONE;
+    case TRP_SESSION_ON_END_INPUT:
+    case TRP_SESSION_ON_END_OUTPUT:
+    case TRP_SESSION_ON_BREAK:
+        break;
+    }
+    return true;
+}
+
+static void state_advance(uint8_t *part, uint8_t to)
+{
+    if (*part < to) {
+        *part = to;
+    }
+}
+
+void trp_session_state_apply(trp_session_state_t *state, trp_session_event_t event)
+{
+    TRP_ASSERT(trp_session_state_allows(*state, event));
+    switch (event) {
+    case TRP_SESSION_ON_START:
+        state->phase = TRP_SESSION_OPEN;
+        break;
+    case TRP_SESSION_ON_ABORT:
+        state->phase = TRP_SESSION_ABORTED;
+        break;
+    case TRP_SESSION_ON_DISMISS:
+    case TRP_SESSION_ON_ACTOR_ENDED:
+        state->phase = TRP_SESSION_CLOSING;
+        state->input = TRP_SESSION_INPUT_ENDED;
+        if (state->output != TRP_SESSION_OUTPUT_BROKEN) {
+            state->output = TRP_SESSION_OUTPUT_FLUSHING;
+        }
+        break;
+    case TRP_SESSION_ON_FREE:
+        state->phase = TRP_SESSION_GONE;
+        break;
+    case TRP_SESSION_ON_HALF_CLOSE:
+        state->input = TRP_SESSION_INPUT_HALF_CLOSED;
+        break;
+    case TRP_SESSION_ON_END_INPUT:
+        state_advance(&state->input, TRP_SESSION_INPUT_ENDED);
+        break;
+    case TRP_SESSION_ON_CLIENT_CLOSED:
+        state->input = TRP_SESSION_INPUT_CLOSED;
+        break;
+    case TRP_SESSION_ON_END_OUTPUT:
+        state_advance(&state->output, TRP_SESSION_OUTPUT_FLUSHING);
+        break;
+    case TRP_SESSION_ON_SHUT:
+        state->output = TRP_SESSION_OUTPUT_SHUT;
+        if (state->phase == TRP_SESSION_CLOSING) {
+            state->phase = TRP_SESSION_LINGERING;
+        }
+        break;
+    case TRP_SESSION_ON_BREAK:
+        state->output = TRP_SESSION_OUTPUT_BROKEN;
+        break;
+    case TRP_SESSION_ON_DRAIN:
+        state->drain = TRP_SESSION_DRAIN_READING;
+        break;
+    case TRP_SESSION_ON_READ_OUT:
+        state->drain = TRP_SESSION_DRAIN_READ_OUT;
+        break;
+    }
+}

@@ -1,0 +1,244 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "gateway/tls/tls_context.h"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include "base/ascii.h"
+#include "base/file_path.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "base/tsan.h"
+#include "gateway/tls/tls_config.h"
+#include "gateway/tls/tls_verify.h"
+
+/* ---- callbacks ------------------------------------------------------------------------------- */
+
+/* Chooses the certificate by the requested server name (SNI). An exact name wins over a wildcard. */
+static int context_on_name(SSL *ssl, int *ret_alert, void *argument)
+{
+    (void)ret_alert;
+    const trp_tls_context_t *context = argument;
+    const char *name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+    if (name == NULL) {
+        return SSL_TLSEXT_ERR_NOACK;
+    }
+    SSL_CTX *chosen = NULL;
+    for (uint32_t i = 0; i < context->config.identities_len; i++) {
+        const char *pattern = context->config.identities[i].server_name;
+        if (trp_ascii_casecmp(pattern, name) == 0) {
+            chosen = context->identities[i];
+            break;
+        }
+        if (chosen == NULL && pattern[0] != '\0' && trp_tls_name_matches(pattern, name)) {
+            chosen = context->identities[i];
+        }
+    }
+    return chosen == NULL || SSL_set_SSL_CTX(ssl, chosen) != NULL ? SSL_TLSEXT_ERR_OK
+                                                                  : SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+static int context_on_protocols(SSL *ssl, const unsigned char **ret_chosen, unsigned char *ret_size,
+                                const unsigned char *offered, unsigned int offered_size,
+                                void *argument)
+{
+    (void)ssl;
+    const trp_tls_context_t *context = argument;
+    unsigned char *chosen = NULL;
+    int verdict = SSL_select_next_proto(&chosen, ret_size, context->config.protocols,
+                                        context->config.protocols_size, offered, offered_size);
+    *ret_chosen = chosen;
+    return verdict == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+/* ---- creating ------------------------------------------------------------------------------ */
+
+/* `config` lives as long as `ssl`. */
+static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *ssl, char *ret_text)
+{
+    if (config->verify == TROUPE_TLS_VERIFY_NONE) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_tls_load_authorities(ssl, config->ca_file, ret_text);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(trp_file_path_usable(config->ca_file));
+    if (names == NULL) {
+        return trp_tls_file_error(ret_text, "no CA certificate can be read; give a PEM file",
+                                  config->ca_file);
+    }
+    SSL_CTX_set_client_CA_list(ssl, names);
+    trp_tls_peer_keep_chains(ssl);
+    bool must = config->verify == TROUPE_TLS_VERIFY_REQUIRED;
+    SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER | (must ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0), NULL);
+    return trp_tls_peer_attach(&config->verifier, ssl, ret_text);
+}
+
+static bool context_set_rules(trp_tls_context_t *context, SSL_CTX *ssl)
+{
+    static const unsigned char id[] = "troupe";
+    const trp_tls_config_t *config = &context->config;
+    int version = config->version_min == TROUPE_TLS_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
+    (void)SSL_CTX_set_options(ssl, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |
+                                       SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_PRIORITIZE_CHACHA);
+    (void)SSL_CTX_set_mode(ssl,
+                           SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+    (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF); /* Clients keep tickets. */
+    SSL_CTX_set_read_ahead(ssl, 1);
+    (void)SSL_CTX_set_tlsext_servername_callback(ssl, context_on_name);
+    (void)SSL_CTX_set_tlsext_servername_arg(ssl, context);
+    if (config->protocols_size > 0) {
+        SSL_CTX_set_alpn_select_cb(ssl, context_on_protocols, context);
+    }
+    return SSL_CTX_set_min_proto_version(ssl, version) == 1 &&
+           SSL_CTX_set_cipher_list(ssl, TRP_TLS_CIPHERS) == 1 &&
+           SSL_CTX_set_session_id_context(ssl, id, sizeof(id) - 1) == 1;
+}
+
+static troupe_err_t context_make_identity(trp_tls_context_t *context, uint32_t index,
+                                          char *ret_text)
+{
+    SSL_CTX *ssl = SSL_CTX_new(TLS_server_method());
+    context->identities[index] = ssl;
+    if (ssl == NULL || !context_set_rules(context, ssl)) {
+        (void)trp_tls_file_error(ret_text, "OpenSSL refuses the rules", "TLS");
+        return ssl == NULL ? TROUPE_ENOMEM : TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_tls_load_identity(ssl, &context->config.identities[index], ret_text);
+    return err == TROUPE_OK ? context_set_verify(&context->config, ssl, ret_text) : err;
+}
+
+/* Identities of one name are offered together, one for each type of key, and OpenSSL takes the one that suits the
+ * client. The first of them serves the name. Of two with the same type of key, the first stays. */
+static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t index,
+                                           char *ret_text)
+{
+    const trp_tls_config_identity_t *identities = context->config.identities;
+    SSL_CTX *own = context->identities[index];
+    STACK_OF(X509) *chain = NULL;
+    uint32_t first = 0;
+    while (trp_ascii_casecmp(identities[first].server_name, identities[index].server_name) != 0) {
+        first++;
+    }
+    (void)SSL_CTX_get0_chain_certs(own, &chain);
+    if (first == index ||
+        SSL_CTX_use_cert_and_key(context->identities[first], SSL_CTX_get0_certificate(own),
+                                 SSL_CTX_get0_privatekey(own), chain, 0) == 1 ||
+        ERR_GET_REASON(ERR_peek_last_error()) == SSL_R_NOT_REPLACING_CERTIFICATE) {
+        ERR_clear_error();
+        return TROUPE_OK;
+    }
+    return trp_tls_file_error(ret_text, "it can't be added to the other certificates of its name",
+                              identities[index].certificate_file);
+}
+
+/* All identities share the ticket keys, which a new context inherits. If clients are verified, new keys are used, so
+ * that a client that is no longer trusted cannot resume. */
+static troupe_err_t context_share_tickets(trp_tls_context_t *context,
+                                          const trp_tls_context_t *before)
+{
+    bool keeps = before != NULL && context->config.verify == TROUPE_TLS_VERIFY_NONE &&
+                 before->config.verify == TROUPE_TLS_VERIFY_NONE;
+    context->tickets = keeps ? trp_tls_tickets_ref(before->tickets) : trp_tls_tickets_create();
+    if (context->tickets == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    for (uint32_t i = 0; i < context->config.identities_len; i++) {
+        trp_tls_tickets_attach(context->tickets, context->identities[i]);
+    }
+    return TROUPE_OK;
+}
+
+static uint32_t context_find_fallback(const trp_tls_config_t *config)
+{
+    for (uint32_t i = 0; i < config->identities_len; i++) {
+        if (config->identities[i].server_name[0] == '\0') {
+            return i;
+        }
+    }
+    return 0;
+}
+
+uint64_t trp_tls_context_stamp(const trp_tls_config_t *config)
+{
+    uint64_t stamp = trp_tls_stamp_add(0, config->ca_file);
+    for (uint32_t i = 0; i < config->identities_len; i++) {
+        stamp = trp_tls_stamp_add(stamp, config->identities[i].certificate_file);
+        stamp = trp_tls_stamp_add(stamp, config->identities[i].key_file);
+    }
+    return trp_tls_stamp_add(stamp, config->verifier.crl_file);
+}
+
+troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
+                                    char ret_text[TRP_TLS_TEXT_SIZE],
+                                    trp_tls_context_t **ret_context)
+{
+    trp_tls_context_t *context = trp_calloc(1, sizeof(*context));
+    if (context == NULL) {
+        (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "no memory");
+        return TROUPE_ENOMEM;
+    }
+    atomic_store(&context->refs, 1);
+    context->config = *config;
+    context->fallback = context_find_fallback(config);
+    /* Before loading, so that no change is missed. */
+    context->stamp = trp_tls_context_stamp(config);
+    troupe_err_t err = TROUPE_OK;
+    ERR_clear_error();
+    for (uint32_t i = 0; i < config->identities_len && err == TROUPE_OK; i++) {
+        err = context_make_identity(context, i, ret_text);
+        err = err == TROUPE_OK ? context_merge_identity(context, i, ret_text) : err;
+    }
+    if (err == TROUPE_OK && before != NULL) {
+        err = trp_tls_peer_check_new_lists(&context->config.verifier, context->identities[0],
+                                           before->identities[0], ret_text);
+    }
+    if (err == TROUPE_OK) {
+        err = context_share_tickets(context, before);
+        (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, err == TROUPE_OK ? "" : "no memory");
+    }
+    if (err != TROUPE_OK) {
+        trp_tls_context_unref(&context);
+        return err;
+    }
+    *ret_context = context;
+    return TROUPE_OK;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+trp_tls_context_t *trp_tls_context_ref(trp_tls_context_t *context)
+{
+    atomic_fetch_add_explicit(&context->refs, 1, memory_order_relaxed);
+    return context;
+}
+
+void trp_tls_context_unref(trp_tls_context_t **context_p)
+{
+    trp_tls_context_t *context = *context_p;
+    *context_p = NULL;
+    if (context == NULL || !trp_refs_drop(&context->refs)) {
+        return;
+    }
+    for (uint32_t i = 0; i < context->config.identities_len; i++) {
+        /* Open connections keep the SSL_CTX alive, but only a handshake needs its CRLs, which can be large. */
+        if (context->identities[i] != NULL) {
+            SSL_CTX_set_cert_store(context->identities[i], NULL);
+        }
+        SSL_CTX_free(context->identities[i]);
+    }
+    trp_tls_tickets_unref(&context->tickets);
+    trp_free(context);
+}
+
+SSL *trp_tls_context_accept(const trp_tls_context_t *context)
+{
+    SSL *ssl = SSL_new(context->identities[context->fallback]);
+    if (ssl != NULL) {
+        SSL_set_accept_state(ssl);
+    }
+    return ssl;
+}

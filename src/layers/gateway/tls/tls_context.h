@@ -1,0 +1,45 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The immutable certificates, keys and settings of a listener's TLS connections. A handshake keeps its context
+ * when the listener gets a new one.
+ *
+ * Thread rule: any. */
+
+#ifndef TROUPE_GATEWAY_TLS_TLS_CONTEXT_H
+#define TROUPE_GATEWAY_TLS_TLS_CONTEXT_H
+
+#include <stdatomic.h>
+
+#include <openssl/ssl.h>
+
+#include "gateway/tls/tls_config.h"
+#include "gateway/tls/tls_tickets.h"
+
+typedef struct trp_tls_context {
+    _Atomic uint32_t refs;
+    trp_tls_config_t config;
+    SSL_CTX *identities[TROUPE_TLS_IDENTITIES_MAX];
+    uint32_t fallback;          /* The identity for unmatched names. */
+    trp_tls_tickets_t *tickets; /* Shared by all identities. Reference. */
+    uint64_t stamp;             /* Taken before the files were read. */
+} trp_tls_context_t;
+
+/* For TLS 1.2: forward secrecy and authenticated encryption only. All TLS 1.3 suites qualify. */
+#define TRP_TLS_CIPHERS "ECDHE+AESGCM:ECDHE+CHACHA20"
+
+/* Loads the files. ENOENT, EPERM: a file is unreadable; EINVAL: its content is invalid; ENOMEM. `ret_text` has
+ * details. `before` is the context being replaced, whose ticket keys are inherited if that is safe. If it is NULL,
+ * an expired CRL is accepted, because only a running listener can pick up a new one. So is one that `before` has too. */
+troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
+                                    char ret_text[TRP_TLS_TEXT_SIZE],
+                                    trp_tls_context_t **ret_context);
+/* The current stamp of the configured files. */
+uint64_t trp_tls_context_stamp(const trp_tls_config_t *config);
+trp_tls_context_t *trp_tls_context_ref(trp_tls_context_t *context);
+void trp_tls_context_unref(trp_tls_context_t **context);
+
+/* Creates a connection; NULL: no memory. */
+SSL *trp_tls_context_accept(const trp_tls_context_t *context);
+
+#endif

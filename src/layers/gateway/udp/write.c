@@ -1,0 +1,654 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Session output becomes runs of datagrams in the queue of their socket, which is flushed in batches. */
+
+#include "gateway/udp/write.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/copy.h"
+#include "gateway/limits.h"
+#include "gateway/output/writer.h"
+#include "gateway/udp/amplification.h"
+#include "gateway/udp/offload.h"
+#include "gateway/udp/udp.h"
+
+static void datagram_drop_oldest(trp_datagram_peer_t *peer);
+static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *peer, size_t size);
+
+/* ---- output limits ------------------------------------------------------------------------------------ */
+
+static bool peer_has_space(const trp_datagram_peer_t *peer, size_t size)
+{
+    size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
+    return waiting == 0 || TRP_LIKELY(waiting + size <= peer->session.source->rules.send_size_max);
+}
+
+TRP_NOINLINE troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, size_t size)
+{
+    const trp_session_rules_t *rules = &peer->session.source->rules;
+    /* This turn's output has not been offered to the kernel yet. */
+    trp_datagram_flush(peer->udp_socket);
+    if (!peer_has_space(peer, size) && rules->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST) {
+        return TROUPE_EFULL;
+    }
+    while (!peer_has_space(peer, size)) {
+        datagram_drop_oldest(peer);
+    }
+    return TROUPE_OK;
+}
+
+bool trp_datagram_relieve(trp_datagram_socket_t *udp_socket)
+{
+    if (!trp_gateway_shard_is_over_limit(udp_socket->shard)) {
+        return false;
+    }
+    trp_datagram_flush(udp_socket);
+    trp_memory_pressure_relieve(udp_socket->shard);
+    return true;
+}
+
+void trp_datagram_shed(trp_datagram_socket_t *udp_socket, size_t size)
+{
+    while (trp_datagram_waiting(udp_socket) > size && udp_socket->queue.run_first != NULL) {
+        datagram_drop_oldest(udp_socket->queue.run_first->peer);
+    }
+    trp_datagram_shed_conflated(udp_socket, size);
+    trp_datagram_lag(udp_socket);
+}
+
+void trp_datagram_lag(trp_datagram_socket_t *udp_socket)
+{
+    udp_socket->slow_client_rank = trp_slow_clients_place(
+        &udp_socket->shard->slow_clients, TRP_SLOW_CLIENT_UDP, &udp_socket->slow_client_link,
+        udp_socket->slow_client_rank, udp_socket->is_full ? trp_datagram_waiting(udp_socket) : 0);
+}
+
+/* ---- putting --------------------------------------------------------------------------------- */
+
+static inline bool run_takes(const trp_datagram_run_t *run, const trp_datagram_peer_t *peer,
+                             size_t size)
+{
+    return TRP_LIKELY(run != NULL && run->peer == peer && run->space > 0 && run->cut == size);
+}
+
+/* Adds a datagram to the run, and returns where to write it. */
+static inline uint8_t *run_grow(trp_datagram_run_t *run, trp_datagram_peer_t *peer, size_t size)
+{
+    uint8_t *to = run->piece->data + run->piece->end;
+    run->piece->end += (uint32_t)size;
+    run->size += (uint32_t)size;
+    run->len++;
+    run->space--;
+    peer->session.output.size += size;
+    peer->udp_socket->queue.size += size;
+    return to;
+}
+
+static inline bool peer_append(trp_datagram_peer_t *peer, const trp_parts_t *parts, size_t size)
+{
+    trp_datagram_run_t *run = peer->udp_socket->queue.run_last;
+    if (TRP_UNLIKELY(!run_takes(run, peer, size))) {
+        run = datagram_run_for(peer, size);
+    }
+    if (TRP_UNLIKELY(run == NULL)) {
+        return false;
+    }
+    uint8_t *to = trp_output_copy(run_grow(run, peer, size), parts->head);
+    to = trp_output_copy(to, parts->body);
+    (void)trp_output_copy(to, parts->tail);
+    return true;
+}
+
+/* Retries a failed append after evicting slow clients, which may be other sessions. */
+static TRP_NOINLINE troupe_err_t peer_append_late(trp_datagram_peer_t *peer,
+                                                  const trp_parts_t *parts, size_t size)
+{
+    return trp_datagram_relieve(peer->udp_socket) && peer_append(peer, parts, size)
+               ? TROUPE_OK
+               : TROUPE_EOVERLOAD;
+}
+
+static inline troupe_err_t peer_put_parts(trp_datagram_peer_t *peer, const trp_parts_t *parts)
+{
+    size_t size = parts->head.size + parts->body.size + parts->tail.size;
+    if (TRP_UNLIKELY(size > TRP_DATAGRAM_SIZE_MAX)) {
+        return TROUPE_ETOOBIG;
+    }
+    if (TRP_UNLIKELY(!trp_amplification_allows(peer, size, 1))) {
+        return TROUPE_EPERM;
+    }
+    troupe_err_t err = trp_datagram_check_space(peer, size);
+    if (err == TROUPE_OK && TRP_UNLIKELY(!peer_append(peer, parts, size))) {
+        err = peer_append_late(peer, parts, size);
+    }
+    if (err == TROUPE_OK) {
+        trp_amplification_spend(peer, size, 1);
+    }
+    return err;
+}
+
+troupe_err_t trp_datagram_put_parts(trp_datagram_peer_t *peer, const trp_parts_t *parts)
+{
+    return peer_put_parts(peer, parts);
+}
+
+static TRP_NOINLINE troupe_err_t peer_put_framed(trp_datagram_peer_t *peer, trp_view_t body)
+{
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    trp_parts_t parts = {.body = body};
+    size_t head_size = 0;
+    troupe_err_t err =
+        trp_framer_wrap(&peer->session.source->framer, body, head, &head_size, &parts.tail);
+    parts.head = trp_view_make(head, head_size);
+    return err == TROUPE_OK ? peer_put_parts(peer, &parts) : err;
+}
+
+/* Unframed datagrams are the common case. Inlining lets the compiler drop their empty head and tail. */
+static inline troupe_err_t write_peer_put(trp_datagram_peer_t *peer, trp_view_t body)
+{
+    const trp_framer_t *framer = &peer->session.source->framer;
+    const trp_parts_t parts = {.body = body};
+    if (TRP_UNLIKELY(peer->udp_socket == NULL)) {
+        return TROUPE_ESTOPPED;
+    }
+    if (framer->kind != TROUPE_FRAMING_NONE) {
+        return peer_put_framed(peer, body);
+    }
+    return body.size <= framer->frame_size_max ? peer_put_parts(peer, &parts) : TROUPE_ETOOBIG;
+}
+
+/* Earlier audience frames and conflated frames go first. */
+static TRP_NOINLINE troupe_err_t peer_settle(trp_datagram_peer_t *peer)
+{
+    if (peer->session.output_hooks != NULL) {
+        peer->session.output_hooks->settle(&peer->session);
+    }
+    return trp_datagram_join(peer, SIZE_MAX);
+}
+
+static TRP_NOINLINE troupe_err_t session_put_any(trp_gateway_session_t *session, trp_view_t body)
+{
+    trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
+    troupe_err_t err = TROUPE_OK;
+    if (TRP_UNLIKELY(session->conflation != NULL || session->output_hooks != NULL)) {
+        err = peer_settle(peer);
+    }
+    if (TRP_LIKELY(err == TROUPE_OK)) {
+        err = write_peer_put(peer, body);
+    }
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        session->frames_refused++;
+        return err;
+    }
+    session->frames_out++;
+    trp_datagram_schedule(peer);
+    return TROUPE_OK;
+}
+
+/* The fast path makes no call. It takes a short reply of the same size as the previous one, sent during a read. */
+troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
+{
+    trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
+    if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || session->conflation != NULL ||
+                     session->output_hooks != NULL || peer->udp_socket == NULL ||
+                     !peer->udp_socket->is_reading)) {
+        return session_put_any(session, body);
+    }
+    const trp_framer_t *framer = &session->source->framer;
+    trp_datagram_run_t *run = peer->udp_socket->queue.run_last;
+    if (TRP_UNLIKELY(framer->kind != TROUPE_FRAMING_NONE || body.size > framer->frame_size_max ||
+                     !run_takes(run, peer, body.size) || !peer_has_space(peer, body.size) ||
+                     !trp_amplification_covers(peer, body.size, 1))) {
+        return session_put_any(session, body);
+    }
+    trp_amplification_spend(peer, body.size, 1);
+    session->frames_out++;
+    trp_copy_short(run_grow(run, peer, body.size), body.data, body.size);
+    return TROUPE_OK;
+}
+
+/* ---- counting -------------------------------------------------------------------------------- */
+
+uint64_t trp_datagram_frames(const trp_gateway_session_t *session)
+{
+    uint64_t frames = trp_conflation_len(session->conflation);
+    for (const trp_datagram_run_t *run = session->peer.run_first; run != NULL;
+         run = run->own_next) {
+        frames += run->len;
+    }
+    return frames;
+}
+
+/* ---- runs of datagrams ----------------------------------------------------------------------- */
+
+#define RUN_CLASS 0u    /* Pool class: 64 bytes. */
+#define PIECE_CLASS 10u /* 64 KiB: the largest datagram fits. An idle socket has none. */
+#define PIECE_SIZE                                                                                 \
+    (((size_t)1 << (TRP_POOL_BLOCK_MIN_BITS + PIECE_CLASS)) - sizeof(trp_datagram_piece_t))
+
+_Static_assert(sizeof(trp_datagram_run_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + RUN_CLASS),
+               "a run fits its block");
+_Static_assert(PIECE_SIZE >= TRP_DATAGRAM_SIZE_MAX, "a datagram fits a piece");
+
+/* ---- pieces ---------------------------------------------------------------------------------- */
+
+/* Above the node's output limit, only an empty queue may grow. */
+static bool queue_may_grow(const trp_datagram_socket_t *udp_socket)
+{
+    return udp_socket->queue.run_first == NULL ||
+           !trp_gateway_shard_is_over_limit(udp_socket->shard);
+}
+
+static bool piece_reserve(trp_datagram_socket_t *udp_socket, size_t size)
+{
+    trp_datagram_queue_t *queue = &udp_socket->queue;
+    if (queue->piece != NULL && PIECE_SIZE - queue->piece->end >= size) {
+        return true;
+    }
+    trp_datagram_piece_t *piece =
+        queue_may_grow(udp_socket) ? trp_output_memory_take(&udp_socket->shard->memory, PIECE_CLASS)
+                                   : NULL;
+    if (piece != NULL) {
+        piece->end = 0;
+        piece->runs_len = 0;
+        queue->piece = piece;
+    }
+    return piece != NULL;
+}
+
+static void piece_release(trp_datagram_socket_t *udp_socket, trp_datagram_piece_t *piece)
+{
+    if (piece->runs_len > 0) {
+        return;
+    }
+    if (udp_socket->queue.piece == piece) {
+        udp_socket->queue.piece = NULL;
+    }
+    trp_output_memory_put(&udp_socket->shard->memory, PIECE_CLASS, piece);
+}
+
+/* ---- runs ------------------------------------------------------------------------------------ */
+
+static uint16_t run_space(const trp_datagram_piece_t *piece, size_t size)
+{
+    if (size == 0) { /* Empty datagrams cannot be segmented. */
+        return 1;
+    }
+    size_t bytes = PIECE_SIZE - piece->end;
+    bytes = bytes < TRP_DATAGRAM_SIZE_MAX ? bytes : TRP_DATAGRAM_SIZE_MAX;
+    size_t len = bytes / size;
+    return (uint16_t)(len < TRP_DATAGRAM_RUN_LEN ? len : TRP_DATAGRAM_RUN_LEN);
+}
+
+/* Appends an empty run to the queue and to the peer's list. */
+static trp_datagram_run_t *run_new(trp_datagram_peer_t *peer)
+{
+    trp_datagram_socket_t *udp_socket = peer->udp_socket;
+    trp_datagram_queue_t *queue = &udp_socket->queue;
+    trp_datagram_run_t *run = trp_pool_take(&udp_socket->shard->d->pool, RUN_CLASS, false);
+    if (run == NULL) {
+        return NULL;
+    }
+    *run = (trp_datagram_run_t){.peer = peer, .before = queue->run_last};
+    if (queue->run_last == NULL) {
+        queue->run_first = run;
+    } else {
+        queue->run_last->next = run;
+    }
+    queue->run_last = run;
+    queue->runs_len++;
+    trp_udp_session_state_t *own = &peer->session.peer;
+    if (own->run_last == NULL) {
+        own->run_first = run;
+    } else {
+        own->run_last->own_next = run;
+    }
+    own->run_last = run;
+    peer->runs_len++;
+    return run;
+}
+
+/* The previous run may become the last, but must not grow, because the bytes after it were used. */
+static void queue_remove(trp_datagram_queue_t *queue, trp_datagram_run_t *run)
+{
+    if (run->before == NULL) {
+        queue->run_first = run->next;
+    } else {
+        run->before->next = run->next;
+        run->before->space = 0;
+    }
+    if (run->next == NULL) {
+        queue->run_last = run->before;
+    } else {
+        run->next->before = run->before;
+    }
+    queue->runs_len--;
+}
+
+/* Frees an empty run, which must be its peer's first. */
+static void run_end(trp_datagram_run_t *run)
+{
+    trp_datagram_peer_t *peer = run->peer;
+    trp_datagram_socket_t *udp_socket = peer->udp_socket;
+    trp_udp_session_state_t *own = &peer->session.peer;
+    TRP_ASSERT(own->run_first == run);
+    queue_remove(&udp_socket->queue, run);
+    own->run_first = run->own_next;
+    if (own->run_first == NULL) {
+        own->run_last = NULL;
+    }
+    peer->runs_len--;
+    if (run->is_shared) {
+        trp_body_leave_output(run->body);
+        trp_body_unref(run->body);
+    } else {
+        run->piece->runs_len--;
+        piece_release(udp_socket, run->piece);
+    }
+    trp_pool_put(&udp_socket->shard->d->pool, RUN_CLASS, run);
+    if (TRP_UNLIKELY(peer->session.output_hooks != NULL)) {
+        peer->session.output_hooks->sent(&peer->session);
+    }
+    trp_datagram_peer_release(peer);
+}
+
+/* ---- adding ---------------------------------------------------------------------------------- */
+
+/* Returns a run of the peer at the end of the queue, with space for the datagram. NULL without memory, or above the
+ * node's output limit. */
+static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *peer, size_t size)
+{
+    trp_datagram_socket_t *udp_socket = peer->udp_socket;
+    trp_datagram_run_t *last = udp_socket->queue.run_last;
+    if (last != NULL && last->peer == peer && last->space > 0 && size > 0 && size < last->cut) {
+        last->space = 1;
+        return last;
+    }
+    if (!piece_reserve(udp_socket, size)) {
+        return NULL;
+    }
+    trp_datagram_piece_t *piece = udp_socket->queue.piece;
+    trp_datagram_run_t *run = run_new(peer);
+    if (run == NULL) {
+        piece_release(udp_socket, piece);
+        return NULL;
+    }
+    run->piece = piece;
+    run->data = piece->data + piece->end;
+    run->cut = (uint32_t)size;
+    run->space = run_space(piece, size);
+    piece->runs_len++;
+    return run;
+}
+
+bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const uint8_t *data,
+                            size_t cut, uint32_t len)
+{
+    TRP_ASSERT(cut > 0 && len <= TRP_DATAGRAM_RUN_LEN && cut * len <= TRP_DATAGRAM_SIZE_MAX);
+    trp_datagram_run_t *run = queue_may_grow(peer->udp_socket) ? run_new(peer) : NULL;
+    if (run == NULL) {
+        return false;
+    }
+    if (trp_body_enter_output(body)) {
+        trp_output_memory_check(&peer->udp_socket->shard->memory);
+    }
+    run->body = trp_body_ref(body);
+    run->is_shared = true;
+    run->data = data;
+    run->size = (uint32_t)(cut * len);
+    run->cut = (uint32_t)cut;
+    run->len = (uint16_t)len;
+    peer->session.output.size += run->size;
+    peer->udp_socket->queue.size += run->size;
+    return true;
+}
+
+/* ---- removing ------------------------------------------------------------------------------ */
+
+/* Removes `len` datagrams from the front, and returns their size. */
+static uint32_t run_take(trp_datagram_run_t *run, uint32_t len)
+{
+    TRP_ASSERT(len <= run->len);
+    uint32_t size = len == run->len ? run->size : len * run->cut;
+    run->data += size;
+    run->size -= size;
+    run->len = (uint16_t)(run->len - len);
+    run->peer->session.output.size -= size;
+    run->peer->udp_socket->queue.size -= size;
+    return size;
+}
+
+void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool is_sent)
+{
+    trp_datagram_run_t *run = udp_socket->queue.run_first;
+    trp_gateway_session_t *session = &run->peer->session;
+    uint32_t size = run_take(run, len);
+    if (is_sent) {
+        session->bytes_out += size;
+        session->output.frames_written += len;
+    } else {
+        session->frames_discarded += len;
+        session->discarded_for = TROUPE_UNSENT_LOST;
+        udp_socket->tally.drops.unsent += len;
+    }
+    if (run->len == 0) {
+        run_end(run);
+    }
+}
+
+/* Drops the peer's oldest datagram. May free the peer if its actor has ended. */
+static void datagram_drop_oldest(trp_datagram_peer_t *peer)
+{
+    trp_datagram_run_t *run = peer->session.peer.run_first;
+    (void)run_take(run, 1);
+    peer->session.frames_overtaken++;
+    if (run->len == 0) {
+        run_end(run);
+    }
+}
+
+/* ---- entries of a batch ---------------------------------------------------------------------- */
+
+static void control_add(struct msghdr *header, int level, int type, trp_view_t value)
+{
+    struct cmsghdr *control =
+        (struct cmsghdr *)(void *)((uint8_t *)header->msg_control + header->msg_controllen);
+    control->cmsg_level = level;
+    control->cmsg_type = type;
+    control->cmsg_len = CMSG_LEN(value.size);
+    memcpy(CMSG_DATA(control), value.data, value.size);
+    header->msg_controllen += CMSG_SPACE(value.size);
+}
+
+/* Adds the control messages for the source address and the segment size. */
+static void entry_control(trp_datagram_buffers_t *buffers, uint32_t at,
+                          const trp_datagram_run_t *run, uint32_t len)
+{
+    struct msghdr *header = &buffers->out[at].msg_hdr;
+    const trp_datagram_peer_t *peer = run->peer;
+    header->msg_control = &buffers->out_controls[at];
+    header->msg_controllen = 0;
+    if (peer->local_size > 0) {
+        bool is_in = peer->local_size == sizeof(peer->local.in);
+        control_add(header, is_in ? IPPROTO_IP : IPPROTO_IPV6, is_in ? IP_PKTINFO : IPV6_PKTINFO,
+                    trp_view_make(&peer->local, peer->local_size));
+    }
+    if (len > 1) {
+        uint16_t cut = (uint16_t)run->cut;
+        control_add(header, SOL_UDP, UDP_SEGMENT, trp_view_make(&cut, sizeof(cut)));
+    }
+}
+
+/* Fills an entry with `len` datagrams of a run, starting at index `skipped`. */
+static void entry_fill(trp_datagram_buffers_t *buffers, uint32_t at, const trp_datagram_run_t *run,
+                       uint32_t skipped, uint32_t len)
+{
+    struct msghdr *header = &buffers->out[at].msg_hdr;
+    uint32_t begin = skipped * run->cut;
+    uint32_t size = skipped + len == run->len ? run->size - begin : len * run->cut;
+    header->msg_name = &run->peer->session.client;
+    header->msg_namelen = run->peer->session.client_size;
+    buffers->out_pieces[at] = (struct iovec){(void *)(uintptr_t)(run->data + begin), size};
+    buffers->out_lens[at] = len;
+    entry_control(buffers, at, run, len);
+}
+
+static bool run_is_segmented(const trp_datagram_socket_t *udp_socket, const trp_datagram_run_t *run)
+{
+    return udp_socket->can_segment && run->cut <= run->peer->segment_max;
+}
+
+/* Fills sendmmsg entries from the front of the queue, and returns their number. */
+static uint32_t udp_socket_gather(const trp_datagram_socket_t *udp_socket,
+                                  trp_datagram_buffers_t *buffers)
+{
+    uint32_t at = 0;
+    for (const trp_datagram_run_t *run = udp_socket->queue.run_first; run != NULL;
+         run = run->next) {
+        uint32_t step = run_is_segmented(udp_socket, run) ? run->len : 1;
+        for (uint32_t skipped = 0; skipped < run->len; skipped += step) {
+            if (at == TRP_DATAGRAM_OUT_LEN) {
+                return at;
+            }
+            entry_fill(buffers, at, run, skipped, step);
+            at++;
+        }
+    }
+    return at;
+}
+
+/* ---- send errors -------------------------------------------------------------------- */
+
+static bool is_segmentation_error(int error)
+{
+    return error == EINVAL || error == EMSGSIZE || error == EIO || error == EOPNOTSUPP;
+}
+
+/* Disables segmentation for this peer and size if it exceeds the path MTU, or else for the whole socket. */
+static void udp_socket_stop_segmenting(trp_datagram_socket_t *udp_socket, int error)
+{
+    const trp_datagram_run_t *run = udp_socket->queue.run_first;
+    if (error == EINVAL || error == EMSGSIZE) {
+        run->peer->segment_max = run->cut - 1;
+    } else {
+        udp_socket->can_segment = false;
+    }
+}
+
+static void udp_socket_wait(trp_datagram_socket_t *udp_socket)
+{
+    udp_socket->is_full = true;
+    trp_datagram_socket_watch(udp_socket);
+}
+
+/* Drops the first entry. */
+static void udp_socket_give_up(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
+{
+    udp_socket->refusals = 0;
+    trp_datagram_socket_note(udp_socket, error);
+    trp_datagram_consume(udp_socket, len, false);
+}
+
+/* The kernel is out of memory but may report the socket as writable, so retry on a timer. The entry is dropped
+ * eventually, so that it cannot block the queue. */
+static bool udp_socket_on_shortage(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
+{
+    if (udp_socket->refusals >= TRP_GATEWAY_REFUSALS_MAX) {
+        udp_socket_give_up(udp_socket, len, error);
+        return true;
+    }
+    udp_socket->refusals++;
+    udp_socket->is_full = true;
+    trp_datagram_socket_pause(udp_socket);
+    return false;
+}
+
+/* The first entry was refused. False: no more can be sent now. */
+static bool udp_socket_on_error(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
+{
+    if (error == EINTR) {
+        return true;
+    }
+    if (error == EAGAIN) {
+        udp_socket_wait(udp_socket);
+        return false;
+    }
+    if (error == ENOBUFS || error == ENOMEM) {
+        return udp_socket_on_shortage(udp_socket, len, error);
+    }
+    if (len > 1 && is_segmentation_error(error)) {
+        udp_socket_stop_segmenting(udp_socket, error);
+        return true;
+    }
+    /* The error may belong to an earlier datagram. An unreachable peer costs a datagram, not the socket. */
+    udp_socket_give_up(udp_socket, len, error);
+    return true;
+}
+
+/* ---- flushing -------------------------------------------------------------------------------- */
+
+/* One system call. False: no more can be sent now. */
+static bool udp_socket_send_batch(trp_datagram_socket_t *udp_socket,
+                                  trp_datagram_buffers_t *buffers)
+{
+    uint32_t len = udp_socket_gather(udp_socket, buffers);
+    int sent = sendmmsg(udp_socket->poll.fd, buffers->out, len, MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent < 0) {
+        return udp_socket_on_error(udp_socket, buffers->out_lens[0], errno);
+    }
+    udp_socket->refusals = 0;
+    for (int i = 0; i < sent; i++) {
+        trp_datagram_consume(udp_socket, buffers->out_lens[i], true);
+    }
+    return true;
+}
+
+static inline bool udp_socket_has_more(trp_datagram_socket_t *udp_socket)
+{
+    return udp_socket->queue.run_first != NULL ||
+           (!trp_list_is_empty(&udp_socket->conflated) && trp_datagram_join_next(udp_socket));
+}
+
+static void udp_socket_send(trp_datagram_socket_t *udp_socket)
+{
+    trp_datagram_buffers_t *buffers = trp_gateway_shard_buffers(udp_socket->shard);
+    if (buffers == NULL) {
+        udp_socket->is_full = true;
+        trp_datagram_socket_pause(udp_socket);
+        return;
+    }
+    while (udp_socket_has_more(udp_socket) && udp_socket_send_batch(udp_socket, buffers)) {
+    }
+}
+
+/* Unsent datagrams count against the node's output limit. */
+void trp_datagram_flush(trp_datagram_socket_t *udp_socket)
+{
+    if (!udp_socket->is_full && udp_socket_has_more(udp_socket)) {
+        udp_socket_send(udp_socket);
+    }
+    if (TRP_UNLIKELY(udp_socket->is_full || udp_socket->slow_client_rank > 0)) {
+        trp_datagram_lag(udp_socket);
+        trp_memory_pressure_check(udp_socket->shard);
+    }
+}
+
+/* Delays the flush while other actors are runnable, so that their output shares the system call. */
+void trp_datagram_flush_late(trp_gateway_outbox_t *outbox)
+{
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(outbox, trp_datagram_socket_t, outbox);
+    const trp_dispatcher_t *d = udp_socket->shard->d;
+    if (trp_dispatcher_has_runnable(d) && udp_socket->delays < TRP_GATEWAY_DELAYS_MAX &&
+        udp_socket->queue.runs_len < TRP_DATAGRAM_OUT_LEN) {
+        udp_socket->delays++;
+        trp_gateway_shard_send_soon(udp_socket->shard, &udp_socket->outbox);
+        return;
+    }
+    udp_socket->delays = 0;
+    trp_datagram_flush(udp_socket);
+    trp_datagram_socket_report(udp_socket);
+}

@@ -1,0 +1,147 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/broadcast/shard_actor.h"
+
+#include "gateway/websocket/websocket.h"
+#include "hub/broadcast/fanout.h"
+#include "hub/broadcast/publish.h"
+#include "hub/broadcast/receipt.h"
+#include "hub/broadcast/target_index.h"
+#include "hub/history/append.h"
+#include "hub/history/replays.h"
+#include "hub/presence/presence_state.h"
+#include "hub/sessions.h"
+#include "pubsub/history/history.h"
+
+typedef struct shard_actor {
+    troupe_hub_t *hub;
+    trp_hub_shard_t *shard;
+    trp_hub_replays_t replays;
+    bool is_overrun; /* The mailbox has overflowed, and has not recovered yet. */
+} shard_actor_t;
+
+static troupe_err_t shard_actor_init(troupe_actor_t *self, void *state, const void *args)
+{
+    shard_actor_t *shard_actor = state;
+    memcpy(&shard_actor->hub, args, sizeof(shard_actor->hub));
+    shard_actor->shard = trp_hub_shard_of(shard_actor->hub, self);
+    trp_hub_replays_init(&shard_actor->replays, self, shard_actor->hub);
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options.cluster = true;
+    /* The second subscription's acknowledgement also covers the first. */
+    troupe_err_t err = trp_hub_numbered_subscribe(self, shard_actor->hub);
+    if (err == TROUPE_OK) {
+        err = troupe_subscribe(self, shard_actor->hub->topic, &options);
+    }
+    shard_actor->shard->shard_actor_cell = err == TROUPE_OK ? self : NULL;
+    return err;
+}
+
+/* `position` is NULL unless the cast is a history entry. */
+static void shard_actor_on_cast(troupe_actor_t *self, const shard_actor_t *shard_actor,
+                                trp_view_t packed, const troupe_history_position_t *position)
+{
+    trp_hub_names_t names;
+    trp_hub_cast_t cast;
+    if (!trp_hub_cast_unpack(packed, &names, &cast)) {
+        trp_hub_drop(shard_actor->shard, TROUPE_EBODY);
+        return;
+    }
+    if (troupe_text_equal(cast.action, TRP_HUB_TEXT(TRP_SYNC_MESSAGE_NAME))) {
+        trp_presence_receive(self, shard_actor->hub, cast.data);
+        return;
+    }
+    if (TRP_UNLIKELY(trp_hub_is_order(&cast))) {
+        trp_hub_sessions_take_order(shard_actor->shard, &cast);
+        return;
+    }
+    if (position != NULL) {
+        trp_hub_numbered_put(shard_actor->shard, &cast, *position);
+    } else {
+        trp_hub_fanout_put(shard_actor->shard, &cast, TRP_HUB_TEXT(""));
+    }
+    if (!troupe_ref_is_none(cast.receipt_to.collector)) {
+        trp_hub_receipt_report(self, shard_actor->hub, &cast.receipt_to,
+                               trp_hub_fanout_flush(shard_actor->shard));
+    }
+}
+
+static void shard_actor_on_note(troupe_actor_t *self, shard_actor_t *shard_actor,
+                                trp_history_note_t *note)
+{
+    trp_history_entry_t entry;
+    if (note->kind == TRP_NOTE_REPLAY) {
+        trp_hub_replays_take(&shard_actor->replays, note);
+    } else if (trp_history_entry_take(&note->entries, &entry)) {
+        shard_actor_on_cast(self, shard_actor, entry.body, &note->position);
+    }
+}
+
+/* The targets of casts that the mailbox dropped are unknown. So all clients get `@gap`, when the overflow starts and
+ * again when it ends. */
+static void shard_actor_tell_overrun(const troupe_actor_t *self, shard_actor_t *shard_actor)
+{
+    static const trp_hub_cast_t gap = {.action = TROUPE_TEXT("@gap")};
+    const bool is_overrun = self->mail_len > 0 && (self->flags & TRP_CELL_FULL) != 0;
+    if (is_overrun == shard_actor->is_overrun) {
+        return;
+    }
+    shard_actor->is_overrun = is_overrun;
+    trp_hub_fanout_put(shard_actor->shard, &gap, TRP_HUB_TEXT(""));
+    if (is_overrun) {
+        trp_hub_drop(shard_actor->shard, TROUPE_EFULL);
+    }
+}
+
+static troupe_err_t shard_actor_receive(troupe_actor_t *self, void *state,
+                                        const troupe_message_t *message)
+{
+    shard_actor_t *shard_actor = state;
+    trp_history_note_t note;
+    if (trp_hub_is_mail(shard_actor->hub, message, TRP_HUB_MAIL_CAST)) {
+        shard_actor_on_cast(self, shard_actor, trp_view_make(message->body, message->size), NULL);
+    } else if (trp_history_unpack(self, message, &note) == TROUPE_OK) {
+        shard_actor_on_note(self, shard_actor, &note);
+    } else if (trp_hub_is_resume(shard_actor->hub, message)) {
+        trp_hub_replays_add(&shard_actor->replays, message->sender, message->body);
+    } else if (trp_hub_is_mail(shard_actor->hub, message, TRP_HUB_MAIL_WAKE)) {
+        trp_hub_replays_tick(&shard_actor->replays);
+    } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
+        trp_hub_note_ready(shard_actor->hub);
+    }
+    shard_actor_tell_overrun(self, shard_actor);
+    trp_hub_pace_shard_actor(shard_actor->shard);
+    return TROUPE_OK;
+}
+
+static void connection_dismiss(trp_hub_connection_t *connection, void *shard_actor)
+{
+    if (connection->socket != NULL) {
+        trp_ws_set_close(connection->socket, TROUPE_CLOSE_GOING_AWAY,
+                         TRP_HUB_VIEW("the hub has ended"));
+    }
+    troupe_poison(shard_actor, troupe_self(connection->self));
+}
+
+/* Closes the shard's connections, which would otherwise silently stop receiving broadcasts. */
+static void shard_actor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)reason;
+    shard_actor_t *shard_actor = state;
+    trp_hub_shard_t *shard = shard_actor->shard;
+    shard->shard_actor_cell = NULL;
+    trp_parking_release(shard->d, &shard->senders);
+    trp_hub_target_sets_walk(shard, TRP_HUB_OWNER, &(troupe_hub_target_t){.kind = TROUPE_HUB_ALL},
+                             connection_dismiss, self);
+    trp_hub_replays_fini(&shard_actor->replays);
+}
+
+const troupe_behavior_t trp_hub_shard_actor_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "hub courier",
+    .state_size = sizeof(shard_actor_t),
+    .init = shard_actor_init,
+    .receive = shard_actor_receive,
+    .stop = shard_actor_stop,
+};

@@ -1,0 +1,646 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The module of entities and their store: life, reports, and the operations of the admin socket. */
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file_path.h"
+#include "base/number.h"
+#include "durable/durable.h"
+#include "entity/entities.h"
+#include "entity/inspect.h"
+#include "entity/kind.h"
+#include "entity/state/timers.h"
+#include "modules/entity/lease_thread.h"
+#include "node/admin/admin_json.h"
+#include "node/admin/admin_session.h"
+#include "node/module.h"
+#include "node/monitor/prometheus.h"
+#include "node/node_cluster.h"
+#include "store/load.h"
+
+#define ENTITY_REPORT_KINDS_LEN 32u
+#define ENTITY_FLUSH_MS 5000u
+#define ENTITY_JSON_SIZE_MAX ((size_t)3 << 20) /* Quoted once more, it still fits a reply. */
+
+/* ---- reports --------------------------------------------------------------------------------- */
+
+#define RECORD troupe_kind_info_t
+static const trp_field_t kind_counters[] = {
+    TRP_MAXIMUM(nodes, "nodes", "kind_nodes", "Members that offer the kind."),
+    TRP_SUM(shards, "shards", "shards_owned", "Shards that this node owns."),
+    TRP_SUM(shards_wanted, "shards_wanted", "shards_wanted", "Shards that this node should own."),
+    TRP_SUM(entities, "entities", "entities", "Entities on this node."),
+    TRP_SUM(loading, "loading", "entities_loading", "Entities that are being read from the store."),
+    TRP_SUM(started, "started", "entities_started_total", "Entities that were started."),
+    TRP_SUM(failed, "failed", "entities_failed_total",
+            "Entities that could not start, or ended with an error."),
+    TRP_SUM(moved, "moved", "shards_moved_total", "Shards that this node has given up."),
+    {0},
+};
+#undef RECORD
+
+typedef struct entity_saves {
+    uint64_t fields_dropped;
+} entity_saves_t;
+
+#define RECORD entity_saves_t
+static const trp_field_t save_counters[] = {
+    TRP_SUM(fields_dropped, NULL, "entity_fields_dropped_total",
+            "Stored fields of a newer contract that saves did not keep."),
+    {0},
+};
+#undef RECORD
+
+#define RECORD troupe_store_info_t
+static const trp_field_t store_counters[] = {
+    TRP_SUM(is_available, NULL, "store_available", "1 if the node may run durable entities."),
+    TRP_SUM(is_full, NULL, "store_full", "1 if the store takes no new data."),
+    TRP_SUM(commits, "commits", "store_commits_total", "Batches that were committed."),
+    TRP_SUM(commit_ns, NULL, "store_commit_seconds_total", "Time that the commits took."),
+    TRP_SUM(rows, "rows", "store_rows_total", "Rows that were committed."),
+    TRP_SUM(reads, "reads", "store_reads_total", "Reads from the store."),
+    TRP_SUM(errors, "errors", "store_errors_total", "Calls to the store that failed."),
+    TRP_SUM(losses, "losses", "store_losses_total",
+            "Times that the database lost confirmed commits."),
+    TRP_SUM(queued_bytes, "queue_bytes", "store_queue_bytes",
+            "Written by entities, and not yet committed."),
+    {0},
+};
+#undef RECORD
+
+#define RECORD trp_lease_info_t
+static const trp_field_t lease_counters[] = {
+    TRP_MAXIMUM(age_ns, NULL, "cluster_lease_age_seconds",
+                "Time since this node saw the lease renewed; 0 with another strategy."),
+    {0},
+};
+#undef RECORD
+
+typedef struct entity_report {
+    trp_json_t *json;
+    size_t rows_left;
+} entity_report_t;
+
+static const char *entity_report_mode(const troupe_kind_info_t *kind)
+{
+    if (kind->is_singleton) {
+        return kind->is_durable ? "durable singleton" : "singleton";
+    }
+    return kind->is_durable ? "durable" : "in memory";
+}
+
+static void entity_report_kind(void *user, const troupe_kind_info_t *kind)
+{
+    entity_report_t *report = user;
+    trp_json_t *json = report->json;
+    if (report->rows_left == 0) {
+        return;
+    }
+    report->rows_left--;
+    trp_json_object_begin(json, NULL);
+    trp_json_text(json, "kind", kind->name);
+    trp_json_text(json, "mode", entity_report_mode(kind));
+    trp_counters_write(json, kind_counters, kind);
+    trp_json_object_end(json);
+}
+
+static void entity_report_store(trp_json_t *json, const troupe_store_info_t *store)
+{
+    trp_json_object_begin(json, "store");
+    trp_json_text(json, "state",
+                  !store->is_available ? "unavailable"
+                  : store->is_full     ? "full"
+                                       : "available");
+    trp_counters_write(json, store_counters, store);
+    trp_json_u64(json, "commit_mean_us",
+                 store->commits > 0 ? store->commit_ns / store->commits / TRP_NS_PER_US : 0);
+    trp_json_text(json, "problem", store->problem);
+    trp_json_object_end(json);
+}
+
+static void entity_report_lease(trp_json_t *json, trp_node_t *node)
+{
+    const trp_lease_info_t lease = trp_lease_thread_info(node);
+    if (lease.state != NULL) {
+        trp_json_object_begin(json, "lease");
+        trp_json_text(json, "state", lease.state);
+        trp_json_text(json, "holder", lease.holder);
+        trp_json_u64(json, "age_ms", lease.age_ns / TRP_NS_PER_MS);
+        trp_json_text(json, "problem", lease.problem);
+        trp_json_object_end(json);
+    }
+}
+
+static void entity_report_highest(trp_json_t *json, const char *key, const char *value_key,
+                                  const trp_durable_top_t *top)
+{
+    trp_json_array_begin(json, key);
+    for (const trp_durable_reading_t *at = top->readings; at < top->readings + top->len; at++) {
+        trp_json_object_begin(json, NULL);
+        trp_json_text(json, "topic", at->topic);
+        if (at->consumer[0] != '\0') {
+            trp_json_text(json, "consumer", at->consumer);
+        }
+        trp_json_u64(json, value_key, at->value);
+        trp_json_object_end(json);
+    }
+    trp_json_array_end(json);
+}
+
+/* With a store, also lists the consumers with the most lag, and the durable topics with the most dead letters. */
+static void entity_report_write(trp_json_t *json, troupe_node_t *node, size_t kinds_max)
+{
+    troupe_store_info_t store = {.size = sizeof(store)};
+    trp_json_array_begin(json, "kinds");
+    troupe_kinds(node, entity_report_kind, &(entity_report_t){json, kinds_max});
+    trp_json_array_end(json);
+    if (troupe_store_info(node, &store) == TROUPE_OK) {
+        trp_durable_report_t durable;
+        trp_durable_report(node, &durable);
+        entity_report_store(json, &store);
+        entity_report_highest(json, "consumers", "lag", &durable.lag);
+        entity_report_highest(json, "durable_topics", "dead_letters", &durable.dead);
+    }
+}
+
+static void entity_write_report(trp_node_t *node, trp_json_t *json)
+{
+    entity_report_write(json, &node->base, ENTITY_REPORT_KINDS_LEN);
+}
+
+static void metrics_kind(void *writer, const troupe_kind_info_t *kind)
+{
+    trp_prometheus_add(writer, kind_counters, "kind", kind->name, kind);
+}
+
+static void entity_write_metrics(trp_node_t *node, trp_prometheus_t *writer)
+{
+    troupe_store_info_t store = {.size = sizeof(store)};
+    troupe_kinds(&node->base, metrics_kind, writer);
+    TRP_KINDS_FOREACH (kind, node->modules.entities) {
+        const entity_saves_t saves = {atomic_load(&kind->fields_dropped)};
+        trp_prometheus_add(writer, save_counters, "kind", kind->name, &saves);
+    }
+    if (troupe_store_info(&node->base, &store) == TROUPE_OK) {
+        const trp_lease_info_t lease = trp_lease_thread_info(node);
+        trp_prometheus_add(writer, store_counters, "", "", &store);
+        trp_prometheus_add(writer, lease_counters, "", "", &lease);
+    }
+}
+
+/* An outage of the database is no obstacle: it hits all nodes, whose plain actors and topics keep working. */
+static const char *entity_obstacle(trp_node_t *node)
+{
+    if (atomic_load(&node->modules.entities->notice.is_found)) {
+        return "down: the other members have downed this node";
+    }
+    troupe_store_info_t store = {.size = sizeof(store)};
+    if (troupe_store_info(&node->base, &store) == TROUPE_OK && store.has_failed) {
+        return "store: the database has lost commits, is corrupt, or is not this cluster's";
+    }
+    if (store.is_unverified && atomic_load(&node->modules.entities->store.is_stop_stored)) {
+        return "store: the database lacks confirmed writes; `troupe resume store` accepts that";
+    }
+    if (store.is_unverified && store.problem[0] != '\0') {
+        return "store: the node cannot use its database yet; the log says why";
+    }
+    return store.is_unverified ? "store: no older member has confirmed the database yet" : NULL;
+}
+
+/* ---- the admin socket ------------------------------------------------------------------------ */
+
+/* A query adds no kind to the node's table, as troupe_kind_open would. NULL: there is none. */
+static troupe_kind_t *entities_find(trp_node_t *node, const char *name)
+{
+    troupe_kind_t *kind =
+        trp_kind_find(node->modules.entities, trp_shard_first_id(name, strlen(name)));
+    return kind != NULL && strcmp(kind->name, name) == 0 ? kind : NULL;
+}
+
+static void entities_write_node(trp_json_t *json, const trp_node_t *node, uint64_t uid)
+{
+    trp_link_peer_info_t peer;
+    const char *address = "";
+    if (node->link != NULL && uid == node->uid) {
+        address = trp_link_address(node->link);
+    } else if (node->link != NULL && trp_link_peer(node->link, uid, &peer) == TROUPE_OK) {
+        address = peer.address;
+    }
+    trp_json_text(json, "address", address);
+    trp_json_uid(json, "uid", uid);
+    trp_json_bool(json, "here", uid == node->uid);
+}
+
+static troupe_err_t entities_locate(trp_admin_session_t *session, const char *name, trp_view_t key)
+{
+    troupe_kind_t *kind = entities_find(session->node, name);
+    if (kind == NULL) {
+        return trp_admin_refuse(session, TROUPE_ENOENT, "no such kind; see `troupe entities`");
+    }
+    if (key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
+        return trp_admin_refuse(session, TROUPE_ETOOBIG, "a key has at most 255 bytes");
+    }
+    const uint32_t shard = trp_shard_of_key((troupe_text_t){(const char *)key.data, key.size});
+    const uint64_t uid = trp_kind_locate(kind, shard).node;
+    if (uid == 0) {
+        return trp_admin_refuse(session, TROUPE_ENODE,
+                                "no node offers the kind, or it is a singleton, which has no key");
+    }
+    trp_admin_reply_begin(session);
+    trp_json_u64(&session->json, "shard", shard);
+    entities_write_node(&session->json, session->node, uid);
+    return trp_admin_reply_send(session, false);
+}
+
+/* ---- stored entities ------------------------------------------------------------------------- */
+
+typedef struct entities_walk {
+    trp_admin_session_t *session;
+    uint32_t left;      /* Rows, until the limit. */
+    troupe_err_t error; /* An error of the client's connection. */
+    bool is_export;     /* The rows are those of many keys. */
+} entities_walk_t;
+
+static const char *entities_name_row(const troupe_store_row_t *row)
+{
+    if (row->op == TROUPE_STORE_APPEND) {
+        return "event";
+    }
+    if (row->name.size == 0) {
+        return row->type.size > 0 ? "state" : "deleted";
+    }
+    return trp_cell_is_timer(row) ? "timer" : "cell";
+}
+
+static troupe_err_t entities_on_row(void *user, const troupe_store_row_t *row)
+{
+    entities_walk_t *walk = user;
+    trp_json_t *json = &walk->session->json;
+    if (walk->left-- == 0) {
+        return TROUPE_EEND;
+    }
+    trp_json_object_begin(json, NULL);
+    if (row->op == 0 || walk->is_export) {
+        trp_json_bytes(json, "key", row->key.data, row->key.size);
+    }
+    if (row->op != 0) {
+        trp_json_text(json, "row", entities_name_row(row));
+        trp_json_bytes(json, "name", row->name.data, row->name.size);
+        trp_json_u64(json, "seq", row->seq);
+        trp_json_u64(json, "time_ms", row->time_ms);
+        trp_json_bytes(json, "type", row->type.data, row->type.size);
+        trp_json_u64(json, "version", row->version);
+        if (row->version > UINT32_MAX) {
+            trp_json_uid(json, "version_hash",
+                         row->version); /* Readers of JSON round the number. */
+        }
+        trp_json_u64(json, "size", row->body.size);
+        const bool is_decoded =
+            walk->is_export &&
+            trp_admin_write_json(walk->session, row->type, row->body, ENTITY_JSON_SIZE_MAX);
+        if (!is_decoded) {
+            trp_json_bytes(json, "body", row->body.data,
+                           trp_min(row->body.size, TROUPE_ENTITY_BODY_SIZE_MAX));
+        }
+        if (!walk->is_export) {
+            (void)trp_admin_write_json(walk->session, row->type, row->body,
+                                       TRP_ADMIN_JSON_SIZE_MAX);
+        }
+    }
+    trp_json_object_end(json);
+    walk->error = trp_admin_rows_next(walk->session, "rows");
+    return walk->error;
+}
+
+static const char *entities_explain(troupe_err_t err)
+{
+    switch (err) {
+    case TROUPE_ENOENT:
+        return "this node has no store; ask one that has store.url, and is not a guest";
+    case TROUPE_ETOOBIG:
+        return "a key has at most 255 bytes";
+    case TROUPE_EPERM:
+        return "the kind is not durable, or it holds durable topics";
+    case TROUPE_ETYPE:
+        return "the key's owner has release 0.2, which cannot delete an entity on request";
+    case TROUPE_EBUSY:
+        return "the entity is just ending or moving; try again";
+    case TROUPE_EUNREACHABLE:
+    case TROUPE_ETIMEOUT:
+        return "the store or the key's owner does not answer; see `troupe entities`";
+    default:
+        return NULL;
+    }
+}
+
+static troupe_err_t admin_stored(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    /* The store may have a kind that no running node offers. Reading it needs only the id. */
+    troupe_kind_t unknown = {.entities = session->node->modules.entities,
+                             .id = trp_shard_first_id(request->target, strlen(request->target))};
+    troupe_kind_t *kind = entities_find(session->node, request->target);
+    const troupe_entity_t entity = {kind != NULL ? kind : &unknown,
+                                    {(const char *)request->key.data, request->key.size}};
+    entities_walk_t walk = {session, request->limit != 0 ? request->limit : UINT32_MAX, TROUPE_OK,
+                            request->op == TRP_ADMIN_ENTITY_STATES};
+    troupe_inbox_t *inbox = NULL;
+    troupe_err_t err = TROUPE_OK;
+    if (kind == NULL &&
+        troupe_entity_list(troupe_entity(&unknown, NULL), request->timeout_ms, entities_on_row,
+                           &(entities_walk_t){.session = session}) == TROUPE_OK) {
+        return trp_admin_refuse(session, TROUPE_ENOENT, "no such kind; see `troupe entities`");
+    }
+    if (kind == NULL && request->op == TRP_ADMIN_ENTITY_DELETE) {
+        return trp_admin_refuse(session, TROUPE_ENOENT,
+                                "deleting needs a node that offers the kind");
+    }
+    if (request->op == TRP_ADMIN_ENTITY_DELETE) {
+        err = troupe_inbox_open(&session->node->base, NULL, &inbox);
+        err =
+            err == TROUPE_OK ? troupe_inbox_entity_delete(inbox, entity, request->timeout_ms) : err;
+        troupe_inbox_close(&inbox);
+        trp_admin_reply_begin(session);
+        return err == TROUPE_OK ? trp_admin_reply_send(session, false)
+                                : trp_admin_refuse(session, err, entities_explain(err));
+    }
+    trp_admin_rows_begin(session, "rows");
+    if (walk.is_export) {
+        session->is_patient = true;
+        err = trp_entities_export(entity, request->timeout_ms, entities_on_row, &walk);
+    } else {
+        err = (request->op == TRP_ADMIN_ENTITY_KEYS ? troupe_entity_list : troupe_entity_show)(
+            entity, request->timeout_ms, entities_on_row, &walk);
+    }
+    if (err == TROUPE_OK || err == TROUPE_EEND) {
+        return trp_admin_rows_end(session, err == TROUPE_EEND);
+    }
+    return walk.error != TROUPE_OK ? err : trp_admin_refuse(session, err, entities_explain(err));
+}
+
+static bool entities_is_deserted(void *session)
+{
+    return trp_admin_is_deserted(session);
+}
+
+static troupe_err_t admin_backup(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    char problem[TROUPE_STORE_PROBLEM_SIZE];
+    const troupe_err_t err =
+        trp_writer_backup(atomic_load(&session->node->modules.entities->writer), request->target,
+                          entities_is_deserted, session, problem);
+    if (err != TROUPE_OK) {
+        return trp_admin_refuse(session, err, problem);
+    }
+    trp_admin_reply_begin(session);
+    return trp_admin_reply_send(session, false);
+}
+
+static troupe_err_t admin_resume(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    const bool is_store = strcmp(request->target, "store") == 0;
+    if (!is_store && strcmp(request->target, "entities") != 0) {
+        return trp_admin_refuse(session, TROUPE_EINVAL, "give store or entities");
+    }
+    troupe_node_t *node = &session->node->base;
+    troupe_store_info_t store = {.size = sizeof(store)};
+    const bool was_stopped =
+        is_store && troupe_store_info(node, &store) == TROUPE_OK && store.has_failed;
+    const troupe_err_t err = (is_store ? troupe_store_resume : troupe_entities_resume)(node);
+    if (err != TROUPE_OK) {
+        return trp_admin_refuse(session, err, NULL);
+    }
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(request->wait_ms);
+    bool is_stopped = was_stopped;
+    while (is_stopped && !trp_admin_is_deserted(session) &&
+           trp_node_rest(session->node, deadline_ns) == TROUPE_OK) {
+        is_stopped =
+            troupe_store_info(node, &store) != TROUPE_OK || store.has_failed || !store.is_available;
+    }
+    trp_admin_reply_begin(session);
+    if (is_store) {
+        trp_json_bool(&session->json, "was_stopped", was_stopped);
+    }
+    if (is_stopped) {
+        trp_json_text(&session->json, "problem", store.problem);
+    }
+    return trp_admin_reply_send(session, false);
+}
+
+static troupe_err_t admin_entities(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    if (request->target != NULL) {
+        return entities_locate(session, request->target, request->key);
+    }
+    trp_admin_reply_begin(session);
+    entity_report_write(&session->json, &session->node->base, SIZE_MAX);
+    entity_report_lease(&session->json, session->node);
+    return trp_admin_reply_send(session, false);
+}
+
+/* ---- options and life ------------------------------------------------------------------------ */
+
+static troupe_err_t entity_check_options(trp_settings_t *settings, char *ret_problem)
+{
+    const troupe_node_options_t *own = &settings->values.node;
+    if (own->split_policy == TROUPE_SPLIT_LEASE &&
+        (own->store_url == NULL ||
+         (own->store_create == NULL && trp_store_is_sqlite(own->store_url)))) {
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.split_brain",
+                                  "lease needs PostgreSQL in store.url, on every node");
+    }
+    return TROUPE_OK;
+}
+
+static void entity_warn(const trp_settings_t *settings, const trp_problems_t *warnings)
+{
+    const char *url = settings->values.node.store_url;
+    if (url != NULL && trp_store_is_misnamed_file(url)) {
+        warnings->add(warnings, "store.url",
+                      "is used as a SQLite file, because a file of that name exists; "
+                      "rename the file, or write ./ before the value");
+    } else if (url != NULL && trp_store_is_vague_name(url)) {
+        warnings->add(warnings, "store.url",
+                      "names a new SQLite file; if that is meant, write ./ before it");
+    }
+}
+
+/* Returns why SQLite is certain to fail at the path, or NULL. A file that only this user may not open can belong to the
+ * user of the service. */
+static const char *entity_check_sqlite(const char *path)
+{
+    static const char magic[] = "SQLite format 3";
+    char head[sizeof(magic)] = "";
+    const int error = trp_file_path_check_writable(path);
+    if (error != 0 && error != EACCES) {
+        return trp_text_of_errno(error);
+    }
+    const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0) {
+        return NULL;
+    }
+    const bool has_head =
+        read(fd, head, sizeof(head)) > 1; /* SQLite takes a single byte for an empty file. */
+    (void)close(fd);
+    return has_head && memcmp(head, magic, sizeof(magic)) != 0 ? "the file is not a SQLite database"
+                                                               : NULL;
+}
+
+/* Leaves the database alone, since the running node may hold it. */
+static bool entity_check_files(const trp_settings_t *settings, const trp_problems_t *problems)
+{
+    const troupe_node_options_t *options = &settings->values.node;
+    char problem[TROUPE_STORE_PROBLEM_SIZE];
+    troupe_store_t *store = NULL;
+    if (options->store_url == NULL) {
+        return true;
+    }
+    if (trp_store_load(options->store_url, options->store_create, &store, problem) != TROUPE_OK) {
+        problems->add(problems, "store.url", problem);
+        return false;
+    }
+    store->destroy(store);
+    const char *reason =
+        trp_store_is_sqlite(options->store_url) ? entity_check_sqlite(options->store_url) : NULL;
+    if (reason != NULL) {
+        problems->add(problems, "store.url", reason);
+    }
+    return reason == NULL;
+}
+
+static troupe_err_t entity_create(trp_node_t *node)
+{
+    return trp_entities_create(node->base.runtime, node->link, &node->settings.values.node,
+                               &node->modules.entities);
+}
+
+static troupe_err_t entity_open_store(trp_node_t *node)
+{
+    const troupe_node_options_t *own = &node->settings.values.node;
+    if (own->store_url == NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_entities_open_store(node->modules.entities, own,
+                                               trp_node_cluster_is_rejoin(node->cluster),
+                                               node->settings.is_before_0_4, node->start_problem);
+    node->failed_option = err != TROUPE_OK ? "store.url" : NULL;
+    return err;
+}
+
+static troupe_err_t entity_refuse_work(trp_node_t *node, uint64_t deadline_ns)
+{
+    trp_entities_leave(node->modules.entities, deadline_ns);
+    return TROUPE_OK;
+}
+
+static troupe_err_t entity_await_shards(trp_node_t *node, uint64_t deadline_ns)
+{
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && !trp_entities_may_go(node->modules.entities)) {
+        err = trp_node_rest(node, deadline_ns);
+    }
+    return err;
+}
+
+static uint64_t entity_flush_deadline(uint64_t deadline_ns)
+{
+    return trp_clock_now() +
+           trp_clock_from_ms(trp_min(trp_clock_left_ms(deadline_ns) / 2, ENTITY_FLUSH_MS));
+}
+
+/* The next node on this database may be of release 0.3, which does not continue long trims. */
+static void entity_await_trims(trp_node_t *node, uint64_t deadline_ns)
+{
+    const uint64_t until_ns = entity_flush_deadline(deadline_ns);
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && atomic_load(&node->modules.entities->store.has_trims)) {
+        err = trp_node_rest(node, until_ns);
+    }
+}
+
+/* The next node on this database may be of release 0.2, which does not read the outbox. */
+static void entity_flush_outbox(trp_node_t *node, uint64_t deadline_ns)
+{
+    trp_entities_t *entities = node->modules.entities;
+    const uint64_t until_ns = entity_flush_deadline(deadline_ns);
+    troupe_err_t err = TROUPE_OK;
+    uint64_t last_digest = 0;
+    uint64_t pause_ns = 0;
+    uint64_t next_ns = 0;
+    do {
+        if (trp_clock_now() >= next_ns) {
+            uint64_t digest = 0;
+            err =
+                trp_entities_flush_outbox(entities, (uint32_t)trp_clock_left_ms(until_ns), &digest);
+            /* A damaged topic fails once for each report, and a backlog of reports would outlast the stop. */
+            pause_ns = digest == last_digest ? 2 * pause_ns + TRP_NS_PER_MS : 0;
+            next_ns = trp_clock_now() + pause_ns;
+            last_digest = digest;
+        }
+    } while (err == TROUPE_EAGAIN && trp_node_rest(node, until_ns) == TROUPE_OK);
+    TRP_LOG(
+        err != TROUPE_OK ? entities->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
+        "outbox.not_flushed", "error=%s text=%s", troupe_err_name(err),
+        "entries may wait in the outbox until a node of release 0.3 or later runs their topics");
+}
+
+static troupe_err_t entity_hand_over(trp_node_t *node, uint64_t deadline_ns)
+{
+    if (node->settings.values.node.store_url != NULL) {
+        trp_entities_drain(node->modules.entities);
+        (void)!entity_await_shards(node, deadline_ns);
+        entity_flush_outbox(node, deadline_ns);
+    }
+    trp_entities_withdraw(node->modules.entities);
+    const troupe_err_t err = entity_await_shards(node, deadline_ns);
+    entity_await_trims(node, deadline_ns);
+    return err;
+}
+
+static troupe_err_t entity_close_store(trp_node_t *node, uint64_t deadline_ns)
+{
+    trp_lease_thread_stop(node, deadline_ns); /* First, because it follows the writer's engine. */
+    trp_entities_close_store(node->modules.entities, deadline_ns);
+    return TROUPE_OK;
+}
+
+static void entity_destroy(trp_node_t *node)
+{
+    trp_lease_thread_destroy(node);
+    trp_entities_destroy(&node->modules.entities);
+}
+
+static void entity_on_member(trp_node_t *node, trp_dispatcher_t *d,
+                             const troupe_member_event_t *event)
+{
+    trp_entities_on_member(node->modules.entities, d, event);
+}
+
+const trp_module_t trp_entity_module = {
+    .check_options = entity_check_options,
+    .warn_of_options = entity_warn,
+    .is_vague_url = trp_store_is_vague_name,
+    .check_files = entity_check_files,
+    .create = entity_create,
+    .start[TRP_START_BEFORE_LINKS] = entity_open_store,
+    .start[TRP_START_AFTER_LINKS] = trp_lease_thread_start,
+    .phases[TRP_PHASE_REFUSE_WORK] = entity_refuse_work,
+    .phases[TRP_PHASE_HAND_OVER] = entity_hand_over,
+    .phases[TRP_PHASE_CLOSE] = entity_close_store,
+    .destroy = entity_destroy,
+    .on_member = entity_on_member,
+    .obstacle = entity_obstacle,
+    .admin_ops[TRP_ADMIN_ENTITIES] = admin_entities,
+    .admin_ops[TRP_ADMIN_ENTITY_KEYS] = admin_stored,
+    .admin_ops[TRP_ADMIN_ENTITY_ROWS] = admin_stored,
+    .admin_ops[TRP_ADMIN_ENTITY_STATES] = admin_stored,
+    .admin_ops[TRP_ADMIN_ENTITY_DELETE] = admin_stored,
+    .admin_ops[TRP_ADMIN_BACKUP] = admin_backup,
+    .admin_ops[TRP_ADMIN_RESUME] = admin_resume,
+    .write_report = entity_write_report,
+    .write_metrics = entity_write_metrics,
+};

@@ -1,0 +1,266 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The module of the listeners for NATS clients. Its options must go together, and expose nothing by accident. */
+
+#include "modules/gateway/module.h"
+#include "base/text.h"
+#include "gateway/sockaddr.h"
+#include "nats/listener.h"
+#include "nats/users.h"
+#include "node/discovery/address.h"
+#include "node/monitor/prometheus.h"
+#include "node/node_private.h"
+
+static bool nats_is_wanted(const troupe_node_options_t *options)
+{
+    return options->nats_address != NULL || options->nats_websocket_address != NULL;
+}
+
+static troupe_err_t nats_check_address(const troupe_node_options_t *options, const char *key,
+                                       const char *text, char *ret_problem)
+{
+    trp_node_address_t address;
+    trp_sockaddr_t place;
+    if (text == NULL) {
+        return TROUPE_OK;
+    }
+    if (trp_node_address_parse(text, &address) != TROUPE_OK ||
+        trp_sockaddr_parse(text, &place) != TROUPE_OK) {
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, key,
+                                  "must be an IP address and a port, such as 127.0.0.1:4222");
+    }
+    if (!trp_node_options_have_topics(options)) {
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, key,
+                                  "needs topics, but this node lacks the role in pubsub.role");
+    }
+    if (options->insecure || trp_node_address_is_loopback(&address) ||
+        (options->nats_certificate_file != NULL && options->nats_users_file != NULL)) {
+        return TROUPE_OK;
+    }
+    return trp_option_problem(ret_problem, TROUPE_EPERM, key,
+                              "beyond loopback it needs TLS and users; set nats.certificate_file, "
+                              "nats.key_file and nats.users_file, or security.insecure: true");
+}
+
+static troupe_err_t nats_check_options(trp_settings_t *settings, char *ret_problem)
+{
+    const troupe_node_options_t *options = &settings->values.node;
+    const bool has_certificate = options->nats_certificate_file != NULL;
+    if (!nats_is_wanted(options)) {
+        return TROUPE_OK;
+    }
+    if (has_certificate != (options->nats_key_file != NULL) ||
+        (!has_certificate && (options->nats_ca_file != NULL || options->nats_tls_first))) {
+        return trp_option_problem(
+            ret_problem, TROUPE_ECONFIG, "nats.certificate_file",
+            "goes with nats.key_file, and nats.ca_file and nats.tls_first need both");
+    }
+    if (options->nats_crl_file != NULL && options->nats_ca_file == NULL) {
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "nats.crl_file",
+                                  "needs nats.ca_file");
+    }
+    troupe_err_t err =
+        nats_check_address(options, "nats.address", options->nats_address, ret_problem);
+    if (err == TROUPE_OK) {
+        err = nats_check_address(options, "nats.websocket_address", options->nats_websocket_address,
+                                 ret_problem);
+    }
+    if (err == TROUPE_OK && options->nats_users_file != NULL) {
+        trp_nats_users_t *users = NULL;
+        err = trp_nats_users_read(options->nats_users_file, options->nats_ca_file != NULL,
+                                  ret_problem, TRP_OPTION_PROBLEM_SIZE, &users);
+        trp_nats_users_unref(&users);
+    }
+    return err;
+}
+
+/* A browser sends scheme://host[:port], or "null". An embedded one may send "file://". */
+static bool nats_is_origin(const char *text)
+{
+    const char *host = strstr(text, "://");
+    if (host == NULL) {
+        return text[0] == '\0' || strcmp(text, "null") == 0;
+    }
+    const char *path = strchr(host + strlen("://"), '/');
+    return host > text && (path == NULL || path[1] == '\0') &&
+           strpbrk(text, "*?#@; \t\"'") == NULL && strncmp(text, "ws:", strlen("ws:")) != 0 &&
+           strncmp(text, "wss:", strlen("wss:")) != 0;
+}
+
+/* False: an entry can never match. A node starts with such a list, and warns. */
+static bool nats_check_origins(const char *origins, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    char list[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    (void)trp_text_copy(list, sizeof(list),
+                        origins != NULL && strcmp(origins, "*") != 0 ? origins : "");
+    for (char *rest = list; rest != NULL;) {
+        const char *origin = trp_text_trim(strsep(&rest, ","));
+        if (!nats_is_origin(origin)) {
+            (void)trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
+                                  "`%.80s` matches no page; write "
+                                  "https://HOST[:PORT], without a path or a wildcard",
+                                  origin);
+            return false;
+        }
+    }
+    return true;
+}
+
+static const troupe_tls_options_t *nats_tls(const troupe_node_options_t *own,
+                                            trp_listener_tls_t *tls)
+{
+    *tls = (trp_listener_tls_t){{NULL, own->nats_certificate_file, own->nats_key_file},
+                                {.ca_file = own->nats_ca_file, .crl_file = own->nats_crl_file}};
+    tls->options.verify =
+        own->nats_users_file != NULL ? TROUPE_TLS_VERIFY_OPTIONAL : TROUPE_TLS_VERIFY_REQUIRED;
+    return nats_is_wanted(own) ? trp_listener_tls_finish(tls) : NULL;
+}
+
+static void nats_warn_of_rule(void *context, uint32_t line, const char *text)
+{
+    const trp_problems_t *problems = context;
+    char key[TRP_OPTION_KEY_SIZE_MAX];
+    (void)trp_text_format(key, sizeof(key), "warning: nats.users_file: line %u", line);
+    problems->add(problems, key, text);
+}
+
+static void nats_warn_of_users(const troupe_node_options_t *own, trp_problems_t problems)
+{
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    trp_nats_users_t *users = NULL;
+    if (nats_is_wanted(own) && own->nats_users_file != NULL &&
+        trp_nats_users_read(own->nats_users_file, own->nats_ca_file != NULL, problem,
+                            sizeof(problem), &users) == TROUPE_OK) {
+        trp_nats_users_warn(users, nats_warn_of_rule, &problems);
+        trp_nats_users_unref(&users);
+    }
+}
+
+static bool nats_check_files(const trp_settings_t *settings, const trp_problems_t *problems)
+{
+    const troupe_node_options_t *own = &settings->values.node;
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    trp_listener_tls_t tls;
+    const bool is_good = nats_check_origins(own->nats_websocket_origins, problem);
+    if (!is_good) {
+        problems->add(problems, "nats.websocket_origins", problem);
+    }
+    nats_warn_of_users(own, *problems);
+    return trp_listener_tls_check(problems, "nats", nats_tls(own, &tls)) && is_good;
+}
+
+/* ---- counters -------------------------------------------------------------------------------- */
+
+typedef union trp_nats_record {
+    uint64_t counts[TRP_NATS_COUNTER_LEN];
+    uint64_t errors[TRP_NATS_ERROR_LEN];
+} trp_nats_record_t;
+
+#define RECORD trp_nats_record_t
+static const trp_field_t nats_counters[] = {
+    TRP_SUM(counts[TRP_NATS_CLIENTS], "clients", "nats_clients", "Connections of NATS clients."),
+    TRP_SUM(counts[TRP_NATS_SUBSCRIPTIONS], "subscriptions", "nats_subscriptions",
+            "Subscriptions of NATS clients."),
+    TRP_SUM(counts[TRP_NATS_RECEIVED], "received", "nats_received_total",
+            "Messages from NATS clients."),
+    TRP_SUM(counts[TRP_NATS_SENT], "sent", "nats_sent_total", "Messages to NATS clients."),
+    TRP_SUM(counts[TRP_NATS_WITHHELD], "withheld", "nats_withheld_total",
+            "Messages that a NATS client may not get, or that the protocol cannot carry."),
+    TRP_ARRAY(errors, NULL, "errors", NULL, NULL),
+    TRP_ARRAY(errors, trp_nats_error_label, NULL, "nats_errors_total",
+              "Errors that NATS clients were sent."),
+    {0},
+};
+#undef RECORD
+
+static const trp_nats_record_t *nats_read(const trp_nats_t *nats, trp_nats_record_t *record)
+{
+    for (size_t i = 0; i < TRP_NATS_COUNTER_LEN; i++) {
+        record->counts[i] = trp_nats_counter(nats, i);
+    }
+    return record;
+}
+
+static void nats_write_report(trp_node_t *node, trp_json_t *json)
+{
+    if (node->modules.nats != NULL) {
+        trp_counters_write_object(json, "nats", nats_counters,
+                                  nats_read(node->modules.nats, &(trp_nats_record_t){0}));
+    }
+}
+
+static void nats_write_metrics(trp_node_t *node, trp_prometheus_t *writer)
+{
+    if (node->modules.nats != NULL) {
+        trp_prometheus_add(writer, nats_counters, "", "",
+                           nats_read(node->modules.nats, &(trp_nats_record_t){0}));
+    }
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static troupe_err_t nats_create(trp_node_t *node)
+{
+    const troupe_node_options_t *own = &node->settings.values.node;
+    const trp_nats_options_t options = {
+        &node->base, own, node->link, node->settings.advertise.host, &node->state, node->uid};
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    if (!nats_is_wanted(own)) {
+        return TROUPE_OK;
+    }
+    if (!nats_check_origins(own->nats_websocket_origins, problem)) {
+        TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "nats.bad_origin",
+                "problem=nats.websocket_origins: %s", problem);
+    }
+    return trp_nats_create(&options, &node->modules.nats);
+}
+
+static troupe_err_t nats_listen(trp_node_t *node)
+{
+    trp_listener_tls_t tls;
+    return trp_nats_listen(node->modules.nats, nats_tls(&node->settings.values.node, &tls));
+}
+
+/* A client that stays is no unfinished work. */
+static troupe_err_t nats_move_clients(trp_node_t *node, uint64_t deadline_ns)
+{
+    trp_nats_begin_drain(node->modules.nats, deadline_ns);
+    while (trp_nats_counter(node->modules.nats, TRP_NATS_CLIENTS) != 0 &&
+           troupe_node_state(&node->base) != TROUPE_NODE_DOWN &&
+           trp_node_rest(node, deadline_ns) == TROUPE_OK) {
+    }
+    return TROUPE_OK;
+}
+
+static void nats_destroy(trp_node_t *node)
+{
+    trp_nats_destroy(&node->modules.nats);
+}
+
+static void nats_on_member(trp_node_t *node, trp_dispatcher_t *d,
+                           const troupe_member_event_t *event)
+{
+    (void)d;
+    if (!event->member.is_self && event->member.state >= TROUPE_MEMBER_LEAVING) {
+        trp_nats_member_gone(node->modules.nats, event->member.uid);
+    }
+}
+
+static troupe_err_t nats_reload(trp_node_t *node)
+{
+    return trp_nats_reload(node->modules.nats);
+}
+
+const trp_module_t trp_nats_module = {
+    .check_options = nats_check_options,
+    .check_files = nats_check_files,
+    .create = nats_create,
+    .start[TRP_START_BEFORE_LINKS] = nats_listen,
+    .phases[TRP_PHASE_MOVE_CLIENTS] = nats_move_clients,
+    .destroy_after_runtime = nats_destroy,
+    .on_member = nats_on_member,
+    .reload = nats_reload,
+    .write_report = nats_write_report,
+    .write_metrics = nats_write_metrics,
+};

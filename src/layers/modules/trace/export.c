@@ -1,0 +1,497 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "modules/trace/export.h"
+
+#include <time.h>
+
+#include <troupe/timer.h>
+
+#include "base/json_writer.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "gateway/gateway.h"
+
+#define EXPORT_INTERVAL_MS 200u
+#define EXPORT_POSTS_MAX 6u /* For one span. */
+#define EXPORT_RETRY_AFTER_MAX_S 300u
+#define EXPORT_VALUE_SIZE 160u /* For a value from an answer. */
+#define EXPORT_FLUSH_MS 1000u
+#define EXPORT_BACKOFF_MAX_MS 5000u
+#define EXPORT_BATCH_LEN 512u
+#define EXPORT_BODY_SIZE_MAX (4u * 1024u * 1024u)
+#define EXPORT_TIMER 1u
+#define OTLP_STATUS_ERROR 2u
+
+typedef struct exporter {
+    trp_tracing_t *tracing;
+    trp_span_t *batch; /* In flight, or NULL. */
+    uint64_t deadline_ns;
+} exporter_t;
+
+/* By trp_span_kind_t: OTLP's number for the kind, and the attributes of the span's two names. */
+static const struct {
+    uint32_t number;
+    const char *subject;
+    const char *member;
+} export_kinds[] = {
+    [TRP_SPAN_CLIENT] = {3, "rpc.service", "rpc.method"},
+    [TRP_SPAN_SERVER] = {2, "rpc.service", "rpc.method"},
+    [TRP_SPAN_CONSUMER] = {5, "messaging.destination.name", "messaging.consumer.group.name"},
+    [TRP_SPAN_TIMER] = {1, "troupe.kind", "troupe.timer"},
+    [TRP_SPAN_ASK] = {3, "troupe.subject", "messaging.operation.name"},
+    [TRP_SPAN_REQUEST] = {3, "messaging.destination.name", "messaging.operation.name"},
+};
+
+/* ---- the body -------------------------------------------------------------------------------- */
+
+/* OTLP has 64-bit numbers as strings. */
+static const char *export_digits(uint64_t number, char out[sizeof("18446744073709551615")])
+{
+    (void)trp_text_format(out, sizeof("18446744073709551615"), "%llu", (unsigned long long)number);
+    return out;
+}
+
+static void export_attribute(trp_json_t *json, const char *key, const char *type, const char *value)
+{
+    if (value != NULL) {
+        trp_json_object_begin(json, NULL);
+        trp_json_text(json, "key", key);
+        trp_json_object_begin(json, "value");
+        trp_json_text(json, type, value);
+        trp_json_object_end(json);
+        trp_json_object_end(json);
+    }
+}
+
+static void export_span(trp_json_t *json, const trp_span_t *span)
+{
+    char text[2 * TRP_SPAN_NAME_SIZE];
+    const char *error = span->error != TROUPE_OK ? troupe_err_name(span->error) : NULL;
+    trp_json_object_begin(json, NULL);
+    trp_json_bytes(json, "traceId", span->context.text + TRP_TRACE_ID_AT, TRP_TRACE_ID_SIZE);
+    trp_json_bytes(json, "spanId", span->context.text + TRP_SPAN_ID_AT, TRP_SPAN_ID_SIZE);
+    if (span->parent[0] != '\0') {
+        trp_json_bytes(json, "parentSpanId", span->parent, TRP_SPAN_ID_SIZE);
+    }
+    if (span->context.state_size > 0) {
+        trp_json_bytes(json, "traceState", span->state, span->context.state_size);
+    }
+    /* OTLP takes only UTF-8. A topic may have any bytes, and a long name may be cut within a character. */
+    char subject[TRP_SPAN_NAME_SIZE];
+    char member[TRP_SPAN_NAME_SIZE];
+    (void)trp_text_printable(subject, sizeof(subject), span->subject);
+    (void)trp_text_printable(member, sizeof(member), span->member);
+    (void)trp_text_format(text, sizeof(text), "%s/%s", subject, member);
+    trp_json_text(json, "name", text);
+    trp_json_u64(json, "kind", export_kinds[span->kind].number);
+    trp_json_text(json, "startTimeUnixNano", export_digits(span->start_ns, text));
+    trp_json_text(json, "endTimeUnixNano",
+                  export_digits(span->start_ns + span->ended_ns - span->begun_ns, text));
+    trp_json_array_begin(json, "attributes");
+    export_attribute(json, export_kinds[span->kind].subject, "stringValue", subject);
+    export_attribute(json, export_kinds[span->kind].member, "stringValue", member);
+    export_attribute(json, "troupe.seq", "intValue",
+                     span->seq != 0 ? export_digits(span->seq, text) : NULL);
+    export_attribute(json, "troupe.attempts", "intValue",
+                     span->attempts > 1 ? export_digits(span->attempts, text) : NULL);
+    export_attribute(json, "error.type", "stringValue", error);
+    trp_json_array_end(json);
+    if (error != NULL && span->error != TROUPE_ERAISED) { /* A declared error is a result. */
+        trp_json_object_begin(json, "status");
+        trp_json_u64(json, "code", OTLP_STATUS_ERROR);
+        trp_json_text(json, "message", troupe_err_text(span->error));
+        trp_json_object_end(json);
+    }
+    trp_json_object_end(json);
+}
+
+static const trp_resource_attribute_t *export_find(const trp_resource_attribute_t *list,
+                                                   const char *key)
+{
+    while (list != NULL && strcmp(list->key, key) != 0) {
+        list = list->next;
+    }
+    return list;
+}
+
+static void export_resource(trp_json_t *json, const trp_tracing_t *tracing)
+{
+    const trp_resource_attribute_t *list = tracing->collector->resource;
+    char uid[sizeof("0123456789abcdef")];
+    for (const trp_resource_attribute_t *at = list; at != NULL; at = at->next) {
+        if (export_find(list, at->key) == at) {
+            export_attribute(json, at->key, "stringValue", at->value);
+        }
+    }
+    if (export_find(list, "service.instance.id") == NULL) {
+        (void)trp_text_format(uid, sizeof(uid), "%016llx", (unsigned long long)tracing->node->uid);
+        export_attribute(json, "service.instance.id", "stringValue", uid);
+    }
+}
+
+static troupe_err_t export_write(const exporter_t *exporter, trp_buf_t *body)
+{
+    trp_json_t json;
+    trp_json_init(&json, body);
+    trp_json_object_begin(&json, NULL);
+    trp_json_array_begin(&json, "resourceSpans");
+    trp_json_object_begin(&json, NULL);
+    trp_json_object_begin(&json, "resource");
+    trp_json_array_begin(&json, "attributes");
+    export_resource(&json, exporter->tracing);
+    trp_json_array_end(&json);
+    trp_json_object_end(&json);
+    trp_json_array_begin(&json, "scopeSpans");
+    trp_json_object_begin(&json, NULL);
+    trp_json_raw(&json, "scope", trp_view_from_string("{\"name\":\"troupe\"}"));
+    trp_json_array_begin(&json, "spans");
+    for (const trp_span_t *span = exporter->batch; span != NULL; span = span->next) {
+        export_span(&json, span);
+    }
+    for (int open = 0; open < 3; open++) {
+        trp_json_array_end(&json);
+        trp_json_object_end(&json);
+    }
+    return trp_json_finish(&json);
+}
+
+/* ---- answers --------------------------------------------------------------------------------- */
+
+/* Copies what follows `mark` on its line. The case of `mark` does not matter. False: the text lacks it. */
+static bool export_find_value(troupe_text_t text, const char *mark, char out[EXPORT_VALUE_SIZE])
+{
+    const size_t mark_size = strlen(mark);
+    out[0] = '\0';
+    for (size_t at = mark_size; at <= text.size; at++) {
+        if (trp_ascii_ncasecmp(text.data + at - mark_size, mark, mark_size) == 0) {
+            const size_t size = trp_min(text.size - at, EXPORT_VALUE_SIZE - 1);
+            memcpy(out, text.data + at, size);
+            out[size] = '\0';
+            out[strcspn(out, "\r\n")] = '\0';
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The number after `mark`, also in JSON; 0: there is none. */
+static uint64_t export_find_number(troupe_text_t text, const char *mark)
+{
+    char value[EXPORT_VALUE_SIZE];
+    uint64_t number = 0;
+    (void)export_find_value(text, mark, value);
+    char *digits = value + strspn(value, " \t:\"");
+    digits[strspn(digits, "0123456789")] = '\0';
+    return trp_text_parse_u64(digits, UINT64_MAX, &number) == TROUPE_OK ? number : 0;
+}
+
+static uint64_t export_status(troupe_text_t answer)
+{
+    const uint64_t status = export_find_number(answer, "HTTP/1.1 ");
+    return status != 0 ? status : export_find_number(answer, "HTTP/1.0 ");
+}
+
+/* Retry-After has seconds, or a date such as "Sun, 06 Nov 1994 08:49:37 GMT". strptime would read the month in the
+ * program's locale. */
+static uint64_t export_retry_after_s(troupe_text_t head)
+{
+    static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    char value[EXPORT_VALUE_SIZE];
+    struct tm date = {0};
+    (void)export_find_value(head, "\nretry-after:", value);
+    const char *comma = strchr(value, ',');
+    const char *rest = comma != NULL ? strptime(comma, ", %d ", &date) : NULL;
+    const char *month =
+        rest != NULL && strlen(rest) > 3 ? memmem(months, sizeof(months), rest, 3) : NULL;
+    if (month == NULL || strptime(rest + 3, " %Y %H:%M:%S", &date) == NULL) {
+        return export_find_number(head, "\nretry-after:");
+    }
+    date.tm_mon = (int)(month - months) / 3;
+    const int64_t left_s = (int64_t)timegm(&date) - (int64_t)(trp_clock_wall_ms() / 1000);
+    return left_s > 0 ? (uint64_t)left_s : 0;
+}
+
+/* The status line and the headers with the empty line; empty if they are not complete. */
+static troupe_text_t export_head(troupe_text_t answer)
+{
+    const char *end = memmem(answer.data, answer.size, "\r\n\r\n", 4);
+    return (troupe_text_t){answer.data, end != NULL ? (size_t)(end - answer.data) + 4 : 0};
+}
+
+static bool export_is_chunked(troupe_text_t head)
+{
+    char value[EXPORT_VALUE_SIZE];
+    return export_find_value(head, "\ntransfer-encoding:", value);
+}
+
+/* The size of the answer that the text begins with; 0: the text does not tell yet. */
+static size_t export_answer_size(troupe_text_t text)
+{
+    const troupe_text_t head = export_head(text);
+    const uint64_t status = export_status(head);
+    if (status < 200 || status == 204 || status == 304) {
+        return head.size;
+    }
+    if (!export_is_chunked(head)) {
+        return head.size +
+               trp_min(export_find_number(head, "\ncontent-length:"), EXPORT_BODY_SIZE_MAX);
+    }
+    const char *last = memmem(text.data + head.size - 2, text.size - head.size + 2, "\r\n0\r\n", 5);
+    const size_t at = last != NULL ? (size_t)(last - text.data) : text.size;
+    const size_t rest_size = export_head((troupe_text_t){text.data + at, text.size - at}).size;
+    return rest_size > 0 ? at + rest_size : 0;
+}
+
+/* A frame is an answer, or the beginning of an answer that is too large. */
+static troupe_err_t export_cut(void *context TRP_UNUSED, const void *data, size_t size,
+                               troupe_frame_cut_t *cut)
+{
+    const size_t whole = export_answer_size((troupe_text_t){data, size});
+    if (whole == 0 && size < EXPORT_BODY_SIZE_MAX) {
+        return TROUPE_EAGAIN;
+    }
+    const bool fits = whole > 0 && whole <= EXPORT_BODY_SIZE_MAX;
+    cut->body_size = fits ? whole : trp_min(size, EXPORT_BODY_SIZE_MAX);
+    return TROUPE_OK;
+}
+
+/* Escapes the string after the JSON key, or else the body's first line. Returns `out`. */
+static const char *export_reason(troupe_text_t answer, const char *key, char out[EXPORT_VALUE_SIZE])
+{
+    char value[EXPORT_VALUE_SIZE];
+    const troupe_text_t head = export_head(answer);
+    if (export_find_value(answer, key, value)) {
+        const char *reason = value + strspn(value, " :\"");
+        size_t size = 0;
+        while (reason[size] != '\0' && reason[size] != '"') {
+            size += reason[size] == '\\' && reason[size + 1] != '\0' ? 2 : 1;
+        }
+        return trp_text_escape(out, EXPORT_VALUE_SIZE, reason, size);
+    }
+    const troupe_text_t body = {answer.data + head.size, answer.size - head.size};
+    (void)export_find_value(body, export_is_chunked(head) ? "\n" : "", value);
+    return trp_text_escape(out, EXPORT_VALUE_SIZE, value, strlen(value));
+}
+
+/* ---- the session ----------------------------------------------------------------------------- */
+
+static void export_warn(trp_tracing_t *tracing, const char *text)
+{
+    TRP_LOG_LIMITED(&tracing->node->log, &tracing->log_limit, trp_clock_now(), TROUPE_LOG_NODE,
+                    TROUPE_LOG_WARN, "trace.export_failed", "address=%s text=%s",
+                    tracing->collector->address, text);
+}
+
+/* Counts the batch's first spans as lost. */
+static void export_lose(exporter_t *exporter, uint64_t len)
+{
+    trp_span_t *lost = exporter->batch;
+    trp_span_t **end = &lost;
+    for (; len > 0 && *end != NULL; len--) {
+        end = &(*end)->next;
+    }
+    exporter->batch = *end;
+    *end = NULL;
+    trp_tracer_release(exporter->tracing->tracer, &lost, false);
+}
+
+/* The connector makes a new session after its back-off, and that posts the spans again. */
+static troupe_err_t export_fail(troupe_actor_t *self, exporter_t *exporter, const char *text)
+{
+    uint64_t spent = 0; /* These are the oldest, so they come first. */
+    export_warn(exporter->tracing, text);
+    for (trp_span_t *span = exporter->batch; span != NULL; span = span->next) {
+        spent += ++span->posts >= EXPORT_POSTS_MAX;
+    }
+    export_lose(exporter, spent);
+    trp_tracer_put_back(exporter->tracing->tracer, &exporter->batch);
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t export_post(troupe_actor_t *self, exporter_t *exporter)
+{
+    trp_tracing_t *tracing = exporter->tracing;
+    if (trp_clock_now() < atomic_load_explicit(&tracing->retry_ns, memory_order_relaxed)) {
+        return TROUPE_OK;
+    }
+    exporter->batch = trp_tracer_take(tracing->tracer, EXPORT_BATCH_LEN);
+    if (exporter->batch == NULL) {
+        return TROUPE_OK;
+    }
+    trp_buf_t body;
+    trp_buf_t request;
+    trp_buf_init(&body, EXPORT_BODY_SIZE_MAX);
+    trp_buf_init(&request, EXPORT_BODY_SIZE_MAX);
+    troupe_err_t err = export_write(exporter, &body);
+    if (err == TROUPE_OK) {
+        err = trp_buf_append_format(&request, "%sContent-Length: %zu\r\n\r\n",
+                                    tracing->collector->head, body.size);
+    }
+    err = err == TROUPE_OK ? trp_buf_append(&request, body.data, body.size) : err;
+    err = err == TROUPE_OK ? troupe_session_send(self, request.data, request.size) : err;
+    trp_buf_fini(&body);
+    trp_buf_fini(&request);
+    exporter->deadline_ns = trp_clock_add(trp_clock_now(), tracing->collector->timeout_ns);
+    return err == TROUPE_OK ? TROUPE_OK : export_fail(self, exporter, troupe_err_text(err));
+}
+
+/* OTLP allows a retry only after these four statuses. */
+static troupe_err_t export_on_refusal(troupe_actor_t *self, exporter_t *exporter,
+                                      troupe_text_t answer, uint64_t status)
+{
+    char reason[EXPORT_VALUE_SIZE];
+    char text[3 * EXPORT_VALUE_SIZE];
+    const troupe_text_t head = export_head(answer);
+    const char *path = strchr(exporter->tracing->collector->head, '/');
+    const int path_size =
+        (int)trp_min(strcspn(path, "? "), EXPORT_VALUE_SIZE); /* A query may hold a secret. */
+    (void)export_reason(answer, "\"message\"", reason);
+    (void)trp_text_format(text, sizeof(text), "the collector answered %u at %.*s%s%s",
+                          (unsigned)status, path_size, path, reason[0] != '\0' ? ": " : "", reason);
+    if (status == 429 || status == 502 || status == 503 || status == 504) {
+        const uint64_t wait_s = trp_min(export_retry_after_s(head), EXPORT_RETRY_AFTER_MAX_S);
+        atomic_store_explicit(&exporter->tracing->retry_ns, trp_clock_now() + wait_s * TRP_NS_PER_S,
+                              memory_order_relaxed);
+    } else {
+        export_lose(exporter, EXPORT_BATCH_LEN);
+    }
+    return export_fail(self, exporter, text);
+}
+
+/* Rejected spans must not be sent again. The answer does not say which they are. */
+static void export_on_partial_success(exporter_t *exporter, troupe_text_t answer, uint64_t rejected)
+{
+    char reason[EXPORT_VALUE_SIZE];
+    char text[2 * EXPORT_VALUE_SIZE];
+    (void)trp_text_format(text, sizeof(text), "the collector rejected %llu spans: %s",
+                          (unsigned long long)rejected,
+                          export_reason(answer, "\"errorMessage\"", reason));
+    export_warn(exporter->tracing, text);
+    export_lose(exporter, rejected);
+}
+
+static troupe_err_t export_read(troupe_actor_t *self, exporter_t *exporter, troupe_text_t answer)
+{
+    const uint64_t status = export_status(export_head(answer));
+    if (export_answer_size(answer) != answer.size) { /* OTLP forbids a retry. */
+        export_lose(exporter, EXPORT_BATCH_LEN);
+        return export_fail(self, exporter, "the collector's answer is larger than 4 MiB");
+    }
+    if (status < 200 || exporter->batch == NULL) {
+        return TROUPE_OK;
+    }
+    if (status >= 300) {
+        return export_on_refusal(self, exporter, answer, status);
+    }
+    const uint64_t rejected = export_find_number(answer, "\"rejectedSpans\"");
+    if (rejected > 0) {
+        export_on_partial_success(exporter, answer, rejected);
+    }
+    trp_tracer_release(exporter->tracing->tracer, &exporter->batch, true);
+    /* The next batch waits for the timer unless it is full, so that the collector may close the connection first. */
+    return trp_tracer_counts(exporter->tracing->tracer).queued >= EXPORT_BATCH_LEN
+               ? export_post(self, exporter)
+               : TROUPE_OK;
+}
+
+static troupe_err_t export_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    exporter_t *exporter = state;
+    if (message->is_frame) {
+        return export_read(self, exporter, (troupe_text_t){message->body, message->size});
+    }
+    if (exporter->batch == NULL) {
+        return export_post(self, exporter);
+    }
+    return trp_clock_now() < exporter->deadline_ns
+               ? TROUPE_OK
+               : export_fail(self, exporter, "the collector has not answered in time");
+}
+
+static troupe_err_t export_init(troupe_actor_t *self, void *state, const void *args)
+{
+    *(exporter_t *)state = *(const exporter_t *)args;
+    const troupe_err_t err =
+        troupe_timer_every(self, EXPORT_TIMER, EXPORT_INTERVAL_MS, TROUPE_TYPE_BYTES, NULL, 0);
+    return err == TROUPE_OK ? export_post(self, state) : err;
+}
+
+static void export_stop(troupe_actor_t *self, void *state, troupe_err_t reason TRP_UNUSED)
+{
+    exporter_t *exporter = state;
+    if (exporter->batch != NULL) {
+        (void)!export_fail(self, exporter, "the connection has ended before the answer");
+    }
+}
+
+static const troupe_behavior_t export_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.trace",
+    .state_size = sizeof(exporter_t),
+    .init = export_init,
+    .receive = export_receive,
+    .stop = export_stop,
+};
+
+/* With `is_once`, a further connector that tries once, and ends with its session. */
+static troupe_err_t export_connect(trp_tracing_t *tracing, bool is_once,
+                                   troupe_ref_t *ret_connector)
+{
+    const exporter_t exporter = {.tracing = tracing};
+    troupe_connect_options_t options = TROUPE_CONNECT_OPTIONS_INIT;
+    options.address = tracing->collector->address;
+    options.name = is_once ? NULL : "trace";
+    options.is_once = is_once;
+    options.attempts_max = is_once ? 1 : 0;
+    options.tls = tracing->collector->is_secure ? &tracing->collector->tls : NULL;
+    options.backoff_max_ms = EXPORT_BACKOFF_MAX_MS;
+    options.session.behavior = &export_behavior;
+    options.session.args = &exporter;
+    options.session.args_size = sizeof(exporter);
+    options.session.frame_ms = TROUPE_FRAME_FOREVER;
+    options.session.framing.kind = TROUPE_FRAMING_CUSTOM;
+    options.session.framing.cut = export_cut;
+    options.session.framing.frame_size_max = EXPORT_BODY_SIZE_MAX; /* In both directions. */
+    return trp_gateway_connect_system(tracing->node->base.runtime, &options, &tracing->gate,
+                                      ret_connector);
+}
+
+troupe_err_t trp_export_start(trp_tracing_t *tracing)
+{
+    return export_connect(tracing, false, &tracing->connector);
+}
+
+static bool export_is_at_work(trp_tracing_t *tracing, troupe_ref_t connector)
+{
+    troupe_connector_info_t info = {.size = sizeof(info)};
+    return troupe_connector_get(&tracing->node->base, connector, &info) == TROUPE_OK &&
+           info.state != TROUPE_CONNECTOR_WAITING;
+}
+
+/* A collector that closes idle connections drives the back-off above the time of a flush. So the flush connects by
+ * itself, as long as that brings progress. */
+void trp_export_flush(trp_tracing_t *tracing, uint64_t deadline_ns)
+{
+    troupe_ref_t connector = tracing->connector;
+    uint64_t exported = UINT64_MAX;
+    deadline_ns = trp_min(deadline_ns, trp_clock_now() + trp_clock_from_ms(EXPORT_FLUSH_MS));
+    do {
+        const bool is_at_work =
+            export_is_at_work(tracing, connector) || export_is_at_work(tracing, tracing->connector);
+        const trp_trace_counts_t counts = trp_tracer_counts(tracing->tracer);
+        if (counts.queued == 0 ||
+            atomic_load_explicit(&tracing->retry_ns, memory_order_relaxed) > deadline_ns) {
+            return;
+        }
+        if (!is_at_work) {
+            if (counts.exported == exported ||
+                export_connect(tracing, true, &connector) != TROUPE_OK) {
+                return;
+            }
+            exported = counts.exported;
+        }
+    } while (trp_node_rest(tracing->node, deadline_ns) == TROUPE_OK);
+}

@@ -1,0 +1,420 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A client's actor. It runs the client's operations in order. */
+
+#include "actor/api/flow.h"
+#include "base/memory.h"
+#include "gateway/session_origin.h"
+#include "nats/jetstream/jetstream.h"
+#include "nats/reserved.h"
+#include "nats/state.h"
+#include "pubsub/directory/snapshot.h"
+
+/* Input that one callback handles, and that may wait before reading pauses. */
+#define SESSION_TURN_SIZE (32u << 10)
+#define SESSION_ACKS_MAX 256u
+/* Once the mailbox is half full, input no longer overtakes the mail. */
+#define SESSION_MAIL_SHARE 2u
+/* A client that has ended its input has probably gone, but may wait for its answers. */
+#define SESSION_ENDED_NS TRP_NS_PER_S
+
+/* ---- PING ------------------------------------------------------------------------------------ */
+
+typedef struct session_marker {
+    trp_nats_t *nats;
+    uint64_t actor;
+    uint32_t ping;
+    uint32_t index; /* The dispatcher that it passes. */
+} session_marker_t;
+
+/* Runs behind the session's publishes to a dispatcher, and then on the session's own. */
+static void session_on_marker(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const session_marker_t marker = TRP_PAYLOAD(session_marker_t, payload, size);
+    if (d->index != trp_id_dispatcher(marker.actor)) {
+        /* Without memory, the session ends as stale. */
+        (void)!trp_dispatcher_post(d, trp_id_dispatcher(marker.actor), session_on_marker, &marker,
+                                   sizeof(marker));
+    } else if (!trp_is_in_named_group(d->runtime, marker.index)) {
+        trp_nats_note(marker.nats, d, marker.actor, TRP_NATS_NOTE_FLUSHED);
+    } else {
+        troupe_actor_t *cell = trp_cell_find(d, marker.actor);
+        trp_nats_client_t *client = cell != NULL ? (void *)cell->state : NULL;
+        if (client != NULL && client->pings == marker.ping) {
+            trp_nats_pass_named(client, marker.index);
+        }
+    }
+}
+
+/* Clients expect no INFO between their CONNECT and the first PONG. */
+static void session_update_info(trp_nats_client_t *client)
+{
+    if (client->has_ponged && client->modes.takes_info &&
+        client->info_version != atomic_load(&client->nats->info_version)) {
+        trp_nats_info_send(client);
+    }
+}
+
+static void session_pong(trp_nats_client_t *client)
+{
+    trp_nats_send(client, TRP_NATS_TEXT("PONG\r\n"));
+    client->has_ponged = true;
+    session_update_info(client);
+}
+
+static void session_ping(trp_nats_client_t *client)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    client->pings++;
+    for (uint32_t i = 0; i < trp_runtime_system_index(d->runtime); i++) {
+        /* No client lives in a named group, so PONG need not wait for a long callback there. */
+        const bool is_named = trp_is_in_named_group(d->runtime, i);
+        if (is_named && (trp_is_blocked(d->runtime, i) || trp_dispatcher_is_flushed(d, i))) {
+            continue;
+        }
+        if (client->has_published || (i == d->index && client->self->head != NULL)) {
+            const session_marker_t marker = {client->nats, client->self->id, client->pings, i};
+            client->named_due[i / 64] |= (uint64_t)is_named << i % 64;
+            client->markers_due++;
+            (void)!trp_dispatcher_post(d, i, session_on_marker, &marker, sizeof(marker));
+        }
+    }
+    client->has_published = false;
+    if (client->markers_due == 0) {
+        session_pong(client);
+    }
+}
+
+/* ---- input ----------------------------------------------------------------------------------- */
+
+/* If no subscriber serves JetStream, the listener takes the call, because a member with a store may still join. */
+static TRP_NOINLINE bool session_publish_reserved(trp_nats_client_t *client,
+                                                  const trp_nats_message_t *message)
+{
+    if (trp_nats_may(client, TRP_NATS_PUBLISH, message->subject)) {
+        const trp_snapshot_t *targets = trp_nats_subscribers(client, message->subject);
+        if (targets != NULL && targets->node_len + targets->cache_len + targets->member_len > 0) {
+            return trp_nats_publish(client, message);
+        }
+    }
+    return trp_nats_publish_reserved(client, message);
+}
+
+static bool session_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
+{
+    const bool is_done = trp_nats_subject_is_reserved(message->subject)
+                             ? session_publish_reserved(client, message)
+                             : trp_nats_publish(client, message);
+    client->has_published = true;
+    trp_nats_count(client, TRP_NATS_RECEIVED, is_done);
+    return is_done;
+}
+
+/* False: the operation has to wait. */
+static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
+                            const trp_nats_op_t *op)
+{
+    if (!client->is_admitted && kind != TRP_NATS_OP_CONNECT && kind != TRP_NATS_OP_BAD &&
+        !trp_nats_connect(client, TRP_NATS_TEXT("{}"))) {
+        return false;
+    }
+    /* A client that is behind may read only after its publishes are taken, so these do not wait for its PONG. */
+    if (client->markers_due > 0 &&
+        (kind != TRP_NATS_OP_PUB || client->session->output_hooks == NULL)) {
+        return false;
+    }
+    if (kind == TRP_NATS_OP_PUB) {
+        if (client->acks_due > 0 && trp_nats_subject_is_reserved(op->message.subject)) {
+            trp_nats_subscriptions_skip_wait(client, op->message.reply);
+        }
+        return client->acks_due == 0 && session_publish(client, &op->message);
+    }
+    if (kind == TRP_NATS_OP_CONNECT) {
+        return trp_nats_connect(client, op->message.body);
+    }
+    if (client->acks_due > (kind == TRP_NATS_OP_PING ? 0 : SESSION_ACKS_MAX)) {
+        return false;
+    }
+    if (kind == TRP_NATS_OP_BAD) {
+        trp_nats_fail(client, op->error);
+    } else if (client->is_stopping) {
+        return true;
+    } else if (kind == TRP_NATS_OP_SUB) {
+        trp_nats_subscribe(client, op);
+    } else if (kind == TRP_NATS_OP_UNSUB) {
+        trp_nats_unsubscribe(client, op);
+    } else if (kind == TRP_NATS_OP_PING) {
+        session_ping(client);
+    }
+    return true;
+}
+
+/* Input normally overtakes the mail, and goes on while the client is behind. It waits while flow control stops the
+ * actor, or while the client may be flooding itself. */
+static bool session_must_wait(const trp_nats_client_t *client)
+{
+    const troupe_actor_t *self = client->self;
+    const uint32_t own = client->parking.len > 0 ? TRP_CELL_PARKED : 0;
+    return !client->is_stopping &&
+           ((self->flags & TRP_CELL_BLOCKED & ~own) != 0 ||
+            (self->dispatcher->message == NULL &&
+             (self->mail_len > TRP_MAILBOX_LEN_MAX / SESSION_MAIL_SHARE ||
+              self->mail_size > TRP_MAILBOX_SIZE_MAX / SESSION_MAIL_SHARE)));
+}
+
+/* Returns the bytes that it has handled. */
+static size_t session_parse(trp_nats_client_t *client, const uint8_t *data, size_t size)
+{
+    const size_t turn_size = session_must_wait(client) ? 0 : SESSION_TURN_SIZE;
+    size_t at = 0;
+    client->is_waiting = true;
+    while (!client->is_closed) {
+        trp_nats_op_t op;
+        const trp_nats_op_kind_t kind =
+            at < size ? trp_nats_parse(trp_view_make(data + at, size - at), &op)
+                      : TRP_NATS_OP_PARTIAL;
+        if (kind == TRP_NATS_OP_PARTIAL) {
+            client->is_waiting = client->markers_due > 0;
+            break;
+        }
+        if (at >= turn_size && !client->is_stopping) {
+            trp_nats_resume(client);
+            break;
+        }
+        const uint64_t lines = client->session->frames_out;
+        if (!session_operate(client, kind, &op) || client->is_closed) {
+            break;
+        }
+        at += op.size;
+        if (client->modes.is_verbose && kind < TRP_NATS_OP_PING &&
+            lines == client->session->frames_out) {
+            trp_nats_send(client, TRP_NATS_TEXT("+OK\r\n"));
+        }
+    }
+    return at;
+}
+
+/* Parses the buffered input and then `frame`, which may be empty. Buffers the bytes that cannot be handled yet. */
+static void session_take(trp_nats_client_t *client, trp_view_t frame)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    trp_input_t *input = &client->input;
+    if (input->size == 0) {
+        const size_t size = session_parse(client, frame.data, frame.size);
+        client->parsed_ns = d->now;
+        if (size < frame.size && !client->is_closed &&
+            !trp_input_append(input, &d->pool, trp_view_make(frame.data + size, frame.size - size),
+                              false)) {
+            trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
+        }
+        return;
+    }
+    if (!client->is_closed && !trp_input_append(input, &d->pool, frame, false)) {
+        trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
+    }
+    const size_t size =
+        session_parse(client, input->data + client->parsed_size, input->size - client->parsed_size);
+    client->parsed_size += size;
+    client->parsed_ns = size > 0 ? d->now : client->parsed_ns;
+    if (client->parsed_size >= input->size / 2) {
+        trp_input_consume(input, &d->pool, client->parsed_size);
+        client->parsed_size = 0;
+    }
+}
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+/* All input is handled. Appends are not cancelled. */
+static void session_finish(trp_nats_client_t *client)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    client->cancel_ns = client->cancel_ns != 0 ? client->cancel_ns : d->now + SESSION_ENDED_NS;
+    if (d->now >= client->cancel_ns) {
+        trp_nats_targets_cancel(client, NULL);
+    } else if (!trp_wheel_is_armed(&client->control.timer)) {
+        trp_alarm_set(d, &client->control, client->cancel_ns);
+    }
+    if (!trp_nats_targets_are_busy(client)) {
+        trp_gateway_session_end(client->session, TROUPE_SESSION_BY_CLIENT);
+    }
+}
+
+/* A close cannot be read behind input that waits for open calls. A write to the closed socket reveals it. */
+static void session_check_alive(trp_nats_client_t *client)
+{
+    const uint64_t now = client->self->dispatcher->now;
+    if (!client->is_waiting || !trp_nats_targets_are_full(client)) {
+        client->ping_ns = 0;
+    } else if (now >= client->ping_ns) {
+        if (client->ping_ns != 0) {
+            trp_nats_send(client, TRP_NATS_TEXT("PING\r\n"));
+        }
+        client->ping_ns = now + SESSION_ENDED_NS;
+    }
+}
+
+static void session_run(trp_nats_client_t *client, trp_view_t frame)
+{
+    trp_gateway_session_t *session = client->session;
+    session_take(client, frame);
+    TRP_ASSERT(client->parsed_size <= client->input.size);
+    const size_t left = client->input.size - client->parsed_size;
+    if (!client->is_admitted && !client->is_waiting && left > TRP_NATS_LINE_SIZE_MAX) {
+        /* A client that has not logged in gets no buffer for a payload. */
+        (void)trp_nats_connect(client, TRP_NATS_TEXT("{}"));
+    }
+    const bool is_held = client->is_waiting && left > SESSION_TURN_SIZE;
+    if (is_held != session->is_held) {
+        trp_gateway_session_hold(session, is_held);
+    }
+    session->is_owing = client->is_waiting;
+    session_check_alive(client);
+    if (client->is_waiting || left > 0) {
+        trp_nats_watch(client);
+    }
+    if (client->phase == TRP_NATS_MOVING) {
+        trp_nats_move_linger(client);
+    } else if (client->is_ended && !client->is_waiting) {
+        session_finish(client);
+    }
+}
+
+static void session_on_note(trp_nats_client_t *client, trp_nats_note_t note)
+{
+    if (note == TRP_NATS_NOTE_RESUME) {
+        client->is_resuming = false;
+    } else if (note == TRP_NATS_NOTE_FLUSHED && --client->markers_due == 0) {
+        session_pong(client);
+    }
+}
+
+static void session_control(troupe_actor_t *self, void *context)
+{
+    trp_nats_client_t *client = context;
+    (void)self;
+    trp_nats_login_renew(client);
+    session_update_info(client);
+    if (atomic_load(&client->nats->is_stopping)) {
+        trp_nats_move(client);
+    }
+    trp_nats_jetstream_review(client);
+    session_run(client, TRP_NATS_TEXT(""));
+}
+
+static void session_on_control(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_nats_client_t *client = TRP_CONTAINER_OF(alarm, trp_nats_client_t, control);
+    if ((client->self->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(d, client->self, true, session_control, client);
+    }
+}
+
+static troupe_err_t session_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    trp_nats_client_t *client = state;
+    if (message->is_frame) {
+        /* The first frames may have been queued before init, and must not be overtaken. */
+        client->session->is_duplex =
+            client->session->is_duplex || ++client->frames_taken == client->session->frames_in;
+        session_run(client, trp_view_make(message->body, message->size));
+        return TROUPE_OK;
+    }
+    if ((self->dispatcher->message->flags & TRP_MESSAGE_PUBLISHED) != 0) {
+        trp_nats_deliver(client, message);
+        return TROUPE_OK;
+    }
+    if (message->type.id == client->nats->note_type.id) {
+        session_on_note(client, *(const trp_nats_note_t *)message->body);
+    } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id &&
+               message->size == sizeof(troupe_pubsub_ack_t)) {
+        trp_nats_subscription_t *ended = trp_nats_subscriptions_acked(client, message->body);
+        if (ended != NULL) {
+            trp_nats_targets_cancel(client, ended);
+            trp_nats_jetstream_review(client);
+            trp_free(ended);
+        }
+    } else { /* For example, a reply to a publish that was not a request. */
+        trp_drop_taken(self, message, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+    session_run(client, TRP_NATS_TEXT(""));
+    return TROUPE_OK;
+}
+
+static troupe_err_t session_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    trp_nats_client_t *client = state;
+    (void)self;
+    client->is_ended = client->is_ended || signal->kind == TROUPE_SIGNAL_CLIENT_ENDED;
+    session_run(client, TRP_NATS_TEXT(""));
+    return TROUPE_OK;
+}
+
+static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *args)
+{
+    trp_nats_client_t *client = state;
+    trp_nats_t *nats = *(trp_nats_t *const *)args;
+    client->nats = nats;
+    client->shard = &nats->shards[self->dispatcher->index];
+    client->self = self;
+    client->control.fn = session_on_control;
+    client->session = trp_gateway_session_of(self);
+    client->number = atomic_fetch_add(&nats->last_client, 1) + 1;
+    client->transport =
+        client->session->source->framer.opcode != 0 ? TRP_NATS_WEBSOCKET : TRP_NATS_TCP;
+    trp_nats_requests_init(&client->asked, nats->seed, &client->shard->asked_len);
+    trp_nats_requests_init(&client->given, nats->seed, NULL);
+    trp_list_push_back(&client->shard->clients, &client->link);
+    trp_nats_count(client, TRP_NATS_CLIENTS, 1);
+    trp_nats_watch(client);
+    if (atomic_load(&nats->is_stopping)) {
+        troupe_stop(self);
+    } else if (client->session->source->rules.tls_greeting == NULL) {
+        trp_nats_info_send(client);
+    }
+    return TROUPE_OK;
+}
+
+/* Publishes that waited for something are sent now, since a client may publish and close at once. */
+static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    trp_nats_client_t *client = state;
+    (void)reason;
+    if (client->session->end == TROUPE_SESSION_SLOW && !client->is_closed) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_SLOW, TRP_NATS_TEXT(""));
+    }
+    client->is_closed = client->is_closed || client->session->end == TROUPE_SESSION_REVOKED;
+    client->is_stopping = true;
+    client->acks_due = 0;
+    client->markers_due = 0;
+    session_take(client, TRP_NATS_TEXT(""));
+    client->session->output_hooks = NULL;
+    trp_parking_release(self->dispatcher, &client->parking);
+    trp_alarm_cancel(self->dispatcher, &client->alarm);
+    trp_alarm_cancel(self->dispatcher, &client->control);
+    trp_input_clear(&client->input, &self->dispatcher->pool);
+    trp_nats_targets_fini(client);
+    trp_nats_jetstream_fini(client);
+    trp_nats_subscriptions_fini(client);
+    trp_nats_requests_fini(&client->asked);
+    trp_nats_requests_fini(&client->given);
+    trp_nats_users_unref(&client->users);
+    trp_free(client->name);
+    client->name = NULL;
+    if (client->wave == TRP_NATS_WAVE_EARLY) {
+        atomic_fetch_sub(&client->nats->early_workers, 1);
+    }
+    trp_list_remove(&client->link);
+    trp_nats_count(client, TRP_NATS_CLIENTS, -1);
+}
+
+const troupe_behavior_t trp_nats_session_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "nats client",
+    .state_size = sizeof(trp_nats_client_t),
+    .init = session_init,
+    .receive = session_receive,
+    .signal = session_signal,
+    .stop = session_stop,
+};

@@ -1,0 +1,309 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Creates a protocol, and adds handlers and middleware to it. */
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "base/memory.h"
+#include "base/number.h"
+#include "base/sized.h"
+#include "base/text.h"
+#include "protocol/limits.h"
+#include "protocol/protocol.h"
+
+/* ---- options and their defaults -------------------------------------------------------------- */
+
+static bool builder_options_check_key(const troupe_protocol_options_t *options)
+{
+    if ((unsigned)options->key_kind > TROUPE_KEY_MEMBER_NUMBER) {
+        return false;
+    }
+    return options->key_size == 0 || options->key_size == 1 || options->key_size == 2 ||
+           options->key_size == 4;
+}
+
+/* The member's name is written into frames without escaping. */
+static bool builder_options_check_member(const char *member)
+{
+    size_t size = strlen(member);
+    for (size_t i = 0; i < size; i++) {
+        if (member[i] <= ' ' || member[i] > '~' || member[i] == '"' || member[i] == '\\') {
+            return false;
+        }
+    }
+    return size > 0 && size <= TRP_PROTOCOL_MEMBER_SIZE_MAX;
+}
+
+static bool builder_options_check_policy(const troupe_protocol_options_t *options,
+                                         troupe_policy_t policy)
+{
+    return (unsigned)policy <= TROUPE_POLICY_CALL &&
+           (policy != TROUPE_POLICY_ANSWER || options->has_error_key) &&
+           (policy != TROUPE_POLICY_CALL || options->refuse != NULL);
+}
+
+static bool builder_options_check(const troupe_protocol_options_t *options)
+{
+    return builder_options_check_key(options) &&
+           (options->key_member == NULL || builder_options_check_member(options->key_member)) &&
+           options->depth_max <= TROUPE_BODY_DEPTH_MAX &&
+           options->values_max <= TROUPE_BODY_VALUES_MAX &&
+           builder_options_check_policy(options, options->on_unknown) &&
+           builder_options_check_policy(options, options->on_malformed) &&
+           builder_options_check_policy(options, options->on_forbidden) &&
+           builder_options_check_policy(options, options->on_limited) &&
+           builder_options_check_policy(options, options->on_failed);
+}
+
+/* Validates the options, and fills in their defaults. EINVAL. */
+static troupe_err_t builder_options_take(const troupe_protocol_options_t *options,
+                                         troupe_protocol_options_t *ret_options)
+{
+    if (options == NULL || !builder_options_check(options)) {
+        return TROUPE_EINVAL;
+    }
+    *ret_options = *options;
+    ret_options->key_size = trp_or(options->key_size, TRP_PROTOCOL_KEY_SIZE);
+    ret_options->depth_max = trp_or(options->depth_max, TRP_PROTOCOL_DEPTH);
+    ret_options->values_max = trp_or(options->values_max, TRP_PROTOCOL_VALUES);
+    if (options->key_member == NULL) {
+        ret_options->key_member = TRP_PROTOCOL_KEY_MEMBER;
+    }
+    return TROUPE_OK;
+}
+
+static troupe_policy_t builder_options_policy(troupe_policy_t policy, troupe_policy_t fallback)
+{
+    return policy != TROUPE_POLICY_DEFAULT ? policy : fallback;
+}
+
+/* Sets the policy for each outcome. */
+static void builder_options_policies(const troupe_protocol_options_t *options,
+                                     troupe_policy_t ret_policies[TROUPE_OUTCOME_LEN])
+{
+    troupe_policy_t tell = options->has_error_key ? TROUPE_POLICY_ANSWER : TROUPE_POLICY_CLOSE;
+    for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
+        ret_policies[i] = TROUPE_POLICY_IGNORE;
+    }
+    ret_policies[TROUPE_OUTCOME_UNKNOWN] = builder_options_policy(options->on_unknown, tell);
+    ret_policies[TROUPE_OUTCOME_MALFORMED] =
+        builder_options_policy(options->on_malformed, TROUPE_POLICY_CLOSE);
+    ret_policies[TROUPE_OUTCOME_FORBIDDEN] = builder_options_policy(options->on_forbidden, tell);
+    ret_policies[TROUPE_OUTCOME_LIMITED] = builder_options_policy(options->on_limited, tell);
+    ret_policies[TROUPE_OUTCOME_FAILED] =
+        builder_options_policy(options->on_failed, TROUPE_POLICY_FAIL);
+}
+
+/* ---- building -------------------------------------------------------------------------------- */
+
+#define BUILDER_CAPACITY 16u
+
+troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options,
+                                    troupe_protocol_t **ret_protocol)
+{
+    troupe_protocol_options_t taken;
+    const char *text = NULL;
+    if (ret_protocol == NULL ||
+        builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
+        return TROUPE_EINVAL;
+    }
+    troupe_protocol_t *protocol = trp_calloc(1, sizeof(*protocol));
+    if (protocol == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    protocol->options = taken;
+    protocol->limits = (trp_scan_limits_t){taken.depth_max, taken.values_max};
+    builder_options_policies(&taken, protocol->policies);
+    if (taken.has_error_key && !trp_protocol_can_say(protocol, taken.error_key, &text)) {
+        trp_free(protocol);
+        return TROUPE_EINVAL;
+    }
+    *ret_protocol = protocol;
+    return TROUPE_OK;
+}
+
+void troupe_protocol_destroy(troupe_protocol_t **protocol)
+{
+    if (protocol == NULL || *protocol == NULL) {
+        return;
+    }
+    troupe_protocol_t *gone = *protocol;
+    *protocol = NULL;
+    trp_key_numbers_fini(&gone->numbers);
+    trp_hash_table_fini(&gone->names);
+    trp_protocol_stats_fini(&gone->counts);
+    trp_scratch_pool_fini(&gone->scratches);
+    trp_free(gone->steps);
+    trp_free(gone->rows);
+    trp_free(gone);
+}
+
+troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, const char *format,
+                               ...)
+{
+    if (protocol->error == TROUPE_OK) {
+        va_list arguments;
+        va_start(arguments, format);
+        (void)vsnprintf(protocol->problem, sizeof(protocol->problem), format, arguments);
+        va_end(arguments);
+        protocol->error = err;
+    }
+    return protocol->error;
+}
+
+const char *troupe_protocol_problem(const troupe_protocol_t *protocol)
+{
+    return protocol != NULL ? protocol->problem : "";
+}
+
+/* ---- handlers -------------------------------------------------------------------------------- */
+
+/* Whether the text needs no escaping in a JSON string. */
+static bool builder_is_plain(const char *name)
+{
+    for (; *name != '\0'; name++) {
+        if ((unsigned char)*name < ' ' || *name == '"' || *name == '\\') {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key,
+                          const char **ret_text)
+{
+    if (trp_protocol_is_numbered(protocol)) {
+        *ret_text = "its number is larger than keys can say";
+        return key.number <= trp_protocol_number_max(protocol);
+    }
+    size_t size = key.name != NULL ? strlen(key.name) : 0;
+    *ret_text = "it needs a name of 1 to 255 bytes";
+    if (size == 0 || size > TROUPE_KEY_NAME_SIZE_MAX) {
+        return false;
+    }
+    *ret_text = "in JSON its name must be UTF-8 without quotes, backslashes and control characters";
+    return protocol->options.key_kind == TROUPE_KEY_NAME ||
+           (trp_text_is_utf8(key.name, size) && builder_is_plain(key.name));
+}
+
+static const char *builder_check_fields(const troupe_handler_t *handler)
+{
+    if (handler->layout != NULL &&
+        (handler->codec == TROUPE_CODEC_RAW || handler->kinds != 0 || handler->fields != NULL)) {
+        return "a message of a contract is JSON or MessagePack, and has no kinds and fields here";
+    }
+    if ((handler->fields == NULL) != (handler->field_len == 0) ||
+        handler->field_len > TROUPE_FIELDS_MAX) {
+        return "its fields and their number don't fit";
+    }
+    if (handler->codec == TROUPE_CODEC_RAW && (handler->field_len > 0 || handler->kinds != 0)) {
+        return "raw bytes have no kinds and no fields";
+    }
+    for (size_t i = 0; i < handler->field_len; i++) {
+        if (handler->fields[i].name == NULL) {
+            return "a field has no name";
+        }
+    }
+    return NULL;
+}
+
+static const char *builder_check_middleware(const troupe_protocol_t *protocol,
+                                            const troupe_handler_t *handler)
+{
+    if ((handler->middleware == NULL) != (handler->middleware_len == 0) ||
+        handler->middleware_len > TROUPE_MIDDLEWARE_MAX - protocol->use_len) {
+        return "its middleware and their number don't fit";
+    }
+    for (size_t i = 0; i < handler->middleware_len; i++) {
+        if (!TRP_SIZED_IS_CURRENT(&handler->middleware[i])) {
+            return "a middleware has another size";
+        }
+    }
+    return NULL;
+}
+
+/* Validates one handler apart from the others. Returns the problem, or NULL. */
+static const char *builder_check_handler(const troupe_protocol_t *protocol,
+                                         const troupe_handler_t *handler)
+{
+    const char *text = NULL;
+    troupe_key_t key = {handler->number, handler->name};
+    if (handler->handle == NULL) {
+        return "it has no function";
+    }
+    if (!trp_protocol_can_say(protocol, key, &text)) {
+        return text;
+    }
+    if (handler->name != NULL && strlen(handler->name) > TROUPE_KEY_NAME_SIZE_MAX) {
+        return "its name is too long";
+    }
+    if ((unsigned)handler->codec > TROUPE_CODEC_MSGPACK) {
+        return "there is no such codec";
+    }
+    if (trp_protocol_is_member(protocol) && handler->codec != TROUPE_CODEC_JSON) {
+        return "where keys are members, bodies are JSON";
+    }
+    if (handler->body_size_max != 0 && handler->body_size_max < handler->body_size_min) {
+        return "its smallest body is larger than its largest";
+    }
+    text = builder_check_fields(handler);
+    return text != NULL ? text : builder_check_middleware(protocol, handler);
+}
+
+troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handler_t *handler)
+{
+    if (protocol == NULL || handler == NULL || !TRP_SIZED_IS_CURRENT(handler)) {
+        return TROUPE_EINVAL;
+    }
+    if (protocol->is_built || protocol->error != TROUPE_OK) {
+        return protocol->is_built ? TROUPE_EBUSY : protocol->error;
+    }
+    const char *name = handler->name != NULL ? handler->name : "";
+    const char *text = builder_check_handler(protocol, handler);
+    if (text != NULL) {
+        return trp_protocol_fail(protocol, TROUPE_EINVAL, "handler %" PRIu32 " \"%.64s\": %s",
+                                 handler->number, name, text);
+    }
+    if (protocol->len == TROUPE_HANDLERS_MAX) {
+        return trp_protocol_fail(protocol, TROUPE_EFULL, "there are too many handlers");
+    }
+    /* The last row is kept for frames that no handler takes. */
+    if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2,
+                          BUILDER_CAPACITY) != TROUPE_OK) {
+        return trp_protocol_fail(protocol, TROUPE_ENOMEM, "out of memory");
+    }
+    trp_protocol_row_t row = {*handler, trp_view_from_string(name), NULL, 0, 0};
+    protocol->rows[protocol->len] = row;
+    protocol->len += 1;
+    return TROUPE_OK;
+}
+
+/* ---- middleware ------------------------------------------------------------------------------ */
+
+troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t *step)
+{
+    if (protocol->is_built || protocol->error != TROUPE_OK) {
+        return protocol->is_built ? TROUPE_EBUSY : protocol->error;
+    }
+    if (protocol->use_len == TROUPE_MIDDLEWARE_MAX) {
+        return trp_protocol_fail(protocol, TROUPE_EFULL, "there are too many middleware");
+    }
+    protocol->uses[protocol->use_len] = *step;
+    protocol->use_len += 1;
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middleware_t *middleware)
+{
+    if (protocol == NULL || middleware == NULL || !TRP_SIZED_IS_CURRENT(middleware)) {
+        return TROUPE_EINVAL;
+    }
+    trp_step_t step = {middleware->begin, middleware->end, middleware->context,
+                       middleware->is_early};
+    return trp_protocol_add_step(protocol, &step);
+}

@@ -1,0 +1,229 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Decodes and validates JSON. */
+
+#include "protocol/json_body.h"
+
+#include <cjson/cJSON.h>
+#include <math.h>
+#include <string.h>
+
+#include <troupe/protocol.h>
+
+#include "base/assert.h"
+#include "base/json.h"
+#include "base/memory.h"
+#include "base/utf8.h"
+
+/* From 2^53 on, a double cannot represent every integer. */
+#define JSON_INTEGER_MAX 9007199254740992.0
+#define JSON_NUMBER_SIZE_MAX 63u /* cJSON reads no more. */
+
+/* ---- the scan: recursive, to TROUPE_BODY_DEPTH_MAX levels at most ----------------------------- */
+
+typedef struct json_scan {
+    trp_json_reader_t json;
+    uint32_t values; /* How many more values are allowed. */
+    trp_trouble_t *trouble;
+} json_scan_t;
+
+static bool json_scan_value(json_scan_t *scan, uint32_t depth);
+
+static bool json_bad(const json_scan_t *scan, const char *text)
+{
+    return trp_trouble_set(
+        scan->trouble,
+        trp_json_is_at_comment(scan->json) ? "a comment, which JSON does not allow" : text, NULL);
+}
+
+/* Whether \u0000 is among the well-formed escapes from `at` to `end`. */
+static bool json_has_zero(const char *at, const char *end)
+{
+    for (; (at = memchr(at, '\\', (size_t)(end - at))) != NULL; at += 2) {
+        if (at[1] == 'u' && memcmp(at + 2, "0000", 4) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool json_scan_string(json_scan_t *scan)
+{
+    trp_json_reader_t *json = &scan->json;
+    const char *from = json->at;
+    trp_json_string_t string = {{NULL, 0}, false};
+    bool is_good = trp_json_take_string(json, &string);
+    if ((string.has_escapes && json_has_zero(from, json->at)) ||
+        (!is_good && json->at < json->end && *json->at == '\\')) {
+        return json_bad(scan, "a bad escape in a string");
+    }
+    return is_good || json_bad(scan, "a string that does not end");
+}
+
+static bool json_scan_number(json_scan_t *scan)
+{
+    const char *from = scan->json.at;
+    if (!trp_json_pass_number(&scan->json)) {
+        return json_bad(scan, "no JSON value");
+    }
+    return (size_t)(scan->json.at - from) <= JSON_NUMBER_SIZE_MAX ||
+           json_bad(scan, "a number with too many digits");
+}
+
+/* A name and its colon. */
+static bool json_scan_name(json_scan_t *scan)
+{
+    if (trp_json_peek(&scan->json) != '"') {
+        return json_bad(scan, "no name in an object");
+    }
+    return json_scan_string(scan) &&
+           (trp_json_take(&scan->json, ':') || json_bad(scan, "no colon behind a name"));
+}
+
+/* The opening bracket has been read. */
+static bool json_scan_members(json_scan_t *scan, uint32_t depth, char close)
+{
+    if (trp_json_take(&scan->json, close)) {
+        return true;
+    }
+    do {
+        if ((close == '}' && !json_scan_name(scan)) || !json_scan_value(scan, depth)) {
+            return false;
+        }
+    } while (trp_json_take(&scan->json, ','));
+    return trp_json_take(&scan->json, close) ||
+           json_bad(scan, "an array or object that does not end");
+}
+
+static bool json_scan_value(json_scan_t *scan, uint32_t depth)
+{
+    if (scan->values == 0) {
+        return json_bad(scan, "too many values");
+    }
+    scan->values -= 1;
+    const char first = trp_json_peek(&scan->json);
+    switch (first) {
+    case '{':
+    case '[':
+        scan->json.at += 1;
+        return depth > 0 ? json_scan_members(scan, depth - 1, first == '{' ? '}' : ']')
+                         : json_bad(scan, "too many levels");
+    case '"':
+        return json_scan_string(scan);
+    case 't':
+    case 'f':
+    case 'n':
+        return trp_json_skip(&scan->json, 0) || json_bad(scan, "no JSON value");
+    default:
+        return json_scan_number(scan);
+    }
+}
+
+bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble)
+{
+    TRP_ASSERT(limits->depth_max <= TROUPE_BODY_DEPTH_MAX);
+    const char *data = (const char *)text.data;
+    json_scan_t scan = {{data, data + text.size}, limits->values_max, ret_trouble};
+    if (!trp_utf8_check(data, text.size)) {
+        return json_bad(&scan, "not UTF-8");
+    }
+    if (!json_scan_value(&scan, limits->depth_max)) {
+        return false;
+    }
+    (void)trp_json_peek(&scan.json);
+    return scan.json.at == scan.json.end || json_bad(&scan, "something behind the value");
+}
+
+/* ---- trees ----------------------------------------------------------------------------------- */
+
+troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits,
+                             trp_trouble_t *ret_trouble, struct cJSON **ret_json)
+{
+    if (!trp_json_scan(body, limits, ret_trouble)) {
+        return TROUPE_EPROTOCOL;
+    }
+    cJSON *json = cJSON_ParseWithLength((const char *)body.data, body.size);
+    /* The scan found the text good, so cJSON lacks memory or has met a lone surrogate. */
+    char *copy = json == NULL ? trp_memdup(body.data, body.size) : NULL;
+    if (copy != NULL) {
+        trp_json_replace_surrogates(copy, body.size);
+        json = cJSON_ParseWithLength(copy, body.size);
+        trp_free(copy);
+    }
+    if (json == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *ret_json = json;
+    return TROUPE_OK;
+}
+
+void trp_json_free(struct cJSON *json)
+{
+    cJSON_Delete(json);
+}
+
+static uint32_t json_kind_of_number(double value)
+{
+    if (!isfinite(value)) {
+        return 0;
+    }
+    bool is_integer =
+        value >= -JSON_INTEGER_MAX && value <= JSON_INTEGER_MAX && (double)(int64_t)value == value;
+    return is_integer ? TROUPE_KIND_INTEGER : TROUPE_KIND_REAL;
+}
+
+static trp_shaped_t json_shaped(const cJSON *json)
+{
+    if (cJSON_IsString(json)) {
+        return (trp_shaped_t){TROUPE_KIND_TEXT, strlen(json->valuestring)};
+    }
+    if (cJSON_IsNumber(json)) {
+        return (trp_shaped_t){json_kind_of_number(json->valuedouble), 0};
+    }
+    if (cJSON_IsObject(json)) {
+        return (trp_shaped_t){TROUPE_KIND_MAP, (size_t)cJSON_GetArraySize(json)};
+    }
+    if (cJSON_IsArray(json)) {
+        return (trp_shaped_t){TROUPE_KIND_ARRAY, (size_t)cJSON_GetArraySize(json)};
+    }
+    return (trp_shaped_t){cJSON_IsBool(json) ? TROUPE_KIND_BOOL : TROUPE_KIND_NIL, 0};
+}
+
+bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json,
+                          trp_trouble_t *ret_trouble)
+{
+    bool is_good = trp_schema_check_body(handler, json_shaped(json), ret_trouble);
+    for (size_t i = 0; i < handler->field_len && is_good; i++) {
+        const troupe_field_t *field = &handler->fields[i];
+        const cJSON *item = cJSON_GetObjectItemCaseSensitive(json, field->name);
+        trp_shaped_t value = {0, 0};
+        if (item != NULL) {
+            value = json_shaped(item);
+        }
+        is_good = trp_schema_check_field(field, item != NULL ? &value : NULL, ret_trouble);
+    }
+    return is_good;
+}
+
+bool trp_json_member_text(const struct cJSON *json, const char *member, trp_view_t *ret_text)
+{
+    const cJSON *item = cJSON_GetObjectItemCaseSensitive(json, member);
+    if (!cJSON_IsObject(json) || !cJSON_IsString(item)) {
+        return false;
+    }
+    *ret_text = trp_view_from_string(item->valuestring);
+    return true;
+}
+
+bool trp_json_member_number(const struct cJSON *json, const char *member, uint32_t *ret_number)
+{
+    const cJSON *item = cJSON_GetObjectItemCaseSensitive(json, member);
+    if (!cJSON_IsObject(json) || !cJSON_IsNumber(item) ||
+        json_kind_of_number(item->valuedouble) != TROUPE_KIND_INTEGER || item->valuedouble < 0 ||
+        item->valuedouble > (double)UINT32_MAX) {
+        return false;
+    }
+    *ret_number = (uint32_t)item->valuedouble;
+    return true;
+}

@@ -1,0 +1,160 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The built-in middleware: states, rate limit, log and metrics. All run before the body is decoded. */
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "protocol/context.h"
+
+/* An escaped name in a log record. */
+#define MIDDLEWARE_NAME_SIZE 80u
+
+static bool middleware_may_add(const troupe_protocol_t *protocol)
+{
+    return !protocol->is_built && protocol->error == TROUPE_OK;
+}
+
+/* ---- states ---------------------------------------------------------------------------------- */
+
+/* If the handler lists its own states, the pipeline checks those instead. */
+static troupe_verdict_t states_begin(troupe_incoming_t *in, void *context, uint64_t *memo)
+{
+    uint32_t states = (uint32_t)(uintptr_t)context;
+    uint32_t state = in->session->state != 0 ? in->session->state : TROUPE_STATE_NEW;
+    (void)memo;
+    if (in->handler->handle == NULL || in->handler->states != 0 || (states & state) != 0) {
+        return TROUPE_VERDICT_PASS;
+    }
+    return TROUPE_VERDICT_FORBIDDEN;
+}
+
+troupe_err_t troupe_protocol_use_states(troupe_protocol_t *protocol, uint32_t states)
+{
+    if (protocol == NULL || states == 0) {
+        return TROUPE_EINVAL;
+    }
+    trp_step_t step = {states_begin, NULL, (void *)(uintptr_t)states, true};
+    return trp_protocol_add_step(protocol, &step);
+}
+
+/* ---- rate ------------------------------------------------------------------------------------ */
+
+static troupe_verdict_t rate_begin(troupe_incoming_t *in, void *context, uint64_t *memo)
+{
+    const troupe_protocol_t *protocol = context;
+    uint32_t cost = in->handler->cost != 0 ? in->handler->cost : 1;
+    (void)memo;
+    return trp_rate_take(&protocol->rate, in->session, cost, trp_run_of(in)->site.now_ns)
+               ? TROUPE_VERDICT_PASS
+               : TROUPE_VERDICT_LIMITED;
+}
+
+static bool rate_is_valid(uint32_t number)
+{
+    return number > 0 && number <= TRP_PROTOCOL_RATE_MAX;
+}
+
+troupe_err_t troupe_protocol_use_rate(troupe_protocol_t *protocol, uint32_t rate, uint32_t burst)
+{
+    if (protocol == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (middleware_may_add(protocol) &&
+        (!rate_is_valid(rate) || !rate_is_valid(burst) || protocol->rate.per_s != 0)) {
+        return trp_protocol_fail(protocol, TROUPE_EINVAL,
+                                 "the rate is out of bounds, or there is one already");
+    }
+    trp_step_t step = {rate_begin, NULL, protocol, true};
+    troupe_err_t err = trp_protocol_add_step(protocol, &step);
+    if (err == TROUPE_OK) {
+        protocol->rate = (trp_token_bucket_t){rate, burst};
+    }
+    return err;
+}
+
+/* ---- log ------------------------------------------------------------------------------------- */
+
+static void log_refused(troupe_incoming_t *in, troupe_protocol_t *protocol, const char *name,
+                        troupe_outcome_t outcome)
+{
+    const trp_run_t *run = trp_run_of(in);
+    const char *text = run->trouble.text != NULL ? run->trouble.text : "";
+    const char *field = run->trouble.field != NULL ? run->trouble.field : "";
+    TRP_LOG_LIMITED(&protocol->log, &protocol->log_limit, run->site.now_ns, TROUPE_LOG_GATEWAY,
+                    TROUPE_LOG_WARN, "protocol.refused",
+                    "outcome=%s name=%s number=%u error=%s text=%s field=%s",
+                    troupe_outcome_name(outcome), name, in->handler->number,
+                    troupe_err_name(in->error), text, field);
+}
+
+static void log_end(troupe_incoming_t *in, void *context, uint64_t memo, troupe_outcome_t outcome)
+{
+    troupe_protocol_t *protocol = context;
+    trp_view_t own = trp_run_of(in)->row->name;
+    char name[MIDDLEWARE_NAME_SIZE];
+    bool is_refused = outcome >= TROUPE_OUTCOME_UNKNOWN;
+    (void)memo;
+    if (!trp_log_is_on(&protocol->log, TROUPE_LOG_GATEWAY,
+                       is_refused ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG)) {
+        return;
+    }
+    (void)trp_text_escape(name, sizeof(name), own.data, own.size);
+    if (is_refused) {
+        log_refused(in, protocol, name, outcome);
+        return;
+    }
+    TRP_LOG(&protocol->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG, "protocol.handled",
+            "outcome=%s name=%s number=%u", troupe_outcome_name(outcome), name,
+            in->handler->number);
+}
+
+troupe_err_t troupe_protocol_use_log(troupe_protocol_t *protocol, troupe_log_fn sink, void *user,
+                                     troupe_log_level_t level)
+{
+    if (protocol == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (middleware_may_add(protocol) && (sink == NULL || protocol->log.sink != NULL)) {
+        return trp_protocol_fail(protocol, TROUPE_EINVAL,
+                                 "the log has no sink, or there is one already");
+    }
+    trp_step_t step = {NULL, log_end, protocol, true};
+    troupe_err_t err = trp_protocol_add_step(protocol, &step);
+    if (err == TROUPE_OK) {
+        trp_log_init(&protocol->log, sink, user, level);
+    }
+    return err;
+}
+
+/* ---- metrics --------------------------------------------------------------------------------- */
+
+static troupe_verdict_t metrics_begin(troupe_incoming_t *in, void *context, uint64_t *memo)
+{
+    (void)in;
+    (void)context;
+    *memo = trp_clock_now();
+    return TROUPE_VERDICT_PASS;
+}
+
+static void metrics_end(troupe_incoming_t *in, void *context, uint64_t memo,
+                        troupe_outcome_t outcome)
+{
+    (void)context;
+    (void)outcome;
+    trp_protocol_stats_time(trp_run_counts(trp_run_of(in)), trp_clock_now() - memo);
+}
+
+troupe_err_t troupe_protocol_use_metrics(troupe_protocol_t *protocol)
+{
+    if (protocol == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (middleware_may_add(protocol) && protocol->has_metrics) {
+        return trp_protocol_fail(protocol, TROUPE_EINVAL, "there are metrics already");
+    }
+    trp_step_t step = {metrics_begin, metrics_end, protocol, true};
+    troupe_err_t err = trp_protocol_add_step(protocol, &step);
+    protocol->has_metrics = protocol->has_metrics || err == TROUPE_OK;
+    return err;
+}

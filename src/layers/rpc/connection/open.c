@@ -1,0 +1,271 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Opening and closing connections. */
+
+#include <poll.h>
+#include <string.h>
+
+#include "base/cancel.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "gateway/session/bytes_readable.h"
+#include "rpc/connection/state.h"
+
+#define CONNECTION_CONNECT_MS 10000u
+#define CONNECTION_BACKOFF_MIN_NS (10 * TRP_NS_PER_MS)
+#define CONNECTION_BACKOFF_MAX_NS (2 * TRP_NS_PER_S)
+#define CONNECTION_NAME_KEEP_NS (5 * TRP_NS_PER_S)   /* How long a late lookup result is valid. */
+#define CONNECTION_CLOSE_NS TRP_NS_PER_S             /* Time limit for the final flush. */
+#define CONNECTION_ANSWER_SIZE ((size_t)1024 * 1024) /* Headers, batches, descriptions. */
+
+/* A close waits for one-way calls until the socket has taken nothing for STALL. Once the endpoint has them all, only
+ * their order is at stake, and the close waits until the endpoint has passed on none for ORDER. It waits no
+ * longer than STALL for that, or it would last as long as the work. */
+#define CONNECTION_STALL_NS (30 * TRP_NS_PER_S)
+#define CONNECTION_ORDER_NS (5 * TRP_NS_PER_S)
+#define CONNECTION_DISCARD_SIZE 16384u
+#define CONNECTION_SLICE_NS (10 * TRP_NS_PER_MS)
+
+/* ---- opening ------------------------------------------------------------------------------------ */
+
+/* Splits "troupe+tls://host:port". */
+static troupe_err_t address_parse(const char *address, trp_resolve_t *ret_target, bool *ret_is_tls)
+{
+    static const char tcp[] = TRP_RPC_CONNECTION_SCHEME "tcp://";
+    static const char tls[] = TRP_RPC_CONNECTION_SCHEME "tls://";
+    *ret_is_tls = strncmp(address, tls, strlen(tls)) == 0;
+    if (!*ret_is_tls && strncmp(address, tcp, strlen(tcp)) != 0) {
+        return TROUPE_EINVAL;
+    }
+    return trp_resolve_parse(address + strlen(tcp), ret_target);
+}
+
+static troupe_err_t connection_set_tls(trp_rpc_connection_t *connection,
+                                       const troupe_tls_client_options_t *options)
+{
+    const troupe_tls_client_options_t defaults = TROUPE_TLS_CLIENT_OPTIONS_INIT;
+    trp_tls_client_config_t config;
+    const char *text = NULL;
+    char reason[TRP_TLS_TEXT_SIZE];
+    troupe_err_t err =
+        trp_tls_client_configure(options != NULL ? options : &defaults, &config, &text);
+    return err == TROUPE_OK
+               ? trp_tls_client_create(&config, connection->target.host, reason, &connection->tls)
+               : err;
+}
+
+static size_t layout_size(const troupe_layout_t *layout)
+{
+    return layout->size_max != 0 ? layout->size_max : TROUPE_BULK_SIZE_MAX;
+}
+
+/* The largest reply or declared error, plus an allowance that every service needs. */
+static size_t service_answer_size(const troupe_service_t *service)
+{
+    size_t size = TROUPE_BODY_SIZE_MAX;
+    for (uint32_t i = 0; i < service->method_len; i++) {
+        const troupe_method_t *method = &service->methods[i];
+        size = method->reply != NULL && layout_size(method->reply) > size
+                   ? layout_size(method->reply)
+                   : size;
+        for (uint32_t j = 0; j < method->error_len; j++) {
+            size = layout_size(method->errors[j]) > size ? layout_size(method->errors[j]) : size;
+        }
+    }
+    return size + CONNECTION_ANSWER_SIZE;
+}
+
+static void connection_init(trp_rpc_connection_t *connection,
+                            const trp_rpc_connection_options_t *options)
+{
+    uint32_t connect_ms =
+        options->connect_timeout_ms != 0 ? options->connect_timeout_ms : CONNECTION_CONNECT_MS;
+    uint64_t seed = trp_clock_now();
+    connection->service = options->service;
+    connection->description = options->description;
+    connection->connect_ns = trp_clock_from_ms(connect_ms);
+    trp_leader_init(&connection->leader);
+    trp_client_socket_init(&connection->sock, &connection->is_closed);
+    connection->lookup.is_over = &connection->is_closed;
+    connection->lookup.keep_ns = CONNECTION_NAME_KEEP_NS;
+    trp_lazy_thread_init(&connection->lazy_thread, trp_rpc_connection_work, connection);
+    connection->answer_size_max = service_answer_size(options->service);
+    trp_buf_init(&connection->in.buf, 2 * connection->answer_size_max);
+    trp_buf_init(&connection->out, TRP_RPC_CONNECTION_OUT_MAX + TROUPE_BULK_SIZE_MAX);
+    trp_backoff_init(&connection->backoff, CONNECTION_BACKOFF_MIN_NS, CONNECTION_BACKOFF_MAX_NS,
+                     0.5);
+    (void)!trp_random_system(&seed, sizeof(seed)); /* Only for the backoff's jitter. */
+    trp_random_seed(&connection->random, seed);
+    (void)pthread_mutex_init(&connection->mutex, NULL);
+    connection->idle_ns = trp_clock_from_ms(options->idle_ms);
+    trp_goaways_init(connection);
+}
+
+troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options,
+                                     trp_rpc_connection_t **ret_connection)
+{
+    bool is_tls = false;
+    trp_rpc_connection_t *connection = trp_calloc(1, sizeof(*connection));
+    if (connection == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    const trp_pending_table_hooks_t hooks = {connection, trp_rpc_connection_retry,
+                                             trp_rpc_connection_await, trp_rpc_connection_attend};
+    connection_init(connection, options);
+    troupe_err_t err = address_parse(options->address, &connection->target, &is_tls);
+    if (err == TROUPE_OK && !is_tls && options->tls != NULL) {
+        err = TROUPE_EINVAL; /* The program wrongly expects encryption. */
+    }
+    if (err == TROUPE_OK && is_tls) {
+        err = connection_set_tls(connection, options->tls);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_pending_table_create(&hooks, &connection->pending);
+    }
+    if (err != TROUPE_OK) {
+        trp_rpc_connection_destroy(&connection);
+        return err;
+    }
+    *ret_connection = connection;
+    return TROUPE_OK;
+}
+
+/* Flushes the output, which may hold one-way calls that were reported as sent. */
+static void connection_drain(trp_rpc_connection_t *connection)
+{
+    uint64_t deadline = trp_clock_now() + CONNECTION_CLOSE_NS;
+    troupe_err_t err = TROUPE_OK;
+    (void)pthread_mutex_lock(&connection->mutex);
+    while (err == TROUPE_OK && atomic_load(&connection->epoch) != 0 && connection->out.size > 0 &&
+           trp_client_socket_poll(connection->sock.fd, POLLOUT, deadline)) {
+        err = trp_rpc_connection_flush(connection);
+    }
+    (void)pthread_mutex_unlock(&connection->mutex);
+}
+
+void trp_rpc_connection_await_oneways(trp_rpc_connection_t *connection)
+{
+    uint64_t last_size = UINT64_MAX;
+    uint32_t last_notices = 0;
+    uint64_t end_ns = TRP_CLOCK_NEVER;
+    uint64_t deadline = 0;
+    for (;;) {
+        const uint64_t now = trp_clock_now();
+        (void)pthread_mutex_lock(&connection->mutex);
+        const bool is_confirmed = trp_rpc_connection_is_confirmed(connection);
+        const uint64_t size =
+            is_confirmed ? 0 : connection->out.size + trp_bytes_unsent(connection->sock.fd);
+        const uint32_t notices = connection->notices;
+        (void)pthread_mutex_unlock(&connection->mutex);
+        if (size != last_size || notices != last_notices) {
+            last_notices = notices;
+            last_size = size;
+            deadline = now + (size > 0 ? CONNECTION_STALL_NS : CONNECTION_ORDER_NS);
+        }
+        if (size == 0) {
+            end_ns = trp_min(end_ns, now + CONNECTION_STALL_NS);
+        }
+        if (is_confirmed || now >= trp_min(deadline, end_ns)) {
+            return;
+        }
+        trp_latch_t latch;
+        trp_latch_init(&latch);
+        if (trp_leader_await(&connection->leader, &latch, false, deadline)) {
+            (void)trp_rpc_connection_confirm(connection, true,
+                                             trp_clock_now() + CONNECTION_SLICE_NS);
+            trp_leader_pass(&connection->leader);
+        }
+    }
+}
+
+bool trp_rpc_connection_detach(trp_rpc_connection_t *connection)
+{
+    (void)pthread_mutex_lock(&connection->mutex);
+    const bool has_rest = !trp_rpc_connection_is_confirmed(connection) &&
+                          trp_rpc_connection_flush(connection) == TROUPE_OK &&
+                          connection->out.size + trp_bytes_unsent(connection->sock.fd) > 0;
+    (void)pthread_mutex_unlock(&connection->mutex);
+    if (has_rest) {
+        atomic_store(&connection->is_closed, true);
+        trp_pending_table_close(connection->pending);
+        trp_lazy_thread_stop(&connection->lazy_thread);
+        trp_goaways_stop(connection);
+    }
+    return has_rest;
+}
+
+/* Answers are discarded, because the program may have freed the service. An endpoint stalls unless they are read. */
+uint64_t trp_rpc_connection_linger(trp_rpc_connection_t *connection, const _Atomic uint64_t *end_ns)
+{
+    const uint64_t epoch = atomic_load(&connection->epoch);
+    uint64_t left = 0;
+    uint64_t stall_ns = 0;
+    for (bool is_open = epoch != 0; is_open;) {
+        uint8_t answers[CONNECTION_DISCARD_SIZE];
+        size_t got = 0;
+        const uint64_t now = trp_clock_now();
+        (void)pthread_mutex_lock(&connection->mutex);
+        is_open = trp_rpc_connection_flush(connection) == TROUPE_OK;
+        const uint64_t size = connection->out.size + trp_bytes_unsent(connection->sock.fd);
+        (void)pthread_mutex_unlock(&connection->mutex);
+        stall_ns = size != left ? now + CONNECTION_STALL_NS : stall_ns;
+        left = size;
+        if (!is_open || left == 0 || now >= stall_ns || now >= atomic_load(end_ns)) {
+            break;
+        }
+        const troupe_err_t err = trp_client_socket_read(&connection->sock, answers, sizeof(answers),
+                                                        now + CONNECTION_SLICE_NS, &got);
+        is_open = err == TROUPE_OK || err == TROUPE_ETIMEOUT;
+    }
+    trp_rpc_connection_lose(connection, epoch, TROUPE_ESTOPPED);
+    return left;
+}
+
+void trp_rpc_connection_close(trp_rpc_connection_t *connection)
+{
+    connection_drain(connection);
+    atomic_store(&connection->is_closed, true);
+    trp_pending_table_close(connection->pending);
+    trp_rpc_connection_lose(connection, atomic_load(&connection->epoch), TROUPE_ESTOPPED);
+    trp_lazy_thread_stop(&connection->lazy_thread);
+    trp_goaways_stop(connection);
+}
+
+void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
+{
+    TRP_DEFER_CANCEL();
+    trp_rpc_connection_t *connection = *connection_p;
+    *connection_p = NULL;
+    if (connection == NULL) {
+        return;
+    }
+    trp_goaways_fini(connection);
+    trp_lazy_thread_fini(&connection->lazy_thread);
+    trp_client_socket_fini(&connection->sock);
+    trp_detached_job_fini(&connection->lookup);
+    trp_tls_client_destroy(&connection->tls);
+    trp_pending_table_destroy(&connection->pending);
+    trp_buf_fini(&connection->in.buf);
+    trp_buf_fini(&connection->out);
+    trp_leader_fini(&connection->leader);
+    (void)pthread_mutex_destroy(&connection->mutex);
+    trp_free(connection);
+}
+
+/* ---- accessors --------------------------------------------------------------------------- */
+
+trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *connection)
+{
+    return connection->pending;
+}
+
+void trp_rpc_connection_explain(trp_rpc_connection_t *connection,
+                                char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
+{
+    (void)pthread_mutex_lock(&connection->mutex);
+    trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, connection->text);
+    (void)pthread_mutex_unlock(&connection->mutex);
+}

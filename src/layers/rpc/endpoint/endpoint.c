@@ -1,0 +1,539 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* An endpoint is a gateway listener whose sessions forward calls. */
+
+#include <inttypes.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <troupe/ask.h>
+#include <troupe/endpoint.h>
+#include <troupe/send.h>
+#include <troupe/timer.h>
+
+#include "actor/api/actor.h"
+#include "actor/api/send.h"
+#include "base/buf.h"
+#include "base/memory.h"
+#include "base/sized.h"
+#include "base/text.h"
+#include "base/view.h"
+#include "gateway/limits.h"
+#include "gateway/listener/peek_placement.h"
+#include "gateway/session/bytes_readable.h"
+#include "gateway/session/session.h"
+#include "rpc/endpoint/exposed.h"
+#include "rpc/endpoint/forward.h"
+#include "rpc/frame.h"
+#include "rpc/internal.h"
+#include "rpc/login.h"
+
+/* This many clients are placed beside their servants. Further ones are better spread over all dispatchers. */
+#define AFFINITY_CLIENTS_MAX 4u
+
+/* While more than this waits for a client, its calls wait too. If it then reads nothing for so long, it is closed. */
+#define BEHIND_SIZE TRP_GATEWAY_SEND_SIZE
+#define BEHIND_STALL_NS (10 * TRP_NS_PER_S)
+#define BEHIND_CHECK_MS 5u
+
+/* The spawn arguments of an endpoint's sessions. */
+typedef struct endpoint_rules {
+    uint32_t calls_max;
+    uint32_t idle_ms;
+    uint32_t frame_size_max;
+    bool is_trusted;
+    troupe_greet_fn greet;
+    void *greet_context;
+    const trp_exposed_t *exposed; /* NULL: all services. */
+} endpoint_rules_t;
+
+_Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args are copied");
+
+#define GREET_RETRY_MS 500u
+
+typedef struct endpoint_session {
+    trp_guest_t guest;
+    endpoint_rules_t rules;
+    char *principal;         /* Owned; NULL: anonymous. */
+    trp_login_times_t login; /* Zero: the client has not logged in yet. */
+    /* The headers that `greet` has read for the principal, as blocks: name and a zero, value, name and a zero, ... */
+    trp_buf_t credentials;
+    uint64_t postponed_ns; /* Since when one-way calls wait for `greet`; 0: it has admitted one. */
+    uint32_t refusals;
+    uint64_t taken_size; /* While the client is behind: the bytes that it has taken, */
+    uint64_t taken_ns;   /* and when it took the last. */
+} endpoint_session_t;
+
+static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own);
+
+/* ---- pacing ---------------------------------------------------------------------------------- */
+
+/* Reads only while the client is within its bounds. A drain cannot wait for a window. */
+static void session_pace(troupe_actor_t *self, void *state)
+{
+    endpoint_session_t *session = state;
+    trp_guest_t *guest = &session->guest;
+    trp_gateway_session_t *connection = trp_gateway_session_of(self);
+    if (TRP_UNLIKELY(connection->output.size > BEHIND_SIZE) && !guest->is_behind) {
+        guest->is_behind =
+            troupe_timer_every(self, 1, BEHIND_CHECK_MS, TROUPE_TYPE_BYTES, NULL, 0) == TROUPE_OK;
+        session->taken_ns = self->dispatcher->now;
+    }
+    guest->is_trusted = session->rules.is_trusted;
+    guest->is_unpaced = guest->is_trusted || connection->state.drain != TRP_SESSION_DRAIN_NONE;
+    connection->is_owing = guest->is_behind;
+    if (TRP_UNLIKELY(trp_guest_is_full(guest) != connection->is_held)) {
+        trp_gateway_session_hold(connection, !connection->is_held);
+    }
+}
+
+static troupe_err_t session_check_behind(troupe_actor_t *self, endpoint_session_t *session)
+{
+    trp_gateway_session_t *connection = trp_gateway_session_of(self);
+    const uint64_t taken_size = connection->bytes_out - trp_bytes_unsent(connection->poll.fd);
+    if (!trp_session_takes_input(&connection->state)) {
+        return TROUPE_OK;
+    }
+    if (connection->output.size <= BEHIND_SIZE) {
+        (void)troupe_timer_cancel(self, 1);
+        session->guest.is_behind = false;
+        session_pace(self, session);
+        return trp_guest_resume(&session->guest, self, session);
+    }
+    if (taken_size != session->taken_size) {
+        session->taken_size = taken_size;
+        session->taken_ns = self->dispatcher->now;
+    } else if (self->dispatcher->now > session->taken_ns + BEHIND_STALL_NS) {
+        trp_gateway_session_evict(connection);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- answers --------------------------------------------------------------------------------- */
+
+static troupe_err_t session_send(troupe_actor_t *self, const trp_forward_answer_t *answer)
+{
+    troupe_part_t parts[3] = {{answer->head, TRP_ANSWER_SIZE}};
+    size_t len = 1;
+    if (TRP_UNLIKELY(answer->headers.size > 0)) {
+        parts[len++] = (troupe_part_t){answer->headers.data, answer->headers.size};
+    }
+    if (answer->rest.size > 0) {
+        parts[len++] = (troupe_part_t){answer->rest.data, answer->rest.size};
+    }
+    return troupe_session_send_parts(self, parts, len);
+}
+
+static troupe_err_t session_refuse(troupe_actor_t *self, uint64_t id, troupe_err_t error,
+                                   const char *text)
+{
+    trp_forward_answer_t refusal = {.rest = trp_view_from_string(text)};
+    const trp_answer_t head = {.status = (uint16_t)error, .id = id};
+    trp_answer_put(refusal.head, &head);
+    return session_send(self, &refusal);
+}
+
+/* If an answer cannot be sent, the session closes, so that its caller is not left waiting. */
+static troupe_err_t session_on_answer(troupe_actor_t *self, void *state,
+                                      const trp_forward_answer_t *answer)
+{
+    const endpoint_session_t *session = state;
+    troupe_err_t err = session_send(self, answer);
+    if (err == TROUPE_ETOOBIG) {
+        char text[128];
+        trp_text_format(text, sizeof(text),
+                        "the reply has %zu bytes packed, and the endpoint sends %" PRIu32
+                        " at most",
+                        answer->rest.size, session->rules.frame_size_max);
+        err = session_refuse(self, trp_load_le64(answer->head + TRP_ANSWER_ID_OFFSET), err, text);
+    }
+    if (err != TROUPE_OK && err != TROUPE_ESTOPPED) { /* A broken one ends after its input. */
+        (void)!troupe_session_close(self);
+    }
+    session_pace(self, state);
+    return TROUPE_OK;
+}
+
+/* ---- authentication ---------------------------------------------------------------------- */
+
+/* The argument of `greet`, and what belongs to it. */
+typedef struct endpoint_login {
+    troupe_guest_t guest;
+    char certified[TROUPE_TLS_SUBJECT_SIZE];
+    uint64_t expires_ms;
+    trp_buf_t credentials;
+    bool is_incomplete; /* There was no memory for a credential. */
+} endpoint_login_t;
+
+/* Set while `greet` runs. Programs may give troupe_guest_header a copy of the guest, or one that they have made. */
+static TRP_THREAD_LOCAL endpoint_login_t *endpoint_running_login;
+
+troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
+{
+    if (guest == NULL || name == NULL) {
+        return (troupe_text_t){"", 0};
+    }
+    const troupe_text_t value =
+        trp_headers_find(trp_view_make(guest->headers, guest->headers_size), name);
+    endpoint_login_t *login = endpoint_running_login;
+    if (login != NULL &&
+        (trp_buf_append_block(&login->credentials, name, strlen(name) + 1) != TROUPE_OK ||
+         trp_buf_append_block(&login->credentials, value.data, value.size) != TROUPE_OK)) {
+        login->is_incomplete = true;
+    }
+    return value;
+}
+
+/* A call may leave out the credentials of its login. An empty value is not left out: it may be an anonymous user's. */
+static bool session_credentials_differ(const endpoint_session_t *session, trp_view_t headers)
+{
+    trp_view_t rest = trp_buf_view(&session->credentials);
+    trp_view_t name;
+    trp_view_t known;
+    while (trp_view_take_block(&rest, rest.size, &name) == TROUPE_OK &&
+           trp_view_take_block(&rest, rest.size, &known) == TROUPE_OK) {
+        const troupe_text_t value = {(const char *)known.data, known.size};
+        if (!troupe_text_equal(trp_headers_find_or(headers, (const char *)name.data, value),
+                               value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static endpoint_login_t *endpoint_login_of(const troupe_guest_t *guest)
+{
+    return TRP_CONTAINER_OF((troupe_guest_t *)(uintptr_t)guest, endpoint_login_t, guest);
+}
+
+troupe_text_t troupe_guest_principal(const troupe_guest_t *guest)
+{
+    return troupe_text_from(guest != NULL ? endpoint_login_of(guest)->certified : "");
+}
+
+void troupe_guest_expire(const troupe_guest_t *guest, uint64_t expires_ms)
+{
+    if (guest != NULL) {
+        endpoint_login_of(guest)->expires_ms = expires_ms;
+    }
+}
+
+/* A connection keeps its principal, to whom its streams and sessions belong. */
+static troupe_err_t session_identify(endpoint_session_t *session, troupe_text_t principal)
+{
+    if (session->login.end_ns != 0) {
+        return troupe_text_equal(principal, session->guest.principal) ? TROUPE_OK : TROUPE_EAUTH;
+    }
+    if (principal.size > 0 &&
+        (session->principal = trp_memdup(principal.data, principal.size)) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    session->guest.principal = (troupe_text_t){session->principal, principal.size};
+    return TROUPE_OK;
+}
+
+static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *session,
+                                  trp_view_t headers)
+{
+    troupe_session_info_t info = {.size = sizeof(info)};
+    troupe_tls_info_t tls = {.size = sizeof(tls)};
+    bool is_encrypted = troupe_session_get_tls(self, &tls) == TROUPE_OK;
+    endpoint_login_t login = {
+        .guest = {info.client, is_encrypted ? &tls : NULL, headers.data, headers.size}};
+    trp_buf_init(&login.credentials, TRP_BUF_SMALL_MAX);
+    troupe_err_t err = troupe_session_get_principal(self, login.certified);
+    if (err == TROUPE_OK || err == TROUPE_ENOENT) {
+        err = troupe_session_get(self, &info);
+    }
+    troupe_text_t principal = troupe_text_from(session->rules.greet == NULL ? login.certified : "");
+    if (err == TROUPE_OK && session->rules.greet != NULL) {
+        endpoint_running_login = &login;
+        err = session->rules.greet(session->rules.greet_context, &login.guest, &principal);
+        endpoint_running_login = NULL;
+    }
+    if (login.is_incomplete) {
+        err = TROUPE_ENOMEM;
+    }
+    trp_login_times_t times = {0};
+    if (err == TROUPE_OK) {
+        err = trp_login_schedule(login.expires_ms, &times) ? session_identify(session, principal)
+                                                           : TROUPE_EAUTH;
+    }
+    if (err == TROUPE_OK) {
+        session->login = times;
+        session->refusals = 0;
+        session->postponed_ns = 0;
+    }
+    if (err == TROUPE_OK && principal.size > 0) {
+        trp_buf_fini(&session->credentials);
+        session->credentials = login.credentials;
+    } else {
+        trp_buf_fini(&login.credentials);
+    }
+    return err;
+}
+
+/* A pull has no token that could renew the login. */
+static void session_end_stream(troupe_actor_t *self, endpoint_session_t *session,
+                               const trp_request_t *pull)
+{
+    uint8_t frame[TRP_REQUEST_SIZE];
+    trp_request_put(frame,
+                    &(trp_request_t){.kind = TRP_REQUEST_CANCEL, .contract = pull->contract});
+    if (trp_forward(self, session, &session->guest, trp_view_make(frame, sizeof(frame))) !=
+            TROUPE_OK ||
+        session_refuse(self, pull->id, TROUPE_EAUTH, "the login has expired") != TROUPE_OK) {
+        (void)!troupe_session_close(self);
+    }
+}
+
+/* A check without a verdict is not held against the client. */
+static void session_refuse_call(troupe_actor_t *self, endpoint_session_t *session,
+                                const trp_request_t *request, troupe_err_t error)
+{
+    const bool is_unchecked = trp_login_is_unchecked(error);
+    troupe_err_t err = TROUPE_OK;
+    if ((request->flags & TRP_REQUEST_ONEWAY) == 0) {
+        const char *text = "the endpoint doesn't let this client call";
+        if (is_unchecked) {
+            text = "the endpoint could not check this client; try later";
+        } else if (self->dispatcher->now < session->login.end_ns) {
+            text = "the token is not valid for this connection's user; each user needs a proxy";
+        }
+        err = session_refuse(self, request->id, error, text);
+    } else {
+        trp_drop_new(self->dispatcher, TRP_MADE,
+                     is_unchecked ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED, troupe_ref_none(),
+                     troupe_self(self), trp_rpc_shard_of(self->dispatcher)->rpc->request_type.id);
+        err = is_unchecked ? TROUPE_OK : error; /* Only a close can tell the client. */
+    }
+    session->refusals += !is_unchecked;
+    if (err != TROUPE_OK || session->refusals >= TROUPE_ENDPOINT_REFUSALS_MAX) {
+        (void)!troupe_session_close(self);
+    }
+}
+
+static troupe_err_t session_retry(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                  void *context)
+{
+    (void)state, (void)reply, (void)context;
+    troupe_unstash_all(self);
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+/* Nobody would repeat a one-way call. So if its new token cannot be checked, the call waits. The hold keeps the later
+ * frames, the client's close and a drain's goaway behind it. The client may have gone, so the wait is bounded. */
+static bool session_postpone(troupe_actor_t *self, endpoint_session_t *session)
+{
+    const uint64_t now = self->dispatcher->now;
+    if (session->postponed_ns == 0) {
+        session->postponed_ns = now;
+    }
+    return now - session->postponed_ns < trp_clock_from_ms(session->rules.idle_ms) &&
+           troupe_sleep(self, GREET_RETRY_MS, session_retry, NULL) == TROUPE_OK &&
+           troupe_hold(self, 0) == TROUPE_OK && troupe_stash(self) == TROUPE_OK;
+}
+
+/* Whether the client may make this request. Any connected client may request descriptions. */
+static TRP_NOINLINE bool session_admits(troupe_actor_t *self, endpoint_session_t *session,
+                                        trp_view_t frame)
+{
+    const bool is_valid = self->dispatcher->now < session->login.end_ns;
+    trp_request_t request;
+    trp_view_t headers;
+    trp_view_t body;
+    if (trp_request_get(frame, &request, &headers, &body) != TROUPE_OK) {
+        return true;
+    }
+    if (request.kind == TRP_REQUEST_PULL && !is_valid && session->login.end_ns != 0) {
+        session_end_stream(self, session, &request);
+        return false;
+    }
+    if (request.kind != TRP_REQUEST_CALL || request.method == TRP_METHOD_DESCRIBE) {
+        return true;
+    }
+    /* Other credentials may be another user's, so they pass only if `greet` admits them. */
+    const bool is_logged_in = is_valid && !session_credentials_differ(session, headers);
+    if (is_logged_in && self->dispatcher->now < session->login.renew_ns) {
+        return true;
+    }
+    const troupe_err_t err = session_greet(self, session, headers);
+    if (err == TROUPE_OK || is_logged_in) {
+        return true;
+    }
+    const bool may_wait =
+        is_valid && trp_login_is_unchecked(err) && (request.flags & TRP_REQUEST_ONEWAY) != 0;
+    if (!may_wait || !session_postpone(self, session)) {
+        session_refuse_call(self, session, &request, err);
+    }
+    return false;
+}
+
+/* ---- the session ----------------------------------------------------------------------------- */
+
+static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *args)
+{
+    endpoint_session_t *session = state;
+    memcpy(&session->rules, args, sizeof(session->rules));
+    trp_guest_init(&session->guest, session_on_answer, session->rules.calls_max);
+    session->guest.on_progress = session_pace;
+    session->guest.exposed = session->rules.exposed;
+    session->guest.size_max = session->rules.frame_size_max;
+    return session->rules.idle_ms != TROUPE_ENDPOINT_NEVER_IDLE
+               ? troupe_receive_timeout(self, session->rules.idle_ms)
+               : TROUPE_OK;
+}
+
+static troupe_err_t session_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    endpoint_session_t *session = state;
+    if (!message->is_frame) {
+        return session->guest.is_behind ? session_check_behind(self, session) : TROUPE_OK;
+    }
+    trp_view_t frame = trp_view_make(message->body, message->size);
+    if ((self->dispatcher->now >= session->login.renew_ns || session->credentials.size > 0) &&
+        !session_admits(self, session, frame)) {
+        session_pace(self, state);
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_forward(self, state, &session->guest, frame);
+    if (TRP_UNLIKELY(err == TROUPE_EPROTOCOL)) {
+        trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_BAD_FRAME);
+        err = TROUPE_OK;
+    }
+    session_pace(self, state);
+    return err;
+}
+
+static troupe_err_t session_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    endpoint_session_t *session = state;
+    if (signal->kind == TROUPE_SIGNAL_DRAINED) {
+        return trp_guest_send_goaway(&session->guest, self, state);
+    }
+    if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && session->guest.calls == 0 &&
+        session->guest.oneways == 0) {
+        trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_IDLE);
+    }
+    return TROUPE_OK;
+}
+
+static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    endpoint_session_t *session = state;
+    (void)reason;
+    trp_guest_fini(&session->guest, self);
+    trp_free(session->principal);
+    trp_buf_fini(&session->credentials);
+}
+
+static const troupe_behavior_t session_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.endpoint",
+    .state_size = sizeof(endpoint_session_t),
+    .init = session_init,
+    .receive = session_receive,
+    .signal = session_signal,
+    .stop = session_stop,
+};
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+/* The program must not set the listener options that the endpoint controls. */
+static bool endpoint_options_are_good(const troupe_endpoint_options_t *options)
+{
+    const troupe_session_options_t *session = &options->listener.session;
+    return TRP_SIZED_IS_CURRENT(&options->listener) && TRP_SIZED_IS_CURRENT(session) &&
+           (options->services != NULL || options->service_len == 0) && session->behavior == NULL &&
+           session->args == NULL && session->transport == TROUPE_TRANSPORT_STREAM &&
+           session->framing.kind == TROUPE_FRAMING_NONE &&
+           session->framing.frame_size_max <= TROUPE_FRAME_SIZE_MAX &&
+           session->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST;
+}
+
+troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_options_t *options,
+                                  troupe_ref_t *ret_listener)
+{
+    options = TRP_SIZED_READ(options);
+    TRP_REFUSE_UNUSABLE(node);
+    TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
+    TRP_REFUSE_IF(node, !endpoint_options_are_good(options),
+                  "services is NULL, or options.listener has a wrong `size`, or sets the session's "
+                  "behavior, args, transport or framing, or drops the oldest");
+    size_t size_max = options->listener.session.framing.frame_size_max;
+    endpoint_rules_t rules = {
+        .calls_max = options->calls_max != 0 ? options->calls_max : TROUPE_ENDPOINT_CALLS_MAX,
+        .idle_ms = options->idle_ms != 0 ? options->idle_ms : TROUPE_ENDPOINT_IDLE_MS,
+        .frame_size_max = size_max != 0 ? (uint32_t)size_max : TROUPE_ENDPOINT_FRAME_SIZE,
+        .is_trusted = options->unbounded_pacing != 0,
+        .greet = options->greet,
+        .greet_context = options->greet_context,
+    };
+    if (options->services != NULL) {
+        const troupe_err_t err = trp_exposed_create(trp_node_runtime(node), options->services,
+                                                    options->service_len, &rules.exposed);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    troupe_listener_options_t listener = options->listener;
+    listener.session.behavior = &session_behavior;
+    listener.session.args = &rules;
+    listener.session.args_size = sizeof(rules);
+    listener.session.slow_client = TROUPE_SLOW_CLIENT_CLOSE;
+    listener.session.framing.kind = TROUPE_FRAMING_LENGTH;
+    listener.session.framing.length_size = 4;
+    listener.session.framing.frame_size_max = rules.frame_size_max;
+    if (listener.session.idle_ms == 0) { /* The endpoint has its own idle timeout. */
+        listener.session.idle_ms = TROUPE_IDLE_FOREVER;
+    }
+    /* The answers to calls in flight must fit, whatever their size. The node's limit for all output still applies. */
+    if (listener.session.send_size_max == 0) {
+        listener.session.send_size_max = SIZE_MAX / 2;
+    }
+    const trp_peek_t peek = {affinity_place, trp_rpc_of(node), AFFINITY_CLIENTS_MAX};
+    bool is_free = peek.context != NULL && listener.tls == NULL && listener.usher == NULL &&
+                   listener.spread == TROUPE_SPREAD_BY_KERNEL;
+    return trp_gateway_listen(node, &listener, is_free ? &peek : NULL, NULL, ret_listener);
+}
+
+/* ---- placing a session ----------------------------------------------------------------------- */
+
+/* A session is placed on the dispatcher of the servant that its client calls. A call between two dispatchers wakes one
+ * more thread for the request and one for the answer; with few clients all of them sleep. */
+
+#define AFFINITY_LENGTH_SIZE 4u /* Before each frame. */
+
+/* The first frame; empty if it is incomplete. */
+static trp_view_t affinity_frame(trp_view_t first)
+{
+    const uint8_t *data = first.data;
+    if (first.size < AFFINITY_LENGTH_SIZE ||
+        trp_load_le32(data) > first.size - AFFINITY_LENGTH_SIZE) {
+        return trp_view_make(NULL, 0);
+    }
+    return trp_view_make(data + AFFINITY_LENGTH_SIZE, trp_load_le32(data));
+}
+
+/* A trp_peek_t's `place`, with the node's trp_rpc_t: the dispatcher of the servant that the first request is for. */
+static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own)
+{
+    trp_rpc_t *rpc = context;
+    trp_request_t request;
+    trp_view_t headers;
+    trp_view_t body;
+    if (trp_request_get(affinity_frame(first), &request, &headers, &body) != TROUPE_OK) {
+        return own;
+    }
+    const troupe_ref_t client = {rpc->runtime->uid, trp_id_make(own, 0, 0)};
+    trp_seek_t seek = {.purpose = TRP_SEEK_PLACE, .near = client, .contract = request.contract};
+    trp_balancer_choice_t choice = {.servant = troupe_ref_none()};
+    if (request.method == TRP_METHOD_DESCRIBE) {
+        seek.name = body;
+    }
+    (void)trp_service_directory_find(&rpc->directory, &seek, &choice);
+    return choice.servant.node == client.node ? trp_id_dispatcher(choice.servant.id) : own;
+}
