@@ -78,11 +78,9 @@ troupe_err_t troupe_events_subscribe(troupe_actor_t *self, uint32_t mask)
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = hub_set(trp_runtime_core(self->dispatcher->runtime)->events, self->id, mask);
-    if (err == TROUPE_OK) {
-        extra->is_event_subscriber = mask != 0;
-    }
-    return err;
+    TROUPE_TRY(hub_set(trp_runtime_core(self->dispatcher->runtime)->events, self->id, mask));
+    extra->is_event_subscriber = mask != 0;
+    return TROUPE_OK;
 }
 
 void trp_events_forget(trp_dispatcher_t *d, troupe_actor_t *cell)

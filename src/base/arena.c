@@ -69,11 +69,9 @@ troupe_err_t troupe_memory_take(troupe_memory_t *memory, size_t size, void **ret
     if (memory->at != NULL && arena_take_here(memory, size, ret_data)) {
         return TROUPE_OK;
     }
-    troupe_err_t err = arena_grow(memory, size);
-    if (err == TROUPE_OK) {
-        (void)arena_take_here(memory, size, ret_data);
-    }
-    return err;
+    TROUPE_TRY(arena_grow(memory, size));
+    (void)arena_take_here(memory, size, ret_data);
+    return TROUPE_OK;
 }
 
 void troupe_memory_free(troupe_memory_t *memory)

@@ -131,10 +131,7 @@ troupe_err_t trp_buf_append_format(trp_buf_t *buf, const char *format, ...)
         return TROUPE_EINVAL;
     }
     /* One byte more for the zero that vsnprintf insists on; it doesn't count as written. */
-    troupe_err_t err = trp_buf_reserve(buf, (size_t)size + 1);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_buf_reserve(buf, (size_t)size + 1));
     va_start(args, format);
     (void)vsnprintf((char *)buf->data + buf->size, (size_t)size + 1, format, args);
     va_end(args);

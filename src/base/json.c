@@ -333,9 +333,7 @@ TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text,
     for (size_t i = 0; i < text.size; i++) {
         size += trp_json_escape(escaped, (char)text.data[i], style);
     }
-    troupe_err_t err = trp_buf_reserve(out, size);
-    if (err == TROUPE_OK) {
-        out->size += trp_json_quote((char *)out->data + out->size, text, style);
-    }
-    return err;
+    TROUPE_TRY(trp_buf_reserve(out, size));
+    out->size += trp_json_quote((char *)out->data + out->size, text, style);
+    return TROUPE_OK;
 }

@@ -26,10 +26,7 @@ troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value)
     const uint64_t hash = trp_hash_u64(key);
     trp_map_entry_t *entry = trp_hash_table_find(map, &trp_map_kind, hash, trp_map_matches, &key);
     if (entry == NULL) {
-        troupe_err_t err = trp_map_reserve(map);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_map_reserve(map));
         entry = trp_hash_table_add(map, &trp_map_kind, hash);
     }
     *entry = (trp_map_entry_t){key, value};

@@ -225,11 +225,9 @@ troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes,
         return TROUPE_EPROTOCOL;
     }
     value.size -= bytes->size;
-    troupe_err_t err = trp_unpack_tree(zone_p, UNPACK_ZONE_SIZE, value, &object);
-    if (err == TROUPE_OK) {
-        *ret_reader = (trp_unpack_t){.container = &(*zone_p)->outer, .len = 1};
-    }
-    return err;
+    TROUPE_TRY(trp_unpack_tree(zone_p, UNPACK_ZONE_SIZE, value, &object));
+    *ret_reader = (trp_unpack_t){.container = &(*zone_p)->outer, .len = 1};
+    return TROUPE_OK;
 }
 
 /* The next element; NULL if there is none. */

@@ -24,16 +24,11 @@ troupe_err_t trp_view_take_block(trp_view_t *view, size_t size_max, trp_view_t *
     TRP_ASSERT(view != NULL);
     trp_view_t rest = *view;
     uint64_t size = 0;
-    troupe_err_t err = trp_view_take_varint(&rest, &size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_view_take_varint(&rest, &size));
     if (size > size_max) {
         return TROUPE_ETOOBIG;
     }
-    err = trp_view_take_view(&rest, (size_t)size, ret_view);
-    if (err == TROUPE_OK) {
-        *view = rest;
-    }
-    return err;
+    TROUPE_TRY(trp_view_take_view(&rest, (size_t)size, ret_view));
+    *view = rest;
+    return TROUPE_OK;
 }

@@ -160,10 +160,7 @@ static troupe_err_t subscribers_add(troupe_actor_t *self, subscribers_t *list,
                 "reason=%s max=%d", "too many", SUBSCRIBERS_MAX);
         return TROUPE_OK;
     }
-    troupe_err_t err = troupe_watch(self, subscriber->ref);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(troupe_watch(self, subscriber->ref));
     if (!trp_ref_map_set(&list->places, subscriber->ref, at + 1)) {
         return TROUPE_ENOMEM;
     }
@@ -241,11 +238,8 @@ troupe_err_t trp_subscribers_start(trp_cluster_t *cluster)
     options.name = "cluster";
     options.args = &cluster;
     options.args_size = sizeof(trp_cluster_t *);
-    troupe_err_t err =
-        trp_runtime_spawn_system(cluster->runtime, &subscribers_behavior, &options, &ref);
-    if (err == TROUPE_OK) {
-        /* Release: pairs with the acquire in trp_cluster_actor. */
-        atomic_store_explicit(&cluster->actor, ref.id, memory_order_release);
-    }
-    return err;
+    TROUPE_TRY(trp_runtime_spawn_system(cluster->runtime, &subscribers_behavior, &options, &ref));
+    /* Release: pairs with the acquire in trp_cluster_actor. */
+    atomic_store_explicit(&cluster->actor, ref.id, memory_order_release);
+    return TROUPE_OK;
 }

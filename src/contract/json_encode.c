@@ -253,10 +253,7 @@ troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *
         trp_problem_clear(problem);
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_pack_answer(layout, message, NULL, 0, &(size_t){0}, problem);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_pack_answer(layout, message, NULL, 0, &(size_t){0}, problem));
     encode_t encoder = {out, capacity, 0, 0, true};
     encode_message(&encoder, layout, message);
     *ret_size = encoder.size;

@@ -672,10 +672,7 @@ static troupe_err_t load_set_hashes(load_contract_t *loaded)
     for (uint32_t i = 0; i < all->service_len && total < LOAD_DESCRIBED_SIZE_MAX; i++) {
         troupe_service_t *service = (troupe_service_t *)(uintptr_t)all->services[i];
         const troupe_contract_t part = {all->name, NULL, 0, 1, &all->services[i]};
-        const troupe_err_t err = load_describe(part, service->name, &loaded->memory, &text);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(load_describe(part, service->name, &loaded->memory, &text));
         service->description = text.data;
         service->description_size = text.size;
         service->hash = troupe_description_hash(text.data, text.size);
@@ -703,11 +700,8 @@ troupe_err_t troupe_contract_load(const void *description, size_t size,
         return TROUPE_EINVAL;
     }
     troupe_contract_t *contract = NULL;
-    const troupe_err_t err =
-        trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, &contract, problem);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(
+        trp_contract_load(trp_view_make(description, size), LOAD_MEMORY_MAX, &contract, problem));
     if (load_set_hashes((load_contract_t *)contract) == TROUPE_ENOMEM) {
         troupe_contract_destroy(&contract);
         return TROUPE_ENOMEM;

@@ -94,8 +94,8 @@ troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t 
                                      trp_view_t message)
 {
     const unknown_element_t head = {layout, message.size};
-    const troupe_err_t err = trp_buf_append(elements, &head, sizeof(head));
-    return err == TROUPE_OK ? trp_buf_append(elements, message.data, message.size) : err;
+    TROUPE_TRY(trp_buf_append(elements, &head, sizeof(head)));
+    return trp_buf_append(elements, message.data, message.size);
 }
 
 /* Returns the element's layout, or NULL at the end. */

@@ -11,10 +11,7 @@
 
 static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *ret_problem)
 {
-    troupe_err_t err = trp_settings_reload_keys(&node->settings, fresh, ret_problem);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_settings_reload_keys(&node->settings, fresh, ret_problem));
     return trp_link_set_keys(node->link, &fresh->public_key, &fresh->secret_key, fresh->allowed,
                              fresh->allowed_len);
 }

@@ -146,16 +146,12 @@ static troupe_err_t node_init_settings(trp_node_t *node, const troupe_node_optio
                                        const node_inherited_t *inherited,
                                        const trp_seed_wait_t *wait, char *ret_problem)
 {
-    troupe_err_t err =
-        trp_settings_init_in(&node->settings, options, inherited->folder, ret_problem);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_settings_init_in(&node->settings, options, inherited->folder, ret_problem));
     if (node->settings.values.node.guest) { /* It may share a server's file or environment. */
         node->admin_choice = TRP_ADMIN_FIRST_FREE;
     }
     node_open_log(node);
-    err = node_choose_address(node, inherited->address, wait, ret_problem);
+    troupe_err_t err = node_choose_address(node, inherited->address, wait, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(&node->settings);
     }
@@ -245,10 +241,7 @@ troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_n
 troupe_err_t troupe_node_create_from_config(troupe_config_t *config, troupe_node_t **ret_node)
 {
     TRP_DEFER_CANCEL();
-    const troupe_err_t err = troupe_config_check(config);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(troupe_config_check(config));
     const troupe_node_options_t options = trp_config_node_options(config);
     return node_create(&options, &(node_inherited_t){0}, config, NULL, ret_node);
 }
@@ -287,12 +280,9 @@ static troupe_err_t node_start_modules(trp_node_t *node, trp_start_stage_t stage
 static troupe_err_t node_start_rooms(trp_node_t *node)
 {
     const troupe_node_options_t *options = &node->settings.values.node;
-    troupe_err_t err = trp_runtime_start(node->base.runtime);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_runtime_start(node->base.runtime));
     node->has_runtime_started = true;
-    err = trp_lookup_start(node);
+    troupe_err_t err = trp_lookup_start(node);
     if (err == TROUPE_OK) {
         err = trp_history_owner_start(node->history_owner);
     }
@@ -347,10 +337,7 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
     TRP_DEFER_CANCEL();
     TRP_REFUSE_UNUSABLE(public_node);
     trp_node_t *node = trp_node_of(public_node);
-    troupe_err_t err = node_begin_start(node);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(node_begin_start(node));
     TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.start", "uid=%016llx cluster=%s",
             (unsigned long long)node->uid, node->settings.values.node.cluster_name);
     if (trp_settings_trust_no_key(&node->settings)) {
@@ -362,7 +349,7 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
     }
     sigset_t *signals = &node->base.runtime->program_signals;
     trp_signals_block(signals);
-    err = node_start_rooms(node);
+    troupe_err_t err = node_start_rooms(node);
     node_restore_signals(signals);
     node_end_start(node);
     if (err != TROUPE_OK) {
@@ -490,10 +477,7 @@ troupe_err_t troupe_key_generate(char ret_public[TROUPE_KEY_SIZE], char ret_secr
     if (ret_public == NULL || ret_secret == NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_link_keygen(&public_key, &secret_key);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_link_keygen(&public_key, &secret_key));
     memcpy(ret_public, public_key.text, TROUPE_KEY_SIZE);
     memcpy(ret_secret, secret_key.text, TROUPE_KEY_SIZE);
     explicit_bzero(&secret_key, sizeof(secret_key));

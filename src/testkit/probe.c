@@ -49,9 +49,8 @@ static troupe_err_t probe_subscribe(troupe_actor_t *self, const troupe_message_t
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
     troupe_topic_t topic;
     options.cluster = true;
-    troupe_err_t err =
-        troupe_topic_open(troupe_actor_node(self), name->body, name->size, NULL, &topic);
-    return err == TROUPE_OK ? troupe_subscribe(self, topic, &options) : err;
+    TROUPE_TRY(troupe_topic_open(troupe_actor_node(self), name->body, name->size, NULL, &topic));
+    return troupe_subscribe(self, topic, &options);
 }
 
 static void probe_keep(troupe_probe_t *probe, const troupe_message_t *message)

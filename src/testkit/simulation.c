@@ -327,24 +327,20 @@ static troupe_err_t simulation_find(troupe_sim_t *sim, uint32_t index, trp_progr
 troupe_err_t troupe_sim_stop(troupe_sim_t *sim, uint32_t index)
 {
     trp_program_t *program = NULL;
-    troupe_err_t err = simulation_find(sim, index, &program);
-    if (err == TROUPE_OK) {
-        program->must_stop = true;
-        trp_fiber_wake(program);
-    }
-    return err;
+    TROUPE_TRY(simulation_find(sim, index, &program));
+    program->must_stop = true;
+    trp_fiber_wake(program);
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_sim_crash(troupe_sim_t *sim, uint32_t index)
 {
     trp_program_t *program = NULL;
-    troupe_err_t err = simulation_find(sim, index, &program);
-    if (err == TROUPE_OK) {
-        program->process.is_frozen = true;
-        program->process.is_crashed = true;
-        trp_connections_end_process(&program->process);
-    }
-    return err;
+    TROUPE_TRY(simulation_find(sim, index, &program));
+    program->process.is_frozen = true;
+    program->process.is_crashed = true;
+    trp_connections_end_process(&program->process);
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_sim_pause(troupe_sim_t *sim, uint32_t index, bool is_paused)

@@ -359,10 +359,7 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
                   "timeout_ms must be 1 to TROUPE_ASK_TIMEOUT_MAX_MS");
     trp_dispatcher_t *d = cell->dispatcher;
     trp_ask_t *ask = NULL;
-    troupe_err_t err = ask_take(d, cell, node, &ask);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(ask_take(d, cell, node, &ask));
     ask->on_reply = on_reply;
     ask->context = context;
     ask->purpose = ask_purpose(d->message, cell, timeout_ms);
@@ -378,18 +375,15 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
 troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t timeout_ms,
                      troupe_reply_fn on_reply, void *context)
 {
-    troupe_err_t err =
-        trp_ask_open(cell, question->to.node, timeout_ms, on_reply, context, &question->sender);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(
+        trp_ask_open(cell, question->to.node, timeout_ms, on_reply, context, &question->sender));
     trp_dispatcher_t *d = cell->dispatcher;
     if (question->to.node == d->uid && !trp_cell_is_stateful(cell) &&
         trp_short_fits(d, question->type, question->body, question->size)) {
         return trp_short_send(d, question->to.id, question->sender, question->type, question->body,
                               question->size);
     }
-    err = trp_send(d, question);
+    troupe_err_t err = trp_send(d, question);
     if (err != TROUPE_OK) {
         trp_ask_cancel(d, question->sender);
     }

@@ -372,13 +372,8 @@ troupe_err_t troupe_router_spawn(troupe_actor_t *self, const troupe_router_optio
     }
     troupe_type_t command_type = {0};
     options = TRP_SIZED_READ(options);
-    troupe_err_t err = options_check(options);
-    if (err == TROUPE_OK) {
-        err = command_type_register(self, &command_type);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(options_check(options));
+    TROUPE_TRY(command_type_register(self, &command_type));
     bool is_pool = options->behavior != NULL;
     size_t tail = is_pool ? options->args_size : options->routees_len * sizeof(troupe_ref_t);
     router_plan_t *plan = trp_calloc(1, sizeof(*plan) + tail);
@@ -397,7 +392,7 @@ troupe_err_t troupe_router_spawn(troupe_actor_t *self, const troupe_router_optio
     spawn.name = options->name;
     spawn.args = plan;
     spawn.args_size = sizeof(*plan) + tail;
-    err = troupe_spawn(self, &router_behavior, &spawn, ret_ref);
+    troupe_err_t err = troupe_spawn(self, &router_behavior, &spawn, ret_ref);
     trp_free(plan);
     return err;
 }
@@ -407,8 +402,8 @@ static troupe_err_t command_send(troupe_actor_t *self, troupe_ref_t router, trou
 {
     troupe_type_t type = {0};
     router_command_t command = {routee, is_removal};
-    troupe_err_t err = command_type_register(self, &type);
-    return err == TROUPE_OK ? troupe_tell(self, router, type, &command, sizeof(command)) : err;
+    TROUPE_TRY(command_type_register(self, &type));
+    return troupe_tell(self, router, type, &command, sizeof(command));
 }
 
 troupe_err_t troupe_router_add(troupe_actor_t *self, troupe_ref_t router, troupe_ref_t routee)

@@ -248,11 +248,8 @@ troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_pool_t *po
     memset(channel_set, 0, sizeof(*channel_set));
     channel_set->runtime = runtime;
     channel_set->pool = pool;
-    troupe_err_t err = trp_waker_init(&channel_set->waker);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_pool_open(channel_set->pool, runtime->depot);
+    TROUPE_TRY(trp_waker_init(&channel_set->waker));
+    troupe_err_t err = trp_pool_open(channel_set->pool, runtime->depot);
     if (err != TROUPE_OK) {
         trp_waker_fini(&channel_set->waker);
         return err;

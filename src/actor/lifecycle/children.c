@@ -55,10 +55,7 @@ troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, 
         children->free_first = (uint32_t)children->ids[index];
     } else {
         if (children->len == children->capacity) {
-            troupe_err_t err = children_grow(children, cells);
-            if (err != TROUPE_OK) {
-                return err;
-            }
+            TROUPE_TRY(children_grow(children, cells));
         }
         index = children->len++;
     }

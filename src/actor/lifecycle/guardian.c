@@ -39,11 +39,7 @@ troupe_err_t trp_guardians_spawn(trp_dispatcher_t *d)
                      {"temp", &trp_runtime_core(runtime)->guardian_temp},
                      {"remote", &trp_runtime_core(runtime)->guardian_remote}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(guardians); i++) {
-        troupe_err_t err =
-            trp_spawn_guardian(d, &guardian_behavior, guardians[i].name, guardians[i].id);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_spawn_guardian(d, &guardian_behavior, guardians[i].name, guardians[i].id));
     }
     return TROUPE_OK;
 }

@@ -41,12 +41,10 @@ static void names_leave(trp_names_t *names, name_entry_t *entry)
 
 static troupe_err_t names_enter(trp_names_t *names, name_entry_t *entry)
 {
-    troupe_err_t err = trp_table_add(&names->table, &entry->by_text, &entry->parent_id,
-                                     name_key_size(entry->name.size));
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_table_add(&names->by_id, &entry->by_id, &entry->name.id, sizeof(entry->name.id));
+    TROUPE_TRY(trp_table_add(&names->table, &entry->by_text, &entry->parent_id,
+                             name_key_size(entry->name.size)));
+    troupe_err_t err =
+        trp_table_add(&names->by_id, &entry->by_id, &entry->name.id, sizeof(entry->name.id));
     if (err != TROUPE_OK) {
         trp_table_remove(&names->table, &entry->by_text);
     }
@@ -112,10 +110,7 @@ troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_
                            const char *text, trp_name_t **ret_name)
 {
     size_t size = 0;
-    troupe_err_t err = name_check(text, &size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(name_check(text, &size));
     if (text == NULL) {
         return unnamed_new(parent, id, ret_name);
     }
@@ -128,7 +123,7 @@ troupe_err_t trp_names_add(trp_names_t *names, const trp_name_t *parent, uint64_
         (trp_name_t){.parent = parent, .id = id, .text = entry->text, .size = (uint32_t)size};
     entry->parent_id = parent == NULL ? 0 : parent->id;
     pthread_mutex_lock(&names->mutex);
-    err = names_enter(names, entry);
+    troupe_err_t err = names_enter(names, entry);
     pthread_mutex_unlock(&names->mutex);
     if (err != TROUPE_OK) {
         trp_free(entry);
@@ -226,10 +221,7 @@ static troupe_err_t unnamed_find(const trp_names_t *names, uint64_t parent_id, c
                                  uint64_t *ret_id)
 {
     uint64_t id = 0;
-    troupe_err_t err = unnamed_parse(text, &id);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(unnamed_parse(text, &id));
     if (names->has_unnamed == NULL || !names->has_unnamed(names->context, parent_id, id)) {
         return TROUPE_ENOENT;
     }

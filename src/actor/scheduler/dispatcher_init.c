@@ -35,16 +35,9 @@ static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
     trp_dispatcher_core_t *core = trp_core(d);
     /* Edge-triggered, so the eventfd never has to be read. Its 64-bit counter cannot overflow. */
     struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = NULL}};
-    troupe_err_t err = trp_pool_open(&d->pool, d->runtime->depot);
-    if (err == TROUPE_OK) {
-        err = trp_early_mail_init(d);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_waker_init(&core->channel_set.waker);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_pool_open(&d->pool, d->runtime->depot));
+    TROUPE_TRY(trp_early_mail_init(d));
+    TROUPE_TRY(trp_waker_init(&core->channel_set.waker));
     trp_dispatcher_fill_reserve(d);
     if (core->reserve_len < TRP_SYSTEM_RESERVE) {
         return TROUPE_ENOMEM;

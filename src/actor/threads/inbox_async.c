@@ -159,10 +159,7 @@ troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*_begin", inbox), options == NULL,
                   TRP_RULE_SIZED(options));
-    troupe_err_t err = async_check(inbox);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(async_check(inbox));
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
     to.node = trp_runtime_resolve(runtime, to.node);
     const troupe_ref_t own = troupe_inbox_ref(inbox);
@@ -182,7 +179,7 @@ troupe_err_t trp_inbox_ask_begin(troupe_inbox_t *inbox, troupe_ref_t to,
         trp_clock_now() + trp_clock_from_ms(trp_or(options->timeout_ms, ASYNC_TIMEOUT_MS));
     async_task_t task = {
         .inbox = own.id, .to = to, .ask = {answer_to.id, options->tag, deadline_ns, false, true}};
-    err = async_copy_question(runtime, &task, type, body, headers);
+    troupe_err_t err = async_copy_question(runtime, &task, type, body, headers);
     if (err != TROUPE_OK) {
         async_release(runtime, &task);
         return err;
@@ -208,10 +205,7 @@ static void async_on_answer(trp_dispatcher_t *d, void *payload, size_t size)
 troupe_err_t troupe_inbox_post_answer(troupe_inbox_t *inbox, troupe_ref_t to, uint64_t tag,
                                       troupe_err_t error, const void *body, size_t size)
 {
-    const troupe_err_t err = async_check(inbox);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(async_check(inbox));
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);
     TRP_REFUSE_IF(runtime, !async_is_local_actor(runtime, to), "`to` is no actor of this node");
     TRP_REFUSE_IF(runtime, body == NULL && size > 0, "body is NULL");
@@ -258,8 +252,8 @@ static troupe_err_t async_post_watch(troupe_inbox_t *inbox, troupe_ref_t who, tr
 {
     TRP_REFUSE_IF(TRP_CALLER_AS("troupe_inbox_*watch", inbox),
                   troupe_ref_is_none(who) || who.id == 0, "`who` is no actor");
-    const troupe_err_t err = async_check(inbox);
-    return err == TROUPE_OK ? async_post(inbox, fn, &(async_task_t){.to = who}) : err;
+    TROUPE_TRY(async_check(inbox));
+    return async_post(inbox, fn, &(async_task_t){.to = who});
 }
 
 troupe_err_t troupe_inbox_watch(troupe_inbox_t *inbox, troupe_ref_t who)
@@ -290,10 +284,7 @@ troupe_err_t troupe_inbox_refuse(troupe_inbox_t *inbox, troupe_ref_t to, troupe_
                                  const char *text)
 {
     TRP_REFUSE_IF(inbox, error <= TROUPE_OK || error > TROUPE_EINTERNAL, "`error` is no error");
-    const troupe_err_t err = async_check(inbox);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(async_check(inbox));
     if (!trp_id_is_ask(to.id)) {
         return TROUPE_ENOENT;
     }

@@ -120,10 +120,7 @@ troupe_err_t trp_members_add(trp_members_t *members, trp_identity_t **identity_p
                              trp_member_t **ret_member)
 {
     uint64_t uid = (*identity_p)->uid;
-    troupe_err_t err = members_reserve(members);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(members_reserve(members));
     size_t position = trp_members_position(members, uid);
     TRP_ASSERT(position == members->len || members->items[position]->uid != uid);
     trp_member_t *member = trp_calloc(1, sizeof(*member));

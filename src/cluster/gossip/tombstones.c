@@ -59,10 +59,7 @@ troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid,
     if (trp_tombstones_find(tombstones, uid) != NULL) {
         return TROUPE_OK;
     }
-    troupe_err_t err = tombstones_reserve(tombstones);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(tombstones_reserve(tombstones));
     trp_tombstone_t *tombstone = &tombstones->items[tombstones->len];
     tombstones->len++;
     tombstone->uid = uid;

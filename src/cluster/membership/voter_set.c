@@ -42,10 +42,7 @@ troupe_err_t trp_voters_form(trp_cluster_core_t *core)
 {
     trp_voters_t *settle = &core->settle;
     TRP_ASSERT(settle->epoch == 0);
-    troupe_err_t err = trp_uids_add(&settle->settled, core->self->uid);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_uids_add(&settle->settled, core->self->uid));
     settle->epoch = 1;
     settle->proposed_at = core->time.now; /* So the nodes that have waited enter in one batch. */
     trp_view_set_up_number(core, core->self, trp_voters_up_number(1, 0));

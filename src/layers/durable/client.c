@@ -171,9 +171,8 @@ troupe_err_t trp_durable_list(troupe_node_t *node, uint32_t timeout_ms, troupe_s
                               void *context)
 {
     troupe_kind_t *kind = NULL;
-    const troupe_err_t err = troupe_kind_open(node, TROUPE_DURABLE_KIND, &kind);
-    return err == TROUPE_OK ? troupe_entity_list(troupe_entity(kind, NULL), timeout_ms, fn, context)
-                            : err;
+    TROUPE_TRY(troupe_kind_open(node, TROUPE_DURABLE_KIND, &kind));
+    return troupe_entity_list(troupe_entity(kind, NULL), timeout_ms, fn, context);
 }
 
 /* ---- entries --------------------------------------------------------------------------------- */

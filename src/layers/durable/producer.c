@@ -581,8 +581,8 @@ troupe_err_t troupe_producer_publish(troupe_producer_t *producer, troupe_type_t 
                                      const void *body, size_t size, uint32_t timeout_ms,
                                      uint64_t *ret_seq)
 {
-    troupe_err_t err = troupe_producer_send(producer, type, body, size, timeout_ms);
-    return err == TROUPE_OK ? troupe_producer_flush(producer, timeout_ms, ret_seq) : err;
+    TROUPE_TRY(troupe_producer_send(producer, type, body, size, timeout_ms));
+    return troupe_producer_flush(producer, timeout_ms, ret_seq);
 }
 
 troupe_err_t troupe_producer_ask_begin(troupe_producer_t *producer, troupe_text_t id,
@@ -598,12 +598,8 @@ troupe_err_t troupe_producer_ask_begin(troupe_producer_t *producer, troupe_text_
     const troupe_entry_options_t entry = {sizeof(entry), id, options->headers,
                                           options->headers_len};
     trp_buf_clear(&producer->entry);
-    const troupe_err_t err =
-        producer_encode(producer->client.node, &entry, &(trp_typed_body_t){type, body, size},
-                        &producer->scratch, &producer->entry);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(producer_encode(producer->client.node, &entry, &(trp_typed_body_t){type, body, size},
+                               &producer->scratch, &producer->entry));
     return trp_inbox_ask_begin(producer->inbox, producer->actor, options, producer->client.type,
                                trp_buf_view(&producer->entry), trp_view_make(NULL, 0));
 }

@@ -20,8 +20,8 @@ static troupe_err_t reader_open(reader_t *reader, troupe_node_t *node, const cha
                                 uint32_t timeout_ms)
 {
     *reader = (reader_t){.timeout_ms = timeout_ms};
-    troupe_err_t err = trp_durable_client_init(&reader->client, node, topic);
-    return err == TROUPE_OK ? trp_durable_client_open(&reader->client, &reader->inbox) : err;
+    TROUPE_TRY(trp_durable_client_init(&reader->client, node, topic));
+    return trp_durable_client_open(&reader->client, &reader->inbox);
 }
 
 static void reader_close(reader_t *reader)
@@ -61,10 +61,7 @@ troupe_err_t troupe_durable_retain(troupe_node_t *node, const char *topic, uint6
 troupe_err_t troupe_consumer_seek(troupe_node_t *node, const char *topic, const char *name,
                                   uint64_t seq, uint32_t timeout_ms)
 {
-    troupe_err_t err = trp_durable_check_name(TRP_CALLER(node), name);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_durable_check_name(TRP_CALLER(node), name));
     const trp_durable_frame_t frame = {
         .op = TRP_DURABLE_SEEK, .name = trp_view_from_string(name), .seq = seq};
     return reader_call_once(node, topic, &frame, timeout_ms);
@@ -73,10 +70,7 @@ troupe_err_t troupe_consumer_seek(troupe_node_t *node, const char *topic, const 
 troupe_err_t troupe_consumer_delete(troupe_node_t *node, const char *topic, const char *name,
                                     uint32_t timeout_ms)
 {
-    troupe_err_t err = trp_durable_check_name(TRP_CALLER(node), name);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_durable_check_name(TRP_CALLER(node), name));
     const trp_durable_frame_t frame = {.op = TRP_DURABLE_DELETE,
                                        .name = trp_view_from_string(name)};
     return reader_call_once(node, topic, &frame, timeout_ms);

@@ -47,8 +47,8 @@ static troupe_err_t repeater_init(troupe_actor_t *self, void *state, const void 
     repeater_t *repeater = state;
     repeater->client = given->client;
     trp_buf_init(&repeater->frame, given->frame.size);
-    const troupe_err_t err = trp_durable_client_pause(self, &repeater->client);
-    return err == TROUPE_OK ? trp_buf_append(&repeater->frame, given + 1, given->frame.size) : err;
+    TROUPE_TRY(trp_durable_client_pause(self, &repeater->client));
+    return trp_buf_append(&repeater->frame, given + 1, given->frame.size);
 }
 
 static void repeater_stop(troupe_actor_t *self TRP_UNUSED, void *state,

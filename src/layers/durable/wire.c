@@ -31,10 +31,10 @@ troupe_err_t trp_durable_put_frame(trp_buf_t *out, const trp_durable_frame_t *fr
                                 frame->wait_ms,   frame->window,     frame->ack_timeout_ms,
                                 frame->tries_max, frame->backoff_ms, frame->age_ms,
                                 frame->size,      frame->serial,     frame->generation};
-    troupe_err_t err = trp_buf_append_u8(out, frame->op);
-    err = err == TROUPE_OK ? trp_buf_append_block(out, frame->name.data, frame->name.size) : err;
-    err = err == TROUPE_OK ? trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)) : err;
-    return err == TROUPE_OK ? trp_buf_append(out, frame->items.data, frame->items.size) : err;
+    TROUPE_TRY(trp_buf_append_u8(out, frame->op));
+    TROUPE_TRY(trp_buf_append_block(out, frame->name.data, frame->name.size));
+    TROUPE_TRY(trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)));
+    return trp_buf_append(out, frame->items.data, frame->items.size);
 }
 
 troupe_err_t trp_durable_put_entry(trp_buf_t *out, const trp_durable_entry_t *entry)
@@ -54,8 +54,8 @@ troupe_err_t trp_durable_put_settlement(trp_buf_t *out, const trp_durable_settle
     const troupe_lease_t *lease = &settlement->lease;
     const uint64_t numbers[] = {lease->seq, lease->id, lease->generation, settlement->verdict,
                                 settlement->delay_ms};
-    const troupe_err_t err = trp_buf_reserve(out, TRP_ARRAY_LEN(numbers) * TRP_VARINT_SIZE_MAX);
-    return err == TROUPE_OK ? trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)) : err;
+    TROUPE_TRY(trp_buf_reserve(out, TRP_ARRAY_LEN(numbers) * TRP_VARINT_SIZE_MAX));
+    return trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
 }
 
 trp_view_t trp_durable_signal(trp_durable_op_t op, uint64_t flags,

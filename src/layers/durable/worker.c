@@ -97,11 +97,8 @@ static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
                       options->tries_max != TROUPE_CONSUMER_TRIES_UNLIMITED,
                   "options.tries_max must be at most 254, or TROUPE_CONSUMER_TRIES_UNLIMITED");
     *worker = (worker_t){0};
-    troupe_err_t err = trp_durable_check_name(caller, options->name);
-    err = err == TROUPE_OK ? trp_durable_client_init(&worker->client, node, options->topic) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_durable_check_name(caller, options->name));
+    TROUPE_TRY(trp_durable_client_init(&worker->client, node, options->topic));
     memcpy(worker->name, options->name, strlen(options->name) + 1);
     trp_buf_init(&worker->verdicts, WORKER_VERDICTS_SIZE_MAX);
     trp_buf_init(&worker->batch, UINT32_MAX);
@@ -856,16 +853,14 @@ static troupe_err_t worker_prepare_verdict(worker_t *worker, troupe_node_t *node
     TRP_REFUSE_IF(caller, lease.id == 0, "the lease is empty");
     TRP_REFUSE_IF(caller, verdict < TROUPE_LEASE_DONE || verdict > TROUPE_LEASE_WORKING,
                   "verdict is unknown");
-    const troupe_err_t err = worker_init(worker, node, options);
-    if (err == TROUPE_OK) {
-        *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_SETTLE,
-                                           .name = trp_view_from_string(worker->name),
-                                           .id = lease.id,
-                                           .seq = lease.seq,
-                                           .len = verdict,
-                                           .generation = lease.generation};
-    }
-    return err;
+    TROUPE_TRY(worker_init(worker, node, options));
+    *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_SETTLE,
+                                       .name = trp_view_from_string(worker->name),
+                                       .id = lease.id,
+                                       .seq = lease.seq,
+                                       .len = verdict,
+                                       .generation = lease.generation};
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options,
@@ -896,7 +891,7 @@ troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_op
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    const troupe_err_t err =
-        worker_prepare_verdict(&worker, troupe_actor_node(self), options, lease, verdict, &frame);
-    return err == TROUPE_OK ? trp_durable_client_send(self, &worker.client, &frame, NULL) : err;
+    TROUPE_TRY(
+        worker_prepare_verdict(&worker, troupe_actor_node(self), options, lease, verdict, &frame));
+    return trp_durable_client_send(self, &worker.client, &frame, NULL);
 }

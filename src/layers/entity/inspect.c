@@ -150,10 +150,7 @@ troupe_err_t troupe_entity_list(troupe_entity_t prefix, uint32_t timeout_ms, tro
                                 void *user)
 {
     TRP_DEFER_CANCEL();
-    const troupe_err_t err = inspect_check(&prefix, fn);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(inspect_check(&prefix, fn));
     const inspect_walk_t walk = {prefix.kind->entities, timeout_ms, fn, user};
     const troupe_store_row_t from = {.shard = prefix.kind->id,
                                      .seq = prefix.kind->id + TROUPE_KIND_SHARDS - 1,
@@ -165,16 +162,12 @@ troupe_err_t troupe_entity_show(troupe_entity_t entity, uint32_t timeout_ms, tro
                                 void *user)
 {
     TRP_DEFER_CANCEL();
-    troupe_err_t err = inspect_check(&entity, fn);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(inspect_check(&entity, fn));
     const inspect_walk_t walk = {entity.kind->entities, timeout_ms, fn, user};
     const troupe_store_row_t from = {.shard = entity.kind->id + trp_shard_of_key(entity.key),
                                      .key = entity.key};
-    err = inspect_walk(&walk, TROUPE_STORE_CELLS, &from, TROUPE_STORE_PUT);
-    return err == TROUPE_OK ? inspect_walk(&walk, TROUPE_STORE_LOG, &from, TROUPE_STORE_APPEND)
-                            : err;
+    TROUPE_TRY(inspect_walk(&walk, TROUPE_STORE_CELLS, &from, TROUPE_STORE_PUT));
+    return inspect_walk(&walk, TROUPE_STORE_LOG, &from, TROUPE_STORE_APPEND);
 }
 
 /* ---- the states of many keys ----------------------------------------------------------------- */

@@ -78,8 +78,8 @@ troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *off
     uint8_t head[WIRE_OFFER_SIZE] = {
         0, 0, offer->flags, offer->lane_first, offer->lane_len, (uint8_t)offer->name.size};
     trp_store_le16(head, offer->index);
-    troupe_err_t err = trp_buf_append(out, head, sizeof(head));
-    return err == TROUPE_OK ? trp_buf_append(out, offer->name.data, offer->name.size) : err;
+    TROUPE_TRY(trp_buf_append(out, head, sizeof(head)));
+    return trp_buf_append(out, offer->name.data, offer->name.size);
 }
 
 bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer)

@@ -70,10 +70,8 @@ troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t
     }
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
-    troupe_err_t err = listen_prepare(self->dispatcher->runtime, options, &args, &spawn);
-    return err == TROUPE_OK
-               ? troupe_spawn(self, &trp_gateway_listener_behavior, &spawn, ret_listener)
-               : err;
+    TROUPE_TRY(listen_prepare(self->dispatcher->runtime, options, &args, &spawn));
+    return troupe_spawn(self, &trp_gateway_listener_behavior, &spawn, ret_listener);
 }
 
 troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
@@ -102,10 +100,7 @@ troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
 {
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
-    troupe_err_t err = listen_prepare(runtime, options, &args, &spawn);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(listen_prepare(runtime, options, &args, &spawn));
     args.config.is_system = true;
     args.config.drain_gate = drain_gate;
     return trp_runtime_spawn_system(runtime, &trp_gateway_listener_behavior, &spawn, ret_listener);
@@ -366,9 +361,8 @@ troupe_err_t troupe_connect(troupe_actor_t *self, const troupe_connect_options_t
     }
     trp_connector_args_t args;
     troupe_spawn_options_t spawn;
-    troupe_err_t err = connect_prepare(self->dispatcher->runtime, options, &args, &spawn);
-    return err == TROUPE_OK ? troupe_spawn(self, &trp_connector_behavior, &spawn, ret_connector)
-                            : err;
+    TROUPE_TRY(connect_prepare(self->dispatcher->runtime, options, &args, &spawn));
+    return troupe_spawn(self, &trp_connector_behavior, &spawn, ret_connector);
 }
 
 troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_options_t *options,
@@ -378,10 +372,9 @@ troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_optio
     troupe_spawn_options_t spawn;
     TRP_REFUSE_UNUSABLE(node);
     trp_runtime_t *runtime = trp_node_runtime(node);
-    troupe_err_t err = connect_prepare(runtime, options, &args, &spawn);
-    return err == TROUPE_OK ? trp_runtime_spawn(runtime, runtime->guardian_user,
-                                                &trp_connector_behavior, &spawn, ret_connector)
-                            : err;
+    TROUPE_TRY(connect_prepare(runtime, options, &args, &spawn));
+    return trp_runtime_spawn(runtime, runtime->guardian_user, &trp_connector_behavior, &spawn,
+                             ret_connector);
 }
 
 troupe_err_t trp_gateway_connect_system(trp_runtime_t *runtime,
@@ -473,15 +466,12 @@ troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t who, uint32
     trp_gateway_t *gateway = NULL;
     TRP_REFUSE_IF(node, ret_info != NULL && !trp_sized_is_valid(ret_info),
                   TRP_RULE_SIZED(ret_info));
-    troupe_err_t err = drain_check(node, &gateway);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(drain_check(node, &gateway));
     trp_gateway_listener_t *listener = trp_gateway_find(gateway, who.id);
     if (listener == NULL) {
         return TROUPE_ENOENT;
     }
-    err = source_drain(&listener->source, who, timeout_ms);
+    troupe_err_t err = source_drain(&listener->source, who, timeout_ms);
     troupe_listener_info_t info;
     trp_gateway_listener_get(listener, &info);
     (void)TRP_SIZED_WRITE(ret_info, &info); /* It may be NULL. */
@@ -492,15 +482,12 @@ troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t who, uint32
 troupe_err_t troupe_connector_drain(troupe_node_t *node, troupe_ref_t who, uint32_t timeout_ms)
 {
     trp_gateway_t *gateway = NULL;
-    troupe_err_t err = drain_check(node, &gateway);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(drain_check(node, &gateway));
     trp_connector_t *connector = trp_connector_find(gateway, who.id);
     if (connector == NULL) {
         return TROUPE_ENOENT;
     }
-    err = source_drain(&connector->source, who, timeout_ms);
+    troupe_err_t err = source_drain(&connector->source, who, timeout_ms);
     trp_session_origin_unref(&connector->source);
     return err;
 }

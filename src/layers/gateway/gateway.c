@@ -14,16 +14,14 @@
 static troupe_err_t gateway_attach(void *context, trp_dispatcher_t *d)
 {
     trp_gateway_shard_t *shard = NULL;
-    troupe_err_t err = trp_gateway_shard_create(context, d, &shard);
-    if (err == TROUPE_OK) {
-        shard->drain_gate = &shard->gateway->drain_gate;
-        trp_slow_clients_init(&shard->slow_clients, &shard->gateway->slow_clients, d->index);
-        shard->memory.size_max = shard->gateway->output_size_max;
-        shard->gather_ns_max = shard->gateway->gather_ns_max;
-        trp_dispatcher_add_scratch(d, &shard->websockets.payload);
-        d->ext[TRP_EXT_GATEWAY] = shard;
-    }
-    return err;
+    TROUPE_TRY(trp_gateway_shard_create(context, d, &shard));
+    shard->drain_gate = &shard->gateway->drain_gate;
+    trp_slow_clients_init(&shard->slow_clients, &shard->gateway->slow_clients, d->index);
+    shard->memory.size_max = shard->gateway->output_size_max;
+    shard->gather_ns_max = shard->gateway->gather_ns_max;
+    trp_dispatcher_add_scratch(d, &shard->websockets.payload);
+    d->ext[TRP_EXT_GATEWAY] = shard;
+    return TROUPE_OK;
 }
 
 static void gateway_detach(void *context, trp_dispatcher_t *d)

@@ -161,10 +161,7 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_framer_init(&options->framing, &framer, ret_text);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_framer_init(&options->framing, &framer, ret_text));
     *ret_text = heartbeat_validate(options, &framer);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;

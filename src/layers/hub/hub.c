@@ -382,6 +382,6 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
     troupe_websocket_options_t websocket = trp_ws_options_complete(listener.session.websocket);
     websocket.subprotocols = TRP_HUB_JSON "," TRP_HUB_MSGPACK;
     listener.session.websocket = &websocket;
-    troupe_err_t err = listen_guard(hub, &websocket);
-    return err == TROUPE_OK ? troupe_node_listen(hub->runtime->node, &listener, ret_listener) : err;
+    TROUPE_TRY(listen_guard(hub, &websocket));
+    return troupe_node_listen(hub->runtime->node, &listener, ret_listener);
 }

@@ -233,9 +233,7 @@ troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
     TRP_CLEANUP(trp_buf_fini) trp_buf_t text = {.limit = pieces.size};
-    troupe_err_t err = trp_hub_json_append(&text, pieces.views, pieces.len);
-    if (err == TROUPE_OK) {
-        err = probe_send(probe, trp_buf_view(&text));
-    }
-    return err == TROUPE_OK ? probe_wait(probe, id, timeout_ms, ret_answer) : err;
+    TROUPE_TRY(trp_hub_json_append(&text, pieces.views, pieces.len));
+    TROUPE_TRY(probe_send(probe, trp_buf_view(&text)));
+    return probe_wait(probe, id, timeout_ms, ret_answer);
 }

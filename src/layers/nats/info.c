@@ -144,11 +144,9 @@ bool trp_nats_find_asker(trp_nats_t *nats, trp_view_t subject, troupe_ref_t *ret
 troupe_err_t trp_nats_info_register(trp_nats_t *nats)
 {
     const trp_link_section_t section = {"nats", info_get_section, info_take_section, nats};
-    troupe_err_t err = trp_link_add_section(nats->options.link, &section);
-    return err == TROUPE_OK
-               ? trp_link_listen(nats->options.link, trp_runtime_system_index(nats->runtime),
-                                 info_on_link, nats)
-               : err;
+    TROUPE_TRY(trp_link_add_section(nats->options.link, &section));
+    return trp_link_listen(nats->options.link, trp_runtime_system_index(nats->runtime),
+                           info_on_link, nats);
 }
 
 /* ---- INFO ------------------------------------------------------------------------------------ */
@@ -229,8 +227,8 @@ troupe_err_t trp_nats_info_write(trp_nats_t *nats, const trp_nats_client_t *clie
     }
     pthread_mutex_unlock(&nats->mutex);
     trp_json_object_end(&json);
-    const troupe_err_t err = trp_json_finish(&json);
-    return err == TROUPE_OK ? trp_buf_append_string(out, "\r\n") : err;
+    TROUPE_TRY(trp_json_finish(&json));
+    return trp_buf_append_string(out, "\r\n");
 }
 
 void trp_nats_info_send(trp_nats_client_t *client)

@@ -197,8 +197,8 @@ troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls)
     tcp.address = nats->options.settings->nats_address;
     tcp.name = "nats";
     tcp.session.half_closed_ms = LISTENER_HALF_CLOSED_MS;
-    const troupe_err_t err = listener_open(nats, TRP_NATS_TCP, &tcp);
-    return err == TROUPE_OK ? listener_open(nats, TRP_NATS_WEBSOCKET, &websocket) : err;
+    TROUPE_TRY(listener_open(nats, TRP_NATS_TCP, &tcp));
+    return listener_open(nats, TRP_NATS_WEBSOCKET, &websocket);
 }
 
 /* ---- while it runs --------------------------------------------------------------------------- */
@@ -208,13 +208,11 @@ troupe_err_t trp_nats_reload(trp_nats_t *nats)
     if (nats == NULL || nats->options.settings->nats_users_file == NULL) {
         return TROUPE_OK;
     }
-    const troupe_err_t err = listener_read_users(nats);
-    if (err == TROUPE_OK) {
-        trp_nats_tell_changed(nats);
-        TRP_LOG(nats->runtime->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "nats.users_reloaded",
-                "path=%s", nats->options.settings->nats_users_file);
-    }
-    return err;
+    TROUPE_TRY(listener_read_users(nats));
+    trp_nats_tell_changed(nats);
+    TRP_LOG(nats->runtime->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "nats.users_reloaded", "path=%s",
+            nats->options.settings->nats_users_file);
+    return TROUPE_OK;
 }
 
 uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter)

@@ -80,10 +80,7 @@ static troupe_err_t body_decode_json(trp_run_t *run, trp_view_t body)
 {
     const troupe_protocol_t *protocol = run->in.protocol;
     if (run->json == NULL) {
-        troupe_err_t err = trp_json_decode(body, &protocol->limits, &run->trouble, &run->json);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_json_decode(body, &protocol->limits, &run->trouble, &run->json));
         run->in.json = run->json;
     }
     return trp_json_check_shape(&run->row->handler, run->json, &run->trouble) ? TROUPE_OK
@@ -100,14 +97,9 @@ static troupe_err_t body_take_scratch(trp_run_t *run)
 
 static troupe_err_t body_decode_msgpack(trp_run_t *run, trp_view_t body)
 {
-    troupe_err_t err = body_take_scratch(run);
-    if (err == TROUPE_OK) {
-        err = trp_msgpack_decode(&run->scratch->zone, body, &run->in.protocol->limits,
-                                 &run->trouble, &run->in.msgpack);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(body_take_scratch(run));
+    TROUPE_TRY(trp_msgpack_decode(&run->scratch->zone, body, &run->in.protocol->limits,
+                                  &run->trouble, &run->in.msgpack));
     return trp_msgpack_check_shape(&run->row->handler, run->in.msgpack, &run->trouble)
                ? TROUPE_OK
                : TROUPE_EPROTOCOL;
@@ -115,10 +107,9 @@ static troupe_err_t body_decode_msgpack(trp_run_t *run, trp_view_t body)
 
 static troupe_err_t body_decode_message(trp_run_t *run, trp_view_t body)
 {
-    troupe_err_t err = body_take_scratch(run);
-    return err == TROUPE_OK ? body_read_message(&run->row->handler, body, &run->scratch->room,
-                                                &run->trouble, &run->in.decoded)
-                            : err;
+    TROUPE_TRY(body_take_scratch(run));
+    return body_read_message(&run->row->handler, body, &run->scratch->room, &run->trouble,
+                             &run->in.decoded);
 }
 
 static troupe_err_t body_decode(trp_run_t *run)

@@ -107,10 +107,7 @@ static troupe_err_t compile_chains(troupe_protocol_t *protocol)
     protocol->rows[protocol->len] =
         (trp_protocol_row_t){compile_no_handler, trp_view_from_string(""), NULL, 0, 0};
     for (uint32_t i = 0; i <= protocol->len; i++) {
-        troupe_err_t err = compile_check_row(protocol, &protocol->rows[i]);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(compile_check_row(protocol, &protocol->rows[i]));
         step_len += protocol->use_len + protocol->rows[i].handler.middleware_len;
     }
     protocol->steps = trp_calloc(step_len + 1, sizeof(*protocol->steps));

@@ -64,8 +64,8 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
 /* Appends a comma and a string member. */
 static troupe_err_t frame_put_text(trp_buf_t *out, const char *name, trp_view_t text)
 {
-    troupe_err_t err = trp_buf_append_format(out, ",\"%s\":", name);
-    return err == TROUPE_OK ? trp_json_append_quoted(out, text, 0) : err;
+    TROUPE_TRY(trp_buf_append_format(out, ",\"%s\":", name));
+    return trp_json_append_quoted(out, text, 0);
 }
 
 static troupe_err_t frame_put_about(const troupe_protocol_t *protocol, trp_view_t about,
@@ -107,8 +107,8 @@ troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, 
     if (trp_protocol_is_member(protocol)) {
         return frame_put_object(protocol, key, body, out);
     }
-    troupe_err_t err = trp_buf_append(out, data, trp_key_put(protocol, key, data));
-    return err == TROUPE_OK ? trp_buf_append(out, body.data, body.size) : err;
+    TROUPE_TRY(trp_buf_append(out, data, trp_key_put(protocol, key, data)));
+    return trp_buf_append(out, body.data, body.size);
 }
 
 troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about,
@@ -124,10 +124,8 @@ troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t cod
         trp_store_le16(head, (uint16_t)code);
     }
     head[2] = (uint8_t)about.size;
-    troupe_err_t err = trp_frame_put(protocol, protocol->options.error_key,
-                                     trp_view_make(head, sizeof(head)), out);
-    if (err == TROUPE_OK) {
-        err = trp_buf_append(out, about.data, about.size);
-    }
-    return err == TROUPE_OK ? trp_buf_append(out, text.data, text.size) : err;
+    TROUPE_TRY(trp_frame_put(protocol, protocol->options.error_key,
+                             trp_view_make(head, sizeof(head)), out));
+    TROUPE_TRY(trp_buf_append(out, about.data, about.size));
+    return trp_buf_append(out, text.data, text.size);
 }

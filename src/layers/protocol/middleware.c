@@ -66,11 +66,9 @@ troupe_err_t troupe_protocol_use_rate(troupe_protocol_t *protocol, uint32_t rate
                                  "the rate is out of bounds, or there is one already");
     }
     trp_step_t step = {rate_begin, NULL, protocol, true};
-    troupe_err_t err = trp_protocol_add_step(protocol, &step);
-    if (err == TROUPE_OK) {
-        protocol->rate = (trp_token_bucket_t){rate, burst};
-    }
-    return err;
+    TROUPE_TRY(trp_protocol_add_step(protocol, &step));
+    protocol->rate = (trp_token_bucket_t){rate, burst};
+    return TROUPE_OK;
 }
 
 /* ---- log ------------------------------------------------------------------------------------- */
@@ -120,11 +118,9 @@ troupe_err_t troupe_protocol_use_log(troupe_protocol_t *protocol, troupe_log_fn 
                                  "the log has no sink, or there is one already");
     }
     trp_step_t step = {NULL, log_end, protocol, true};
-    troupe_err_t err = trp_protocol_add_step(protocol, &step);
-    if (err == TROUPE_OK) {
-        trp_log_init(&protocol->log, sink, user, level);
-    }
-    return err;
+    TROUPE_TRY(trp_protocol_add_step(protocol, &step));
+    trp_log_init(&protocol->log, sink, user, level);
+    return TROUPE_OK;
 }
 
 /* ---- metrics --------------------------------------------------------------------------------- */

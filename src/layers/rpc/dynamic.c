@@ -285,10 +285,8 @@ static troupe_err_t dynamic_connect(dynamic_t *dynamic)
     bool is_stream = (dynamic->method->flags & TROUPE_METHOD_STREAM) != 0;
     options.service = &call->service->service;
     options.timeout_ms = call->timeout_ms + (is_stream ? DYNAMIC_GRACE_MS : 0);
-    troupe_err_t err = troupe_proxy_open(call->node, &options, &dynamic->proxy);
-    return err == TROUPE_OK
-               ? troupe_proxy_wait(dynamic->proxy, trp_clock_left_ms(call->deadline_ns))
-               : err;
+    TROUPE_TRY(troupe_proxy_open(call->node, &options, &dynamic->proxy));
+    return troupe_proxy_wait(dynamic->proxy, trp_clock_left_ms(call->deadline_ns));
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -393,10 +391,7 @@ static troupe_err_t dynamic_run(dynamic_t *dynamic, const void *message)
     if ((dynamic->method->flags & TROUPE_METHOD_ONEWAY) != 0) {
         return troupe_proxy_send(&request);
     }
-    troupe_err_t err = troupe_proxy_begin(&request, &slot);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(troupe_proxy_begin(&request, &slot));
     return is_stream ? dynamic_stream(dynamic, slot) : dynamic_await(dynamic, slot);
 }
 

@@ -40,11 +40,9 @@ troupe_err_t trp_request_get(trp_view_t frame, trp_request_t *ret_request, trp_v
         .contract = trp_load_le64(head + 16),
         .id = trp_load_le64(head + TRP_REQUEST_ID_OFFSET),
     };
-    troupe_err_t err = frame_split(frame, request.headers_size, ret_headers, ret_body);
-    if (err == TROUPE_OK) {
-        *ret_request = request;
-    }
-    return err;
+    TROUPE_TRY(frame_split(frame, request.headers_size, ret_headers, ret_body));
+    *ret_request = request;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view_t *ret_headers,
@@ -61,11 +59,9 @@ troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view
         .id = trp_load_le64(head + TRP_ANSWER_ID_OFFSET),
         .detail = trp_load_le64(head + 16),
     };
-    troupe_err_t err = frame_split(frame, answer.headers_size, ret_headers, ret_body);
-    if (err == TROUPE_OK) {
-        *ret_answer = answer;
-    }
-    return err;
+    TROUPE_TRY(frame_split(frame, answer.headers_size, ret_headers, ret_body));
+    *ret_answer = answer;
+    return TROUPE_OK;
 }
 
 /* ---- headers --------------------------------------------------------------------------------- */

@@ -211,27 +211,19 @@ static troupe_err_t rpc_hook(trp_rpc_t *rpc)
     const trp_runtime_hook_t hook = {rpc, shard_attach, shard_detach};
     const trp_pending_table_hooks_t pending_hooks = {
         .context = rpc, .retry = trp_slot_retry, .wait = rpc_wait};
-    troupe_err_t err = trp_pending_table_create(&pending_hooks, &rpc->pending);
-    if (err == TROUPE_OK) {
-        err = rpc_register_types(rpc);
-    }
-    if (err == TROUPE_OK) {
-        err = rpc_hook_link(rpc);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_runtime_add_hook(rpc->runtime, &hook);
-    }
-    if (err == TROUPE_OK) {
-        rpc->runtime->callers = (trp_caller_port_t){rpc,
-                                                    rpc_answer,
-                                                    rpc_node_down,
-                                                    trp_reply_stream_on_undelivered,
-                                                    rpc_reader,
-                                                    trp_call_fill_handler,
-                                                    trp_actor_call_name,
-                                                    trp_dues_list};
-    }
-    return err;
+    TROUPE_TRY(trp_pending_table_create(&pending_hooks, &rpc->pending));
+    TROUPE_TRY(rpc_register_types(rpc));
+    TROUPE_TRY(rpc_hook_link(rpc));
+    TROUPE_TRY(trp_runtime_add_hook(rpc->runtime, &hook));
+    rpc->runtime->callers = (trp_caller_port_t){rpc,
+                                                rpc_answer,
+                                                rpc_node_down,
+                                                trp_reply_stream_on_undelivered,
+                                                rpc_reader,
+                                                trp_call_fill_handler,
+                                                trp_actor_call_name,
+                                                trp_dues_list};
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rpc)

@@ -304,10 +304,7 @@ troupe_err_t trp_tracer_create(uint32_t sample_one_in, uint32_t spans_per_second
                                trp_tracer_t **ret_tracer)
 {
     uint64_t seed = 0;
-    const troupe_err_t err = trp_random_system(&seed, sizeof(seed));
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_random_system(&seed, sizeof(seed)));
     trp_tracer_t *tracer = trp_calloc_aligned(sizeof(*tracer));
     if (tracer == NULL) {
         return TROUPE_ENOMEM;

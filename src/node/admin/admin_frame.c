@@ -57,10 +57,7 @@ static troupe_err_t admin_read_exact(int fd, int stop_fd, uint64_t deadline_ns, 
         if (got == 0) {
             return TROUPE_ESTOPPED;
         }
-        troupe_err_t err = admin_io_error(fd, POLLIN, stop_fd, deadline_ns);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(admin_io_error(fd, POLLIN, stop_fd, deadline_ns));
     }
     return TROUPE_OK;
 }
@@ -75,10 +72,7 @@ static troupe_err_t admin_write_all(int fd, int stop_fd, uint64_t deadline_ns, c
             done += (size_t)sent;
             continue;
         }
-        troupe_err_t err = admin_io_error(fd, POLLOUT, stop_fd, deadline_ns);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(admin_io_error(fd, POLLOUT, stop_fd, deadline_ns));
     }
     return TROUPE_OK;
 }
@@ -88,23 +82,15 @@ troupe_err_t trp_admin_frame_read(int fd, int stop_fd, uint64_t deadline_ns, trp
     TRP_ASSERT(out != NULL);
     uint8_t head[sizeof(uint32_t)];
     trp_buf_clear(out);
-    troupe_err_t err = admin_read_exact(fd, stop_fd, deadline_ns, head, sizeof(head));
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(admin_read_exact(fd, stop_fd, deadline_ns, head, sizeof(head)));
     uint32_t size = trp_load_le32(head);
     if (size == 0 || size > out->limit) {
         return TROUPE_EPROTOCOL;
     }
-    err = trp_buf_reserve(out, size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = admin_read_exact(fd, stop_fd, deadline_ns, out->data, size);
-    if (err == TROUPE_OK) {
-        out->size = size;
-    }
-    return err;
+    TROUPE_TRY(trp_buf_reserve(out, size));
+    TROUPE_TRY(admin_read_exact(fd, stop_fd, deadline_ns, out->data, size));
+    out->size = size;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, const void *data,
@@ -114,6 +100,6 @@ troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, co
     TRP_ASSERT(size > 0 && size <= UINT32_MAX);
     uint8_t head[sizeof(uint32_t)];
     trp_store_le32(head, (uint32_t)size);
-    troupe_err_t err = admin_write_all(fd, stop_fd, deadline_ns, head, sizeof(head));
-    return err == TROUPE_OK ? admin_write_all(fd, stop_fd, deadline_ns, data, size) : err;
+    TROUPE_TRY(admin_write_all(fd, stop_fd, deadline_ns, head, sizeof(head)));
+    return admin_write_all(fd, stop_fd, deadline_ns, data, size);
 }

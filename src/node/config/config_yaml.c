@@ -83,10 +83,7 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
             return trp_config_complain(reader->config, &place, "%s: more than %u elements",
                                        option->about.key, TROUPE_CONFIG_LIST_LEN_MAX);
         }
-        troupe_err_t err = config_read_element(reader, option->about.key, item, &items[len++]);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(config_read_element(reader, option->about.key, item, &items[len++]));
     }
     if (!config_is_joined(option)) {
         return trp_config_assign(reader->config, &place, option, items, len);

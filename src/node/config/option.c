@@ -442,10 +442,7 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
         return TROUPE_ENOMEM;
     }
     for (size_t i = 0; i < len; i++) {
-        troupe_err_t err = option_check_element(job, items[i]);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(option_check_element(job, items[i]));
         kept[i] = trp_arena_keep(job->arena, items[i], strlen(items[i]));
         if (kept[i] == NULL) {
             return TROUPE_ENOMEM;

@@ -171,10 +171,7 @@ static troupe_err_t settings_take_groups(trp_settings_t *settings, char *ret_pro
         return TROUPE_ENOMEM;
     }
     for (size_t i = 0; i < pairs->len; i++) {
-        troupe_err_t err = settings_take_group(settings, pairs->items[i], ret_problem);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(settings_take_group(settings, pairs->items[i], ret_problem));
         threads += settings->groups[i].threads;
     }
     return threads <= TRP_SETTINGS_THREADS_MAX

@@ -224,17 +224,14 @@ troupe_err_t trp_cluster_view_write(trp_monitor_t *monitor, trp_json_t *json)
 {
     troupe_member_t *members = NULL;
     size_t len = 0;
-    troupe_err_t err = view_take_members(monitor->node, &members, &len);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(view_take_members(monitor->node, &members, &len));
     qsort(members, len, sizeof(*members), member_compare);
     pthread_mutex_lock(&monitor->collecting);
     const uint64_t now = trp_clock_now();
     for (size_t i = 0; i < len; i++) {
         view_ask(monitor, &members[i], now);
     }
-    err = trp_report_renew(monitor);
+    troupe_err_t err = trp_report_renew(monitor);
     view_await_answers(monitor, now);
     trp_json_text(json, "cluster", monitor->node->settings.values.node.cluster_name);
     trp_json_array_begin(json, "members");

@@ -326,25 +326,16 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
     TRP_REFUSE_IF(self, used == NULL, TRP_RULE_SIZED(options));
     TRP_REFUSE_IF(self, (unsigned)used->routing > TROUPE_ROUTING_HASH,
                   "options.routing is unknown");
-    troupe_err_t err = trp_pubsub_shard_get(self, &shard);
-    if (err == TROUPE_OK) {
-        err = trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_publish_admit(shard, topic, trp_body_weight(body));
-    }
-    if (err == TROUPE_OK) {
-        err = confirm_create(shard, self, used, &confirm);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_pubsub_shard_get(self, &shard));
+    TROUPE_TRY(trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic));
+    TROUPE_TRY(trp_publish_admit(shard, topic, trp_body_weight(body)));
+    TROUPE_TRY(confirm_create(shard, self, used, &confirm));
     trp_publish_pace(shard, topic, confirm->to_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS,
                      self->id);
     confirm->body = trp_body_ref(body);
     confirm->topic_id = handle.id;
     confirm->topic_generation = handle.generation;
-    err = confirm_begin(confirm, topic);
+    troupe_err_t err = confirm_begin(confirm, topic);
     if (err != TROUPE_OK) {
         confirm_free(confirm);
     }

@@ -90,11 +90,9 @@ static troupe_err_t handoff_send(trp_history_owner_t *history_owner, trp_history
     };
     trp_excerpt_t all = trp_history_store_excerpt(&history_owner->store, history, none, UINT64_MAX,
                                                   troupe_now(history_owner->self));
-    troupe_err_t err = trp_ownership_send(history_owner, heir, &transfer, &all);
-    if (err == TROUPE_OK) {
-        trp_counter_add_shared(&history_owner->counts.handed_over, 1);
-    }
-    return err;
+    TROUPE_TRY(trp_ownership_send(history_owner, heir, &transfer, &all));
+    trp_counter_add_shared(&history_owner->counts.handed_over, 1);
+    return TROUPE_OK;
 }
 
 /* Transfers one history in each receive, so that a full link can park the history owner in between. */
@@ -202,8 +200,8 @@ static troupe_err_t handoff_pause(trp_history_owner_t *history_owner, troupe_ref
 {
     const trp_history_note_t paused = {.kind = TRP_NOTE_PAUSED, .tag = tag};
     uint64_t until = troupe_now(history_owner->self) + HANDOFF_PAUSE_NS;
-    troupe_err_t err = trp_map_put(&history_owner->leavers, leaver.node, until);
-    return err == TROUPE_OK ? trp_history_tell(history_owner->self, leaver, &paused, NULL) : err;
+    TROUPE_TRY(trp_map_put(&history_owner->leavers, leaver.node, until));
+    return trp_history_tell(history_owner->self, leaver, &paused, NULL);
 }
 
 static void handoff_expire(trp_history_owner_t *history_owner, const handoff_peers_t *peers)
@@ -242,13 +240,8 @@ troupe_err_t trp_handoff_receive(trp_history_owner_t *history_owner, troupe_ref_
 troupe_err_t trp_handoff_advance(trp_history_owner_t *history_owner)
 {
     handoff_peers_t peers = {0};
-    troupe_err_t err = trp_ownership_owners(history_owner, &peers.owners);
-    if (err == TROUPE_OK) {
-        err = trp_ownership_guests(history_owner, &peers.guests);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_ownership_owners(history_owner, &peers.owners));
+    TROUPE_TRY(trp_ownership_guests(history_owner, &peers.guests));
     handoff_expire(history_owner, &peers);
     return handoff_is_leaving(history_owner) ? handoff_leave(history_owner, &peers) : TROUPE_OK;
 }

@@ -62,11 +62,8 @@ static troupe_err_t committed_accept(troupe_actor_t *self, trp_view_t name,
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_route_cache_topic_t *topic = NULL;
     const uint32_t weight = trp_body_weight(publish->body);
-    troupe_err_t err = trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, name, &topic);
-    err = err == TROUPE_OK ? trp_publish_admit(shard, topic, weight) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, name, &topic));
+    TROUPE_TRY(trp_publish_admit(shard, topic, weight));
     TRP_ASSERT(name.size <= sizeof(publish->topic));
     memcpy(publish->topic, name.data, name.size);
     publish->effect = (trp_effect_t){
@@ -91,15 +88,12 @@ troupe_err_t troupe_publish_committed(troupe_actor_t *self, const char *topic,
     TRP_REFUSE_IF(self, !trp_publish_options_are_valid(options),
                   "options have a wrong `size`, or an unknown `to` or `routing`");
     TRP_REFUSE_IF(self, !troupe_ref_is_none(options->from), "options.from is only for ports");
-    troupe_err_t err = trp_pubsub_shard_get(self, &shard);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_pubsub_shard_get(self, &shard));
     const trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, body, size};
     committed_publish_t publish = {.sender = self->id,
                                    .choice = {options->routing, options->never_wait, options->key},
                                    .to = options->to};
-    err = committed_copy(shard->d, &spec, options, &publish);
+    troupe_err_t err = committed_copy(shard->d, &spec, options, &publish);
     if (err == TROUPE_OK && publish.body != NULL) {
         err = committed_accept(self, trp_view_from_string(topic), &publish);
     }

@@ -196,11 +196,8 @@ troupe_err_t troupe_request(troupe_actor_t *self, const char *topic,
     const trp_topic_request_t request = {trp_view_from_string(topic),
                                          TRP_SIZED_READ_OPTIONAL(options), type,
                                          trp_view_make(body, size)};
-    troupe_err_t err = trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask_id);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_topic_request_send(self, ask_id, &request);
+    TROUPE_TRY(trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask_id));
+    troupe_err_t err = trp_topic_request_send(self, ask_id, &request);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, ask_id);
     }

@@ -191,10 +191,7 @@ troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t 
         return TROUPE_OK;
     }
     if (entry == NULL) {
-        troupe_err_t err = node_entries_make(bucket, name, group, &entry);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(node_entries_make(bucket, name, group, &entry));
         bucket->live_len++;
     } else {
         trp_list_remove(&entry->tomb);

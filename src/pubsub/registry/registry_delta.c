@@ -191,11 +191,8 @@ static troupe_err_t delta_apply_named(trp_registry_t *registry, trp_registry_pee
     if (old == 0 && element->weight != 0 && registry->entry_len >= registry->options.entries_max) {
         return TROUPE_EFULL;
     }
-    troupe_err_t err =
-        trp_node_entries_copy(&peer->bucket, name, group, element->weight, element->version);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(
+        trp_node_entries_copy(&peer->bucket, name, group, element->weight, element->version));
     registry->entry_len += old == 0 && element->weight != 0 ? 1 : 0;
     registry->entry_len -= old != 0 && element->weight == 0 ? 1 : 0;
     if (old != element->weight) {
@@ -292,9 +289,7 @@ troupe_err_t trp_registry_on_delta(trp_registry_t *registry, trp_registry_peer_t
     if (delta->to < peer->bucket.version) {
         return TROUPE_OK;
     }
-    troupe_err_t err = delta_take(registry, peer, delta);
-    if (err == TROUPE_OK) {
-        delta_taken(registry, peer, delta, now);
-    }
-    return err;
+    TROUPE_TRY(delta_take(registry, peer, delta));
+    delta_taken(registry, peer, delta, now);
+    return TROUPE_OK;
 }

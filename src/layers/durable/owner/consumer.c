@@ -73,12 +73,10 @@ troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic)
 
 static troupe_err_t consumer_answer_described(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
-    troupe_err_t err = trp_durable_answer_begin(topic, topic->entries.last);
-    err = err == TROUPE_OK ? consumer_describe(topic, cursor) : err;
-    if (err == TROUPE_OK) {
-        trp_durable_answer_send(topic, troupe_sender(topic->self));
-    }
-    return err;
+    TROUPE_TRY(trp_durable_answer_begin(topic, topic->entries.last));
+    TROUPE_TRY(consumer_describe(topic, cursor));
+    trp_durable_answer_send(topic, troupe_sender(topic->self));
+    return TROUPE_OK;
 }
 
 /* ---- requests -------------------------------------------------------------------------------- */
@@ -217,12 +215,10 @@ static troupe_err_t consumer_count_pulls(trp_durable_topic_t *topic, trp_cursor_
     const trp_durable_frame_t answer = {.op = TRP_DURABLE_ANSWER,
                                         .size = trp_min(cursor->pulls_len - limit, frame->seq)};
     trp_buf_clear(&topic->out);
-    const troupe_err_t err = trp_durable_put_frame(&topic->out, &answer);
-    if (err == TROUPE_OK) {
-        trp_durable_answer_send(topic, waiter->asker);
-        trp_cursor_remove_waiter(cursor, waiter);
-    }
-    return err;
+    TROUPE_TRY(trp_durable_put_frame(&topic->out, &answer));
+    trp_durable_answer_send(topic, waiter->asker);
+    trp_cursor_remove_waiter(cursor, waiter);
+    return TROUPE_OK;
 }
 
 static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cursor,

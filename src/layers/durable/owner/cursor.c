@@ -105,8 +105,8 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
         return TROUPE_ENOMEM;
     }
     cursor->loaded_epoch = row->version;
-    const troupe_err_t err = cursor_copy(&cursor->recent, row->type);
-    return err == TROUPE_OK ? trp_window_restore(&cursor->window, body) : err;
+    TROUPE_TRY(cursor_copy(&cursor->recent, row->type));
+    return trp_window_restore(&cursor->window, body);
 }
 
 troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)

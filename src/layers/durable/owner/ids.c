@@ -55,8 +55,8 @@ troupe_err_t trp_durable_ids_add(trp_durable_topic_t *topic, trp_view_t id)
     trp_store_le64(record + IDS_CHECK, trp_hash_bytes(id.data, id.size, IDS_SEED));
     trp_store_le64(record + IDS_SEQ, topic->entries.last);
     trp_store_le64(record + IDS_TIME, trp_clock_wall_ms());
-    troupe_err_t err = trp_buf_append(&topic->new_ids, record, sizeof(record));
-    return err == TROUPE_OK ? trp_map_put(&topic->ids, ids_key(id), 2 * offset + 1) : err;
+    TROUPE_TRY(trp_buf_append(&topic->new_ids, record, sizeof(record)));
+    return trp_map_put(&topic->ids, ids_key(id), 2 * offset + 1);
 }
 
 troupe_err_t trp_durable_ids_restore(trp_durable_topic_t *topic, trp_view_t body)
@@ -96,8 +96,8 @@ troupe_err_t trp_durable_ids_save(trp_durable_topic_t *topic)
         return TROUPE_OK;
     }
     trp_buf_clear(&topic->new_ids);
-    troupe_err_t err = ids_write(topic, records.data, records.size);
-    return err == TROUPE_OK ? trp_durable_ids_restore(topic, records) : err;
+    TROUPE_TRY(ids_write(topic, records.data, records.size));
+    return trp_durable_ids_restore(topic, records);
 }
 
 troupe_err_t trp_durable_ids_expire(trp_durable_topic_t *topic)

@@ -50,11 +50,9 @@ void trp_durable_answer_send(trp_durable_topic_t *topic, troupe_ref_t to)
 
 troupe_err_t trp_durable_answer(trp_durable_topic_t *topic, troupe_ref_t to, uint64_t seq)
 {
-    troupe_err_t err = trp_durable_answer_begin(topic, seq);
-    if (err == TROUPE_OK) {
-        trp_durable_answer_send(topic, to);
-    }
-    return err;
+    TROUPE_TRY(trp_durable_answer_begin(topic, seq));
+    trp_durable_answer_send(topic, to);
+    return TROUPE_OK;
 }
 
 /* ---- cells ----------------------------------------------------------------------------------- */
@@ -83,9 +81,9 @@ troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
                                  const uint64_t *numbers, size_t len, trp_view_t rest)
 {
     trp_buf_clear(&topic->cell);
-    troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, len);
-    err = err == TROUPE_OK ? trp_buf_append(&topic->cell, rest.data, rest.size) : err;
-    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, name, trp_view_make(NULL, 0)) : err;
+    TROUPE_TRY(trp_durable_put_numbers(&topic->cell, numbers, len));
+    TROUPE_TRY(trp_buf_append(&topic->cell, rest.data, rest.size));
+    return trp_durable_log_put_cell(topic, name, trp_view_make(NULL, 0));
 }
 
 static troupe_err_t log_put_state(trp_durable_topic_t *topic)
@@ -285,9 +283,8 @@ static troupe_err_t log_trim_read(trp_durable_topic_t *topic, trp_durable_log_t 
     log->trim_len = len;
     log->trim_first = query.from.seq;
     log->trim_last = log->last;
-    troupe_err_t err = log_trim_later(topic, log, LOG_TRIM_RETRY_MS);
-    return err == TROUPE_OK ? trp_journal_read_partly(topic->self, &query, log_trim_page, log)
-                            : err;
+    TROUPE_TRY(log_trim_later(topic, log, LOG_TRIM_RETRY_MS));
+    return trp_journal_read_partly(topic->self, &query, log_trim_page, log);
 }
 
 troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic, trp_durable_log_t *log)
@@ -311,8 +308,8 @@ troupe_err_t trp_durable_log_purge(trp_durable_topic_t *topic, trp_durable_log_t
     log->expired = seq;
     log->counted = seq;
     log->size = 0;
-    troupe_err_t err = log_write_trim(topic, log, size_max);
-    return err == TROUPE_OK ? trp_durable_log_trim(topic, log) : err;
+    TROUPE_TRY(log_write_trim(topic, log, size_max));
+    return trp_durable_log_trim(topic, log);
 }
 
 /* ---- appending ------------------------------------------------------------------------------- */
@@ -376,9 +373,9 @@ static troupe_err_t log_set_timer(trp_durable_topic_t *topic, trp_durable_log_t 
 
 troupe_err_t trp_durable_log_save(trp_durable_topic_t *topic)
 {
-    troupe_err_t err = log_put_state(topic);
-    err = err == TROUPE_OK ? log_set_timer(topic, &topic->entries) : err;
-    return err == TROUPE_OK ? log_set_timer(topic, &topic->dead) : err;
+    TROUPE_TRY(log_put_state(topic));
+    TROUPE_TRY(log_set_timer(topic, &topic->entries));
+    return log_set_timer(topic, &topic->dead);
 }
 
 /* ---- reading without a consumer -------------------------------------------------------------- */

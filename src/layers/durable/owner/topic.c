@@ -179,10 +179,10 @@ static troupe_err_t topic_store(trp_durable_topic_t *topic, trp_durable_entry_t 
 
 static troupe_err_t topic_finish(trp_durable_topic_t *topic)
 {
-    troupe_err_t err = trp_durable_ids_save(topic);
-    err = err == TROUPE_OK ? trp_durable_ids_expire(topic) : err;
-    err = err == TROUPE_OK ? trp_durable_log_save(topic) : err;
-    return err == TROUPE_OK ? trp_durable_cursors_serve(topic) : err;
+    TROUPE_TRY(trp_durable_ids_save(topic));
+    TROUPE_TRY(trp_durable_ids_expire(topic));
+    TROUPE_TRY(trp_durable_log_save(topic));
+    return trp_durable_cursors_serve(topic);
 }
 
 static troupe_err_t topic_append(trp_durable_topic_t *topic, topic_mark_t *mark,
@@ -421,9 +421,9 @@ static troupe_err_t topic_remove(trp_durable_topic_t *topic, uint64_t seq)
     topic->age_max_ms = 0;
     topic->size_max = 0;
     topic->deleted_last = trp_min(seq, topic->entries.last);
-    troupe_err_t err = trp_durable_cursors_delete(topic);
-    err = err == TROUPE_OK ? trp_durable_log_purge(topic, &topic->dead, topic->dead.last) : err;
-    return err == TROUPE_OK ? topic_purge(topic, &topic->entries, seq) : err;
+    TROUPE_TRY(trp_durable_cursors_delete(topic));
+    TROUPE_TRY(trp_durable_log_purge(topic, &topic->dead, topic->dead.last));
+    return topic_purge(topic, &topic->entries, seq);
 }
 
 static troupe_err_t topic_describe(trp_durable_topic_t *topic)
@@ -473,9 +473,9 @@ static troupe_err_t topic_resend_letter(trp_durable_topic_t *topic, trp_view_t c
         return trp_durable_log_append_dead(topic, letter);
     }
     const trp_durable_extras_t extras = trp_durable_unwrap(&letter);
-    troupe_err_t err = trp_durable_wrap(&topic->out, &extras, &letter);
-    err = err == TROUPE_OK ? trp_durable_log_append(topic, trp_clock_wall_ms(), &letter) : err;
-    return err == TROUPE_OK ? trp_durable_cursors_offer(topic, &letter) : err;
+    TROUPE_TRY(trp_durable_wrap(&topic->out, &extras, &letter));
+    TROUPE_TRY(trp_durable_log_append(topic, trp_clock_wall_ms(), &letter));
+    return trp_durable_cursors_offer(topic, &letter);
 }
 
 static troupe_err_t topic_resend_page(trp_durable_topic_t *topic, const trp_durable_read_t *read,
@@ -667,8 +667,8 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
         return TROUPE_EBODY;
     }
     topic_note_mail(topic);
-    troupe_err_t err = topic_handle(topic, &frame);
-    return err == TROUPE_OK ? topic_watch(topic) : err;
+    TROUPE_TRY(topic_handle(topic, &frame));
+    return topic_watch(topic);
 }
 
 static void topic_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
@@ -710,6 +710,6 @@ troupe_err_t trp_durable_offer(troupe_node_t *node)
     options.is_durable = true;
     options.start = topic_start;
     options.spawn = &spawn;
-    troupe_err_t err = trp_durable_type(node, &type);
-    return err == TROUPE_OK ? trp_host_spawn_front(node, &options, &extension, NULL) : err;
+    TROUPE_TRY(trp_durable_type(node, &type));
+    return trp_host_spawn_front(node, &options, &extension, NULL);
 }

@@ -378,8 +378,8 @@ static troupe_err_t window_encode_first(const trp_window_t *window, trp_buf_t *o
     while (len > 0 && failures[len - 1] == 0) {
         len--;
     }
-    troupe_err_t err = trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
-    return err == TROUPE_OK ? trp_buf_append(out, failures, len) : err;
+    TROUPE_TRY(trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)));
+    return trp_buf_append(out, failures, len);
 }
 
 static troupe_err_t window_encode_second(const trp_window_t *window, bool has_slots, trp_buf_t *out)
@@ -451,9 +451,9 @@ troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name)
 {
     const trp_view_t none = trp_view_make(NULL, 0);
     trp_buf_clear(&topic->cell);
-    troupe_err_t err = window_put_cell(topic, TRP_DURABLE_CELL_CURSOR, name, none);
-    err = err == TROUPE_OK ? window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, none) : err;
-    return err == TROUPE_OK ? window_put_archive(topic, name) : err;
+    TROUPE_TRY(window_put_cell(topic, TRP_DURABLE_CELL_CURSOR, name, none));
+    TROUPE_TRY(window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, none));
+    return window_put_archive(topic, name);
 }
 
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)

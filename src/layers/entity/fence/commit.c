@@ -393,16 +393,14 @@ troupe_err_t trp_commit_next(trp_writer_t *writer)
 
 static troupe_err_t commit_add_writer(trp_writer_t *writer)
 {
-    const troupe_err_t err = trp_writer_register(writer, &writer->id);
-    if (err == TROUPE_OK) {
-        writer->turn = 1;
-        writer->data_turn = 1;
-        writer->commit_at = 0;
-        writer->records.is_checked = false;
-        writer->records.is_unmarked = true;
-        writer->records.mark_at = 0;
-    }
-    return err;
+    TROUPE_TRY(trp_writer_register(writer, &writer->id));
+    writer->turn = 1;
+    writer->data_turn = 1;
+    writer->commit_at = 0;
+    writer->records.is_checked = false;
+    writer->records.is_unmarked = true;
+    writer->records.mark_at = 0;
+    return TROUPE_OK;
 }
 
 /* A stored stop binds a node that has no shards to go on with: one that starts, or was taken over. */

@@ -64,11 +64,8 @@ troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_
         {TROUPE_STORE_CELLS, trp_store_cluster_row(""), 1, 1},
         {TROUPE_STORE_CELLS, records_mark_row(&records->mark, bytes), 1, 1}};
     records_found_t found = {.own = writer->options.cluster, .mark.writer = records->mark.writer};
-    troupe_err_t err =
-        writer->store->read(writer->store, queries, TRP_ARRAY_LEN(queries), records_on_row, &found);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(writer->store->read(writer->store, queries, TRP_ARRAY_LEN(queries), records_on_row,
+                                   &found));
     records->is_recorded = found.has_cluster;
     *ret_verdict = TRP_RECORDS_GOOD;
     if (records_went_back(&records->mark, &found.mark)) {

@@ -24,10 +24,7 @@ troupe_err_t trp_rows_add(trp_buf_t *rows, const troupe_store_row_t *row)
         head.sizes[i] = (uint32_t)texts[i].size;
         size += texts[i].size;
     }
-    troupe_err_t err = trp_buf_reserve(rows, size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_buf_reserve(rows, size));
     memcpy(rows->data + rows->size, &head, sizeof(head));
     rows->size += sizeof(head);
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {

@@ -227,15 +227,12 @@ static void writer_wake(trp_writer_t *writer)
 
 static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
-    troupe_err_t err =
-        trp_store_load(writer->options.url, writer->options.create, &writer->store, problem);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(
+        trp_store_load(writer->options.url, writer->options.create, &writer->store, problem));
     writer->has_backups = TRP_STORE_OPTIONAL(writer->store, backup) != NULL;
     writer->url_hash = trp_store_hash_url(writer->options.url);
     writer_read_url(writer); /* A node that rejoins has the options of its first start. */
-    err = trp_commit_open(writer);
+    troupe_err_t err = trp_commit_open(writer);
     trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
                   err == TROUPE_ECLUSTER ? writer->failure : trp_writer_problem(writer, err));
     if (err == TROUPE_OK || err == TROUPE_EUNREACHABLE ||
@@ -342,10 +339,7 @@ void trp_writer_destroy(trp_writer_t **writer_p)
 static troupe_err_t writer_enqueue(trp_writer_t *writer, trp_append_head_t head, trp_view_t rows)
 {
     size_t size = sizeof(head) + rows.size;
-    troupe_err_t err = trp_buf_reserve(&writer->queue, size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_buf_reserve(&writer->queue, size));
     (void)!trp_buf_append(&writer->queue, &head, sizeof(head));
     (void)!trp_buf_append(&writer->queue, rows.data, rows.size);
     writer->position++;

@@ -135,10 +135,7 @@ static troupe_err_t host_choose_lanes(trp_dispatcher_t *d, const trp_kind_config
                                       uint32_t *ret_first, uint32_t *ret_len, uint32_t *ret_place)
 {
     uint32_t index = 0;
-    troupe_err_t err = trp_spawn_choose(d, &config->spawn, &index);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_spawn_choose(d, &config->spawn, &index));
     const trp_group_t *group = trp_runtime_group_of(d->runtime, index);
     bool is_whole = config->spawn.place == TROUPE_PLACE_DEFAULT && !config->options.is_singleton;
     *ret_first = is_whole ? group->first : index;
@@ -324,10 +321,7 @@ troupe_err_t trp_host_spawn_front(troupe_node_t *node, const troupe_kind_options
     TRP_REFUSE_UNUSABLE(node);
     const trp_caller_t caller = TRP_CALLER_AS("troupe_kind_offer", node);
     TRP_REFUSE_IF(caller, options == NULL, TRP_RULE_SIZED(options));
-    troupe_err_t err = trp_host_configure(trp_entities_of(node), options, extension, &config);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_host_configure(trp_entities_of(node), options, extension, &config));
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     spawn.name = config->kind->name;
     spawn.args = &config;
@@ -335,7 +329,7 @@ troupe_err_t trp_host_spawn_front(troupe_node_t *node, const troupe_kind_options
     spawn.place = config->spawn.place;
     spawn.group = config->spawn.group;
     spawn.supervision = config->spawn.supervision;
-    err = troupe_node_spawn(node, &front_behavior, &spawn, &front);
+    troupe_err_t err = troupe_node_spawn(node, &front_behavior, &spawn, &front);
     if (err == TROUPE_OK && ret_kind != NULL) {
         *ret_kind = config->kind;
     }

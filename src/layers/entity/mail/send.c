@@ -163,11 +163,7 @@ troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *
     trp_local_t *local = trp_local_of(d);
     trp_trailer_t trailer = send_trailer(&call->to, request->type);
     trailer.flags = TRP_MAIL_CALL | (call->may_start ? 0 : TRP_MAIL_NO_START);
-    troupe_err_t err =
-        trp_router_set_forward(local, trailer.origin_kind, call->forward, call->context);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_router_set_forward(local, trailer.origin_kind, call->forward, call->context));
     bool is_foreign = request->sender.node != 0 && request->sender.node != d->uid;
     trp_message_t *message = trp_envelope_make(
         local, is_foreign, trp_view_make(request->body, request->size), call->to.key, &trailer);

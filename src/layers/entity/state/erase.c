@@ -36,8 +36,8 @@ static troupe_err_t erase_read(trp_entity_t *entity, troupe_ref_t asker, troupe_
 
 static troupe_err_t erase_finish(troupe_actor_t *self, troupe_ref_t asker)
 {
-    const troupe_err_t err = troupe_entity_delete(self);
-    return err == TROUPE_OK ? troupe_tell(self, asker, TROUPE_TYPE_BYTES, NULL, 0) : err;
+    TROUPE_TRY(troupe_entity_delete(self));
+    return troupe_tell(self, asker, TROUPE_TYPE_BYTES, NULL, 0);
 }
 
 /* The log comes first, for its last number. The state is deleted last, so the entity never loads with a part of its data. */

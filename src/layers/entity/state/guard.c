@@ -39,12 +39,10 @@ static troupe_err_t guard_write(const trp_entity_t *entity, uint64_t tries)
                                     .time_ms = GUARD_NEVER_MS,
                                     .version = trp_clock_wall_ms()};
     uint64_t position = 0;
-    troupe_err_t err = trp_rows_add(&rows, &row);
-    return err == TROUPE_OK
-               ? trp_writer_append(atomic_load(&kind->entities->writer),
-                                   entity->cell->dispatcher->index, entity->cell->id,
-                                   entity->shard->generation, trp_buf_view(&rows), &position)
-               : err;
+    TROUPE_TRY(trp_rows_add(&rows, &row));
+    return trp_writer_append(atomic_load(&kind->entities->writer), entity->cell->dispatcher->index,
+                             entity->cell->id, entity->shard->generation, trp_buf_view(&rows),
+                             &position);
 }
 
 static troupe_err_t guard_suspect(trp_entity_t *entity, const troupe_store_row_t *guard)

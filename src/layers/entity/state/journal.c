@@ -155,22 +155,19 @@ static troupe_err_t journal_trim(trp_entity_t *entity)
 troupe_err_t troupe_entity_compact(troupe_actor_t *self, troupe_type_t type, const void *body,
                                    size_t size)
 {
-    troupe_err_t err = troupe_entity_save(self, type, body, size);
-    return err == TROUPE_OK ? journal_trim(trp_entity_of(self)) : err;
+    TROUPE_TRY(troupe_entity_save(self, type, body, size));
+    return journal_trim(trp_entity_of(self));
 }
 
 /* An entity that has had events leaves a cell without a type, which keeps their number. */
 troupe_err_t troupe_entity_delete(troupe_actor_t *self)
 {
     trp_entity_t *entity = NULL;
-    troupe_err_t err = trp_transaction_enter(self, false, &entity);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_transaction_enter(self, false, &entity));
     troupe_store_row_t row = {.op = entity->seq > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
                               .key = trp_entity_key(entity),
                               .seq = entity->seq};
-    err = trp_transaction_write(entity, &row);
+    troupe_err_t err = trp_transaction_write(entity, &row);
     err = err == TROUPE_OK ? journal_trim(entity) : err;
     err = err == TROUPE_OK ? trp_entity_timers_cancel_all(entity) : err;
     if (err != TROUPE_OK) { /* Half a deletion must not be stored. */

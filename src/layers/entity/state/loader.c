@@ -75,8 +75,8 @@ static troupe_err_t loader_take_event(troupe_actor_t *self, const troupe_store_r
     if (apply == NULL || row->seq != entity->seq) {
         return apply == NULL ? TROUPE_ETYPE : TROUPE_EBODY;
     }
-    troupe_err_t err = trp_stored_deliver(self, apply, row);
-    return err == TROUPE_OK ? trp_stored_note_unknown(entity, row, false) : err;
+    TROUPE_TRY(trp_stored_deliver(self, apply, row));
+    return trp_stored_note_unknown(entity, row, false);
 }
 
 /* Sets the next page, if there is one. `last` is this page's last row. */

@@ -319,12 +319,10 @@ static troupe_err_t timers_write_removal(trp_entity_t *entity, const entity_time
 
 static troupe_err_t timers_cancel(trp_entity_t *entity, entity_timer_t *timer)
 {
-    troupe_err_t err = timers_write_removal(entity, timer);
-    if (err == TROUPE_OK) {
-        timers_remove(entity, timer);
-        trp_free(timer);
-    }
-    return err;
+    TROUPE_TRY(timers_write_removal(entity, timer));
+    timers_remove(entity, timer);
+    trp_free(timer);
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_entity_timers_cancel_all(trp_entity_t *entity)
@@ -415,10 +413,7 @@ troupe_err_t troupe_entity_timer_every(troupe_actor_t *self, uint64_t key, uint6
 troupe_err_t troupe_entity_timer_cancel(troupe_actor_t *self, uint64_t key)
 {
     trp_entity_t *entity = NULL;
-    troupe_err_t err = trp_transaction_enter(self, true, &entity);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_transaction_enter(self, true, &entity));
     trp_trace_context_t unused;
     timers_take_trace(entity, key, 0, &unused);
     entity_timer_t *timer = timers_find(entity, key);

@@ -84,10 +84,7 @@ troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_session_rules_init(&options->session, &config->rules, ret_text);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_session_rules_init(&options->session, &config->rules, ret_text));
     (void)trp_text_copy(config->address, sizeof(config->address), options->address);
     configure_times(options, config);
     config->rules.has_tls = options->tls != NULL;

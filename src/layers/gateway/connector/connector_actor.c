@@ -412,10 +412,7 @@ static troupe_err_t connector_init(troupe_actor_t *self, void *state, const void
     if (atomic_load_explicit(&trp_connector_gate(config)->is_closed, memory_order_relaxed)) {
         return TROUPE_ESTOPPED;
     }
-    troupe_err_t err = trp_connector_create(options, &connector_ops, &own->shared);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_connector_create(options, &connector_ops, &own->shared));
     own->self = self;
     own->wait.fn = connector_on_wait;
     trp_connect_attempt_init(&own->outbound, self->dispatcher, connector_on_outbound);

@@ -537,13 +537,9 @@ troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,
                                    trp_view_t *ret_tail)
 {
     size_t size = 0;
-    troupe_err_t err = trp_framer_head(framer, body.size, ret_head, &size);
-    if (err == TROUPE_OK) {
-        err = framer_check(framer, body);
-    }
-    if (err == TROUPE_OK) {
-        *ret_head_size = size;
-        *ret_tail = trp_framer_tail(framer);
-    }
-    return err;
+    TROUPE_TRY(trp_framer_head(framer, body.size, ret_head, &size));
+    TROUPE_TRY(framer_check(framer, body));
+    *ret_head_size = size;
+    *ret_tail = trp_framer_tail(framer);
+    return TROUPE_OK;
 }

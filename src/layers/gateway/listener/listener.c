@@ -152,10 +152,7 @@ troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *opt
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_session_rules_init(&options->session, &ret_args->config.rules, ret_text);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_session_rules_init(&options->session, &ret_args->config.rules, ret_text));
     config_set(options, &ret_args->config);
     return options->tls != NULL ? trp_tls_config_init(options->tls, &ret_args->tls, ret_text)
                                 : TROUPE_OK;
@@ -424,11 +421,9 @@ troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
                                              const trp_tls_context_t *before)
 {
     trp_tls_context_t *next = NULL;
-    troupe_err_t err = listener_make_tls(listener, &before->config, before, &next);
-    if (err == TROUPE_OK) {
-        listener_set_tls(listener, before, next);
-    }
-    return err;
+    TROUPE_TRY(listener_make_tls(listener, &before->config, before, &next));
+    listener_set_tls(listener, before, next);
+    return TROUPE_OK;
 }
 
 /* ---- statistics ------------------------------------------------------------------------------ */

@@ -103,13 +103,10 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
     if (atomic_load_explicit(&config->drain_gate->is_closed, memory_order_relaxed)) {
         return TROUPE_ESTOPPED;
     }
-    troupe_err_t err = trp_gateway_listener_create(options, &listener);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_gateway_listener_create(options, &listener));
     listener->id = troupe_self(self).id;
     listener->acceptors_len = config->is_system ? 1 : config->gateway->runtime->groups[0].len;
-    err = listener_listen(listener);
+    troupe_err_t err = listener_listen(listener);
     if (err != TROUPE_OK) {
         trp_gateway_listener_unref(&listener);
         return err;

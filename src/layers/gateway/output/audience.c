@@ -213,10 +213,7 @@ troupe_err_t troupe_audience_join(troupe_actor_t *self, troupe_audience_t *audie
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    troupe_err_t err = join_check(session, audience);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(join_check(session, audience));
     trp_dispatcher_t *d = session->shard->d;
     trp_membership_t *member = trp_pool_take(&d->pool, MEMBERSHIP_CLASS, false);
     if (member == NULL) {
@@ -747,19 +744,16 @@ static troupe_err_t audience_put(trp_audience_part_t *part, const uint64_t *key,
     uint8_t head[TRP_FRAMER_HEAD_MAX];
     size_t head_size = 0;
     trp_parts_t parts = {.body = body};
-    troupe_err_t err =
-        trp_framer_wrap(&part->audience->framer, body, head, &head_size, &parts.tail);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_framer_wrap(&part->audience->framer, body, head, &head_size, &parts.tail));
     parts.head = trp_view_make(head, head_size);
     size_t size = head_size + body.size + parts.tail.size;
     if (size == 0 && !trp_audience_has_datagrams(part->audience)) {
         return TROUPE_OK; /* An empty unframed message has no bytes to send. */
     }
     batch_begin(part, key);
-    err = size > BATCH_SIZE - TRP_BATCH_NOTE_SIZE ? batch_put_large(part, key, &parts, size)
-                                                  : batch_put(part, key, &parts, size);
+    troupe_err_t err = size > BATCH_SIZE - TRP_BATCH_NOTE_SIZE
+                           ? batch_put_large(part, key, &parts, size)
+                           : batch_put(part, key, &parts, size);
     if (err == TROUPE_OK) {
         trp_counter_add(&part->frames, 1);
     }

@@ -188,15 +188,13 @@ troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_ac
                                        const troupe_behavior_t *behavior)
 {
     session_take_over(session);
-    troupe_err_t err = trp_gateway_session_spawn(session, acceptor, behavior);
-    if (err == TROUPE_OK) {
-        session_start_timeouts(session);
-        trp_gateway_session_watch(session);
-        if (session->source->ops->opened != NULL) {
-            session->source->ops->opened(session->source, session);
-        }
+    TROUPE_TRY(trp_gateway_session_spawn(session, acceptor, behavior));
+    session_start_timeouts(session);
+    trp_gateway_session_watch(session);
+    if (session->source->ops->opened != NULL) {
+        session->source->ops->opened(session->source, session);
     }
-    return err;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_origin_t *source,

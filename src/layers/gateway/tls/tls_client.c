@@ -113,26 +113,20 @@ static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *
         (void)trp_text_copy(identity.certificate_file, sizeof(identity.certificate_file),
                             config->certificate_file);
         (void)trp_text_copy(identity.key_file, sizeof(identity.key_file), config->key_file);
-        troupe_err_t err = trp_tls_load_identity(context, &identity, ret_text);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_tls_load_identity(context, &identity, ret_text));
     }
     if (config->is_unverified) {
         return TROUPE_OK;
     }
     if (config->ca_file[0] != '\0') {
-        troupe_err_t err = trp_tls_load_authorities(context, config->ca_file, ret_text);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_tls_load_authorities(context, config->ca_file, ret_text));
     } else if (SSL_CTX_set_default_verify_paths(context) != 1) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE,
                             "the system has no CA certificates; set ca_file");
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_tls_peer_attach(&config->verifier, context, ret_text);
-    return err == TROUPE_OK ? trp_tls_peer_check_lists(&config->verifier, context, ret_text) : err;
+    TROUPE_TRY(trp_tls_peer_attach(&config->verifier, context, ret_text));
+    return trp_tls_peer_check_lists(&config->verifier, context, ret_text);
 }
 
 static troupe_err_t client_make_context(trp_tls_client_t *client, char *ret_text,
@@ -175,17 +169,15 @@ troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TL
     if (stamp == client->stamp) {
         return TROUPE_OK;
     }
-    troupe_err_t err = client_make_context(client, ret_text, &context);
-    if (err == TROUPE_OK) {
-        (void)pthread_mutex_lock(&client->mutex);
-        SSL_CTX_free(client->context); /* Open connections hold their own references. */
-        SSL_SESSION_free(client->ticket);
-        client->context = context;
-        client->ticket = NULL;
-        (void)pthread_mutex_unlock(&client->mutex);
-        client->stamp = stamp;
-    }
-    return err;
+    TROUPE_TRY(client_make_context(client, ret_text, &context));
+    (void)pthread_mutex_lock(&client->mutex);
+    SSL_CTX_free(client->context); /* Open connections hold their own references. */
+    SSL_SESSION_free(client->ticket);
+    client->context = context;
+    client->ticket = NULL;
+    (void)pthread_mutex_unlock(&client->mutex);
+    client->stamp = stamp;
+    return TROUPE_OK;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */

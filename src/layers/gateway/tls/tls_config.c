@@ -230,13 +230,8 @@ static int files_no_password(char *buffer, int size, int is_writing, void *conte
 troupe_err_t trp_tls_load_identity(SSL_CTX *ssl, const trp_tls_config_identity_t *identity,
                                    char ret_text[TRP_TLS_TEXT_SIZE])
 {
-    troupe_err_t err = trp_tls_check_file(ret_text, identity->certificate_file);
-    if (err == TROUPE_OK) {
-        err = trp_tls_check_file(ret_text, identity->key_file);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_tls_check_file(ret_text, identity->certificate_file));
+    TROUPE_TRY(trp_tls_check_file(ret_text, identity->key_file));
     SSL_CTX_set_default_passwd_cb(ssl, files_no_password);
     if (SSL_CTX_use_certificate_chain_file(ssl, trp_file_path_usable(identity->certificate_file)) !=
         1) {

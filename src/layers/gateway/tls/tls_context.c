@@ -61,10 +61,7 @@ static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *
     if (config->verify == TROUPE_TLS_VERIFY_NONE) {
         return TROUPE_OK;
     }
-    troupe_err_t err = trp_tls_load_authorities(ssl, config->ca_file, ret_text);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_tls_load_authorities(ssl, config->ca_file, ret_text));
     STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(trp_file_path_usable(config->ca_file));
     if (names == NULL) {
         return trp_tls_file_error(ret_text, "no CA certificate can be read; give a PEM file",
@@ -107,8 +104,8 @@ static troupe_err_t context_make_identity(trp_tls_context_t *context, uint32_t i
         (void)trp_tls_file_error(ret_text, "OpenSSL refuses the rules", "TLS");
         return ssl == NULL ? TROUPE_ENOMEM : TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_tls_load_identity(ssl, &context->config.identities[index], ret_text);
-    return err == TROUPE_OK ? context_set_verify(&context->config, ssl, ret_text) : err;
+    TROUPE_TRY(trp_tls_load_identity(ssl, &context->config.identities[index], ret_text));
+    return context_set_verify(&context->config, ssl, ret_text);
 }
 
 /* Identities of one name are offered together, one for each type of key, and OpenSSL takes the one that suits the

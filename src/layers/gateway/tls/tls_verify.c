@@ -352,15 +352,12 @@ static troupe_err_t lists_read(BIO *file, const char *path, X509_STORE *store, c
 
 static troupe_err_t verifier_load(const char *path, SSL_CTX *ssl, char *ret_text)
 {
-    troupe_err_t err = trp_tls_check_file(ret_text, path);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_tls_check_file(ret_text, path));
     BIO *file = BIO_new_file(trp_file_path_usable(path), "r");
     if (file == NULL) {
         return trp_tls_file_error(ret_text, "it can't be opened", path);
     }
-    err = lists_read(file, path, SSL_CTX_get_cert_store(ssl), ret_text);
+    troupe_err_t err = lists_read(file, path, SSL_CTX_get_cert_store(ssl), ret_text);
     BIO_free(file);
     (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl),
                                       X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);

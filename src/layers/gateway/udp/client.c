@@ -63,11 +63,8 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
         connector->udp_error = errno;
         return TROUPE_ESYSTEM;
     }
-    troupe_err_t err = trp_datagram_socket_create(udp_socket, self, &plan);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = client_open_session(udp_socket, &connector->source);
+    TROUPE_TRY(trp_datagram_socket_create(udp_socket, self, &plan));
+    troupe_err_t err = client_open_session(udp_socket, &connector->source);
     if (err != TROUPE_OK) {
         trp_datagram_socket_shut(udp_socket);
     }

@@ -128,13 +128,11 @@ troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key,
         trp_gateway_shard_is_over_limit(shard)) {
         return TROUPE_EOVERLOAD;
     }
-    troupe_err_t err = peer_make_space(peer, size, before);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(peer_make_space(peer, size, before));
     before = trp_conflation_size(session->conflation, key); /* It may have joined the queue. */
     const size_t waiting = conflated_size(peer);
-    err = trp_conflation_put(&session->conflation, &shard->memory, &shard->d->random, key, parts);
+    troupe_err_t err =
+        trp_conflation_put(&session->conflation, &shard->memory, &shard->d->random, key, parts);
     peer->udp_socket->conflated_size +=
         conflated_size(peer) - waiting; /* Wraps to the right sum. */
     if (err == TROUPE_OK && !trp_list_is_linked(&session->peer.conflated_link)) {

@@ -117,10 +117,7 @@ static troupe_err_t upgrade_read_head(trp_gateway_session_t *session, size_t *re
     const uint8_t *end = NULL;
     while (end == NULL) {
         const size_t searched = rest->size > HEAD_END_SIZE ? rest->size - HEAD_END_SIZE : 0;
-        troupe_err_t err = upgrade_read(session);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(upgrade_read(session));
         if (rest->data[0] < 'A' || rest->data[0] > 'Z') {
             return TROUPE_EPROTOCOL;
         }
@@ -351,10 +348,7 @@ static troupe_err_t session_find(const troupe_actor_t *self, trp_gateway_session
 
 static troupe_err_t guard_find(const troupe_actor_t *self, trp_gateway_session_t **ret_session)
 {
-    troupe_err_t err = session_find(self, ret_session);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(session_find(self, ret_session));
     const trp_websocket_t *ws = trp_websocket_of(*ret_session);
     if (ws->upgrade == NULL) {
         return TROUPE_EBUSY;
@@ -377,11 +371,8 @@ const troupe_http_request_t *troupe_websocket_request(troupe_actor_t *self)
 troupe_err_t troupe_websocket_accept(troupe_actor_t *self)
 {
     trp_gateway_session_t *session = NULL;
-    troupe_err_t err = guard_find(self, &session);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_writer_schedule(session, upgrade_accept(session));
+    TROUPE_TRY(guard_find(self, &session));
+    troupe_err_t err = trp_writer_schedule(session, upgrade_accept(session));
     if (trp_websocket_of(session)->is_behind) {
         trp_gateway_shard_resume_soon(session);
     }
@@ -406,10 +397,7 @@ troupe_err_t troupe_websocket_refuse(troupe_actor_t *self, uint32_t status)
 troupe_err_t troupe_websocket_get(troupe_actor_t *self, troupe_websocket_info_t *ret_info)
 {
     trp_gateway_session_t *session = NULL;
-    troupe_err_t err = session_find(self, &session);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(session_find(self, &session));
     const trp_websocket_t *ws = trp_websocket_of(session);
     troupe_websocket_info_t info = {.subprotocol = ws->terms.subprotocol,
                                     .has_deflate = ws->terms.inflates};

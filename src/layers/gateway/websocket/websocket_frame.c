@@ -170,10 +170,7 @@ static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules
                                    trp_ws_message_t *message)
 {
     if ((decoder->bits & TRP_WS_DEFLATED) != 0 && decoder->message.size > 0) {
-        troupe_err_t err = decoder_inflate(decoder, rules);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(decoder_inflate(decoder, rules));
     }
     decoder->fragments = 0;
     message->opcode = (trp_ws_opcode_t)(decoder->bits & TRP_WS_OPCODE);

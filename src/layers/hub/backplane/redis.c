@@ -118,10 +118,7 @@ static troupe_err_t redis_start(troupe_backplane_t *backplane, troupe_backplane_
 {
     redis_t *redis = redis_of(backplane);
     uint64_t seed = 0;
-    troupe_err_t err = trp_random_system(&seed, sizeof(seed));
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_random_system(&seed, sizeof(seed)));
     trp_random_seed(&redis->random, seed);
     redis->client.host = host;
     return trp_thread_start("troupe-redis", redis_run, redis, &redis->thread);
@@ -183,10 +180,7 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *opt
     trp_backoff_init(&redis->backoff, trp_clock_from_ms(options->backoff_min_ms),
                      trp_clock_from_ms(options->backoff_max_ms), REDIS_BACKOFF_JITTER);
     client->timeout_ms = options->timeout_ms;
-    troupe_err_t err = trp_redis_outbox_init(&client->outbox, options->outbox_size_max);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_redis_outbox_init(&client->outbox, options->outbox_size_max));
     client->channel = trp_strdup(options->channel);
     return client->channel != NULL ? trp_redis_discovery_init(&client->discovery, options)
                                    : TROUPE_ENOMEM;

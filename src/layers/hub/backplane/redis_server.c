@@ -54,8 +54,8 @@ static troupe_err_t url_take_login(trp_redis_server_t *server, char *login)
         return url_take_part(&server->password, login);
     }
     *colon = '\0';
-    troupe_err_t err = url_take_part(&server->user, login);
-    return err == TROUPE_OK ? url_take_part(&server->password, colon + 1) : err;
+    TROUPE_TRY(url_take_part(&server->user, login));
+    return url_take_part(&server->password, colon + 1);
 }
 
 /* The database is ignored, because channels belong to the whole server. A query is refused, because the options that

@@ -40,10 +40,7 @@ static troupe_err_t frame_encode(const trp_hub_connection_t *model, trp_view_t p
     uint8_t head[TRP_WS_HEAD_SIZE_MAX];
     if (is_packed) {
         trp_buf_t *packed = trp_hub_buffer(model->shard, TRP_HUB_BUFFER_PACKED);
-        troupe_err_t err = trp_hub_msgpack_from_json(trp_hub_text(payload), packed);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_hub_msgpack_from_json(trp_hub_text(payload), packed));
         parts.body = trp_buf_view(packed);
     }
     trp_ws_frame(model->socket, is_packed ? TRP_WS_BINARY : TRP_WS_TEXT, head, &parts);

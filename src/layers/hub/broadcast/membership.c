@@ -61,11 +61,10 @@ troupe_err_t trp_hub_membership_begin(trp_hub_connection_t *connection)
     if (connection->shard->shard_actor_cell == NULL) {
         return TROUPE_ESTOPPED;
     }
-    troupe_err_t err =
-        membership_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_DEFAULT);
-    return err == TROUPE_OK ? membership_claim(connection, TROUPE_HUB_CONNECTION,
-                                               troupe_text_from(connection->id), TRP_HUB_BY_DEFAULT)
-                            : err;
+    TROUPE_TRY(
+        membership_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_DEFAULT));
+    return membership_claim(connection, TROUPE_HUB_CONNECTION, troupe_text_from(connection->id),
+                            TRP_HUB_BY_DEFAULT);
 }
 
 void trp_hub_membership_end(trp_hub_connection_t *connection)

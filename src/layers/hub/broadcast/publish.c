@@ -8,10 +8,7 @@
 troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
     trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_CAST);
-    troupe_err_t err = trp_hub_cast_pack(cast, packed);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_hub_cast_pack(cast, packed));
     trp_hub_pace_sender(trp_hub_shard_of(hub, self));
     if (trp_hub_is_numbered(hub, cast)) {
         return trp_hub_numbered_append(self, hub, cast->to.id, trp_buf_view(packed));

@@ -64,22 +64,17 @@ troupe_err_t troupe_hub_broadcast(troupe_actor_t *self, troupe_hub_t *hub,
                                   const troupe_hub_broadcast_t *broadcast)
 {
     trp_hub_cast_t cast;
-    troupe_err_t err = actor_cast_of(self, hub, broadcast, &cast);
-    return err == TROUPE_OK ? trp_hub_send(self, hub, &cast) : err;
+    TROUPE_TRY(actor_cast_of(self, hub, broadcast, &cast));
+    return trp_hub_send(self, hub, &cast);
 }
 
 troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *hub,
                                             const troupe_hub_broadcast_t *broadcast, uint64_t tag)
 {
     trp_hub_cast_t cast;
-    troupe_err_t err = actor_cast_of(self, hub, broadcast, &cast);
-    if (err == TROUPE_OK) {
-        err = trp_hub_receipt_expect(self, hub, tag, &cast.receipt_to);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_hub_send(self, hub, &cast);
+    TROUPE_TRY(actor_cast_of(self, hub, broadcast, &cast));
+    TROUPE_TRY(trp_hub_receipt_expect(self, hub, tag, &cast.receipt_to));
+    troupe_err_t err = trp_hub_send(self, hub, &cast);
     if (err != TROUPE_OK) {
         trp_hub_receipt_cancel(self, hub, &cast.receipt_to);
     }
@@ -117,6 +112,6 @@ troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *br
     TRP_REFUSE_NULL(hub->runtime, broadcast);
     TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};
     trp_hub_cast_t cast;
-    troupe_err_t err = trp_hub_cast_of(hub, broadcast, &data, &cast);
-    return err == TROUPE_OK ? trp_hub_post(hub, &cast, timeout_ms) : err;
+    TROUPE_TRY(trp_hub_cast_of(hub, broadcast, &data, &cast));
+    return trp_hub_post(hub, &cast, timeout_ms);
 }

@@ -239,11 +239,8 @@ troupe_err_t troupe_hub_client_open(troupe_node_t *node, const troupe_hub_client
     TRP_REFUSE_IF(node, options == NULL, TRP_RULE_SIZED(options));
     TRP_REFUSE_NULL(node, ret_client);
     troupe_hub_client_t *client = NULL;
-    troupe_err_t err = trp_hubc_create(trp_node_runtime(node), &client);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = client_start(client, options);
+    TROUPE_TRY(trp_hubc_create(trp_node_runtime(node), &client));
+    troupe_err_t err = client_start(client, options);
     if (err != TROUPE_OK) {
         trp_hubc_unref(client);
         return err;
@@ -373,12 +370,10 @@ static troupe_err_t waiter_call(client_waiter_t *waiter, troupe_hub_client_t *cl
         return TROUPE_ETHREAD;
     }
     trp_latch_init(&waiter->done);
-    troupe_err_t err =
-        client_post(client, call, &(trp_hubc_receiver_t){.keep = waiter_keep, .context = waiter});
-    if (err == TROUPE_OK) {
-        (void)trp_latch_wait(&waiter->done, TRP_CLOCK_NEVER);
-    }
-    return err;
+    TROUPE_TRY(
+        client_post(client, call, &(trp_hubc_receiver_t){.keep = waiter_keep, .context = waiter}));
+    (void)trp_latch_wait(&waiter->done, TRP_CLOCK_NEVER);
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client, const troupe_hub_call_t *call,
@@ -453,13 +448,10 @@ static troupe_err_t asker_on_end(troupe_actor_t *self, void *state, const troupe
 static troupe_err_t asker_call(asker_t *asker, troupe_actor_t *self, troupe_hub_client_t *client,
                                const troupe_hub_call_t *call)
 {
-    troupe_err_t err =
-        trp_ask_open(self, 0, TROUPE_ASK_TIMEOUT_MAX_MS, asker_on_end, asker, &asker->ask);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_ask_open(self, 0, TROUPE_ASK_TIMEOUT_MAX_MS, asker_on_end, asker, &asker->ask));
     (void)trp_ask_on_abandon(self, asker_unref);
-    err = client_post(client, call, &(trp_hubc_receiver_t){.keep = asker_keep, .context = asker});
+    troupe_err_t err =
+        client_post(client, call, &(trp_hubc_receiver_t){.keep = asker_keep, .context = asker});
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, asker->ask);
     }

@@ -150,13 +150,11 @@ void trp_hubc_call_destroy(trp_hubc_call_t **call_p)
 static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, const char **ret_kept)
 {
     void *buffer = NULL;
-    troupe_err_t err = troupe_memory_take(&reply->memory, text.size + 1, &buffer);
-    if (err == TROUPE_OK) {
-        char *kept = text.size > 0 ? memcpy(buffer, text.data, text.size) : buffer;
-        kept[text.size] = '\0';
-        *ret_kept = kept;
-    }
-    return err;
+    TROUPE_TRY(troupe_memory_take(&reply->memory, text.size + 1, &buffer));
+    char *kept = text.size > 0 ? memcpy(buffer, text.data, text.size) : buffer;
+    kept[text.size] = '\0';
+    *ret_kept = kept;
+    return TROUPE_OK;
 }
 
 /* As in the hub, absent data means a message without fields. */
@@ -179,10 +177,7 @@ static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t 
                                const trp_hubc_outcome_t *outcome, troupe_problem_t *problem)
 {
     if (outcome->data.size > 0) {
-        troupe_err_t err = reply_keep(reply, outcome->data, &reply->data.data);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(reply_keep(reply, outcome->data, &reply->data.data));
         reply->data.size = outcome->data.size;
     }
     if (outcome->error == TROUPE_ERAISED) {

@@ -89,11 +89,8 @@ static troupe_err_t pending_write(trp_hubc_call_t *call)
 {
     troupe_hub_client_t *client = call->client;
     size_t size = trp_text_format(call->id, sizeof(call->id), "%" PRIu64, ++client->ids);
-    troupe_err_t err = trp_table_add(&client->sent, &call->entry, call->id, size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_hubc_wire_send(call);
+    TROUPE_TRY(trp_table_add(&client->sent, &call->entry, call->id, size));
+    troupe_err_t err = trp_hubc_wire_send(call);
     if (err != TROUPE_OK) {
         trp_table_remove(&client->sent, &call->entry);
     }
@@ -103,19 +100,14 @@ static troupe_err_t pending_write(trp_hubc_call_t *call)
 static troupe_err_t pending_write_for_group(trp_hubc_call_t *call)
 {
     trp_hubc_group_t *group = NULL;
-    troupe_err_t err = trp_hubc_groups_enter(&call->client->groups, call->subject, &group);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_hubc_groups_enter(&call->client->groups, call->subject, &group));
     if (trp_hubc_is_position(&group->position)) {
         call->after = group->position;
     }
-    err = pending_write(call);
-    if (err == TROUPE_OK) {
-        group->position = call->after;
-        trp_hubc_group_begin(group, call);
-    }
-    return err;
+    TROUPE_TRY(pending_write(call));
+    group->position = call->after;
+    trp_hubc_group_begin(group, call);
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)

@@ -35,8 +35,8 @@ static troupe_err_t wire_put_packed(troupe_hub_client_t *client, const trp_buf_t
 {
     TRP_CLEANUP(trp_buf_fini) trp_buf_t packed;
     trp_buf_init(&packed, json->limit);
-    troupe_err_t err = trp_hub_msgpack_from_json(trp_hub_text(trp_buf_view(json)), &packed);
-    return err == TROUPE_OK ? wire_put(client, TRP_WS_BINARY, &packed) : err;
+    TROUPE_TRY(trp_hub_msgpack_from_json(trp_hub_text(trp_buf_view(json)), &packed));
+    return wire_put(client, TRP_WS_BINARY, &packed);
 }
 
 static troupe_text_t wire_quote(const char *name, char buffer[TRP_HUB_QUOTED_SIZE])
@@ -104,10 +104,7 @@ troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call)
     troupe_hub_client_t *client = call->client;
     TRP_CLEANUP(trp_buf_fini) trp_buf_t text;
     trp_buf_init(&text, client->options.message_size_max);
-    troupe_err_t err = wire_write(call, &text);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(wire_write(call, &text));
     bool is_packed = client->socket.is_msgpack && !trp_hubc_call_is_command(call);
     return is_packed ? wire_put_packed(client, &text) : wire_put(client, TRP_WS_TEXT, &text);
 }

@@ -104,25 +104,21 @@ static void put_receipt_to(trp_buf_t *out, const trp_hub_receipt_to_t *receipt_t
 troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *out)
 {
     trp_buf_clear(out);
-    troupe_err_t err = trp_buf_reserve(out, target_size(target));
-    if (err == TROUPE_OK) {
-        message_put_target(out, target);
-    }
-    return err;
+    TROUPE_TRY(trp_buf_reserve(out, target_size(target)));
+    message_put_target(out, target);
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_hub_cast_pack(const trp_hub_cast_t *cast, trp_buf_t *out)
 {
     trp_buf_clear(out);
-    troupe_err_t err = trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&cast->to) + 1 +
-                                                cast->action.size + cast->data.size);
-    if (err == TROUPE_OK) {
-        put_receipt_to(out, &cast->receipt_to);
-        message_put_target(out, &cast->to);
-        message_put_name(out, cast->action);
-        put_text(out, cast->data);
-    }
-    return err;
+    TROUPE_TRY(trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&cast->to) + 1 +
+                                        cast->action.size + cast->data.size));
+    put_receipt_to(out, &cast->receipt_to);
+    message_put_target(out, &cast->to);
+    message_put_name(out, cast->action);
+    put_text(out, cast->data);
+    return TROUPE_OK;
 }
 
 /* ---- unpacking ------------------------------------------------------------------------------- */

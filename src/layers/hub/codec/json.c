@@ -132,10 +132,7 @@ TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf
 {
     troupe_text_t json = data->json;
     if (data->layout != NULL) {
-        troupe_err_t err = trp_layout_write_json(data->layout, data->message, scratch);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_layout_write_json(data->layout, data->message, scratch));
         json = trp_hub_text(trp_buf_view(scratch));
     }
     /* An encoded struct is checked too, because its lists may nest too deeply. */

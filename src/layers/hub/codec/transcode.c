@@ -88,8 +88,8 @@ static troupe_err_t unpack_scalar(transcoder_t *from)
 
 static troupe_err_t unpack_key(transcoder_t *from)
 {
-    troupe_err_t err = unpack_text(from);
-    return err == TROUPE_OK ? trp_buf_append_u8(from->out, ':') : err;
+    TROUPE_TRY(unpack_text(from));
+    return trp_buf_append_u8(from->out, ':');
 }
 
 static troupe_err_t unpack_members(transcoder_t *from, uint32_t depth, uint32_t len, bool is_map)
@@ -137,13 +137,11 @@ static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
 {
     uint8_t head[TRP_MSGPACK_HEAD_SIZE_MAX];
     const size_t size = write(head, (uint32_t)count);
-    troupe_err_t err = trp_buf_reserve(out, size);
-    if (err == TROUPE_OK) {
-        memmove(out->data + begin + size, out->data + begin, out->size - begin);
-        memcpy(out->data + begin, head, size);
-        out->size += size;
-    }
-    return err;
+    TROUPE_TRY(trp_buf_reserve(out, size));
+    memmove(out->data + begin + size, out->data + begin, out->size - begin);
+    memcpy(out->data + begin, head, size);
+    out->size += size;
+    return TROUPE_OK;
 }
 
 static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)

@@ -13,10 +13,7 @@
 
 troupe_err_t trp_hub_frame_append(trp_buf_t *out, const trp_hub_pieces_t *pieces)
 {
-    troupe_err_t err = trp_buf_reserve(out, TRP_WS_HEAD_SIZE_MAX + pieces->size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_buf_reserve(out, TRP_WS_HEAD_SIZE_MAX + pieces->size));
     out->size += trp_ws_head_put(out->data + out->size, TRP_WS_TEXT, pieces->size);
     return trp_hub_json_append(out, pieces->views, pieces->len);
 }

@@ -28,24 +28,22 @@ static trp_hub_call_t *call_of(troupe_hub_request_t *request)
 TRP_FLATTEN troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe_hub_data_t data)
 {
     troupe_hub_result_t result = {.data = data};
-    troupe_err_t err = request_check(request);
-    return err == TROUPE_OK ? trp_hub_call_end(call_of(request), &result) : err;
+    TROUPE_TRY(request_check(request));
+    return trp_hub_call_end(call_of(request), &result);
 }
 
 troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const char *error,
                                troupe_hub_data_t details)
 {
     troupe_hub_result_t result = {.error = error != NULL ? error : "", .data = details};
-    troupe_err_t err = request_check(request);
-    return err == TROUPE_OK ? trp_hub_call_end(call_of(request), &result) : err;
+    TROUPE_TRY(request_check(request));
+    return trp_hub_call_end(call_of(request), &result);
 }
 
 troupe_err_t troupe_hub_fail(troupe_hub_request_t *request, troupe_err_t failure)
 {
-    troupe_err_t err = request_check(request);
-    return err == TROUPE_OK ? trp_hub_call_fail(call_of(request),
-                                                failure != TROUPE_OK ? failure : TROUPE_EFAILED)
-                            : err;
+    TROUPE_TRY(request_check(request));
+    return trp_hub_call_fail(call_of(request), failure != TROUPE_OK ? failure : TROUPE_EFAILED);
 }
 
 troupe_err_t troupe_hub_admit(troupe_hub_request_t *request, const troupe_hub_session_t *session)
@@ -56,19 +54,16 @@ troupe_err_t troupe_hub_admit(troupe_hub_request_t *request, const troupe_hub_se
 troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
                                     const troupe_hub_session_t *session, uint64_t expires_ms)
 {
-    troupe_err_t err = request_check(request);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(request_check(request));
     trp_hub_call_t *call = trp_hub_call_open(call_of(request));
     if (call == NULL) {
         return TROUPE_EBUSY;
     }
-    err = call->id.size == 0
-              ? trp_refusal_of_rule(TRP_CALLER_AS("troupe_hub_admit*", NULL),
-                                    trp_hub_identity_create(session, &call->admitted),
-                                    TRP_HUB_RULE_SESSION)
-              : TRP_REFUSAL(NULL, "the request is no login");
+    troupe_err_t err = call->id.size == 0
+                           ? trp_refusal_of_rule(TRP_CALLER_AS("troupe_hub_admit*", NULL),
+                                                 trp_hub_identity_create(session, &call->admitted),
+                                                 TRP_HUB_RULE_SESSION)
+                           : TRP_REFUSAL(NULL, "the request is no login");
     troupe_hub_result_t result = {.error = NULL};
     if (err != TROUPE_OK) {
         result = trp_hub_call_failure(call, err);
@@ -84,14 +79,10 @@ troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
 troupe_err_t troupe_hub_defer(troupe_hub_request_t *request, troupe_hub_ticket_t *ret_ticket)
 {
     TRP_REFUSE_NULL(NULL, ret_ticket);
-    troupe_err_t err = request_check(request);
-    if (err == TROUPE_OK) {
-        err = trp_hub_call_defer(call_of(request));
-    }
-    if (err == TROUPE_OK) {
-        *ret_ticket = call_of(request)->ticket;
-    }
-    return err;
+    TROUPE_TRY(request_check(request));
+    TROUPE_TRY(trp_hub_call_defer(call_of(request)));
+    *ret_ticket = call_of(request)->ticket;
+    return TROUPE_OK;
 }
 
 /* ---- connections ----------------------------------------------------------------------------- */
@@ -141,10 +132,7 @@ troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group)
 {
     trp_hub_connection_t *connection = NULL;
     TRP_REFUSE_IF(self, !trp_hub_is_name(group), "group must be 1 to 255 bytes of UTF-8");
-    troupe_err_t err = trp_hub_connection_find(self, &connection);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_hub_connection_find(self, &connection));
     return connection->is_outdated ? TROUPE_EPERM
                                    : trp_hub_membership_join(connection, group, TRP_HUB_BY_HANDLER);
 }
@@ -153,8 +141,8 @@ troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group)
 {
     trp_hub_connection_t *connection = NULL;
     TRP_REFUSE_IF(self, !trp_hub_is_name(group), "group must be 1 to 255 bytes of UTF-8");
-    troupe_err_t err = trp_hub_connection_find(self, &connection);
-    return err == TROUPE_OK ? trp_hub_membership_leave(connection, group) : err;
+    TROUPE_TRY(trp_hub_connection_find(self, &connection));
+    return trp_hub_membership_leave(connection, group);
 }
 
 bool troupe_hub_is_member(troupe_actor_t *self, troupe_text_t group)
@@ -168,21 +156,16 @@ static troupe_err_t connection_notify(trp_hub_connection_t *connection,
                                       const troupe_hub_broadcast_t *broadcast)
 {
     trp_hub_cast_t cast;
-    troupe_err_t err = trp_hub_cast_of(
-        connection->hub, broadcast, trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_DATA), &cast);
-    if (err == TROUPE_OK) {
-        (void)trp_hub_fanout_single(connection, &cast, TRP_HUB_TEXT(""));
-    }
-    return err;
+    TROUPE_TRY(trp_hub_cast_of(connection->hub, broadcast,
+                               trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_DATA), &cast));
+    (void)trp_hub_fanout_single(connection, &cast, TRP_HUB_TEXT(""));
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_hub_notify(troupe_actor_t *self, const char *action, troupe_hub_data_t data)
 {
     const troupe_hub_broadcast_t broadcast = {.action = action, .data = data};
     trp_hub_connection_t *connection = NULL;
-    troupe_err_t err = trp_hub_connection_find(self, &connection);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_hub_connection_find(self, &connection));
     return connection->is_open ? connection_notify(connection, &broadcast) : TROUPE_ENOTREADY;
 }

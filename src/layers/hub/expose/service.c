@@ -76,11 +76,7 @@ static troupe_err_t service_call(trp_hub_call_t *call, const exposed_service_t *
 {
     const troupe_call_options_t options = {.size = sizeof(options), .key = key};
     troupe_request_t outgoing = {NULL, service_method_of(call), call->request.message, &options};
-    troupe_err_t err =
-        trp_hub_proxies_get(call->connection, exposed->rules.service, &outgoing.proxy);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_hub_proxies_get(call->connection, exposed->rules.service, &outgoing.proxy));
     if (exposed->rules.user_is_key &&
         !trp_exposure_check_servant(&exposed->rules, trp_proxy_instances(outgoing.proxy, key),
                                     call->request.hub->runtime->log)) {
@@ -89,10 +85,7 @@ static troupe_err_t service_call(trp_hub_call_t *call, const exposed_service_t *
     if ((outgoing.method->flags & TROUPE_METHOD_ONEWAY) != 0) {
         return troupe_proxy_send(&outgoing);
     }
-    err = trp_hub_call_defer(call);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_hub_call_defer(call));
     trp_hub_call_t *deferred = trp_hub_call_open(call);
     return trp_actor_call_begin(call->request.self, &outgoing, service_on_result, deferred,
                                 trp_hub_call_nested(deferred));

@@ -153,10 +153,7 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
     memcpy(exposed->pattern, pattern, strlen(pattern) + 1);
     trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
     const troupe_spawn_options_t spawn = TRP_SPAWN_WITH(exposed);
-    const troupe_err_t err = troupe_node_spawn(hub->runtime->node, &topic_behavior, &spawn, NULL);
-    if (err == TROUPE_OK) {
-        (void)trp_latch_wait(&exposed->subscribed,
-                             trp_clock_now() + trp_clock_from_ms(TOPIC_READY_MS));
-    }
-    return err;
+    TROUPE_TRY(troupe_node_spawn(hub->runtime->node, &topic_behavior, &spawn, NULL));
+    (void)trp_latch_wait(&exposed->subscribed, trp_clock_now() + trp_clock_from_ms(TOPIC_READY_MS));
+    return TROUPE_OK;
 }

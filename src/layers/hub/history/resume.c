@@ -53,10 +53,7 @@ troupe_err_t trp_hub_resume_begin(troupe_hub_request_t *request, trp_hub_resume_
     if (trp_hub_options_rule(&hub->options, trp_hub_resume_group(resume))->history_len == 0) {
         return TROUPE_OK;
     }
-    troupe_err_t err = troupe_hub_defer(request, &resume->ticket);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(troupe_hub_defer(request, &resume->ticket));
     return troupe_tell(request->self, trp_hub_shard_of(hub, request->self)->shard_actor,
                        hub->types[TRP_HUB_MAIL_RESUME], resume, sizeof(*resume));
 }

@@ -153,15 +153,11 @@ static troupe_err_t notify_tell_shard_actors(trp_presence_notify_t *notify, bool
 troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presence_change_t *change)
 {
     const trp_presence_record_t record = trp_presence_change_record(change);
-    troupe_err_t err = notify_tell_shard_actors(notify, change->is_join, &record);
-    if (err == TROUPE_OK) {
-        err = notify_tell_watchers(notify, change->is_join, &record);
-    }
-    if (err == TROUPE_OK) {
-        notify->number++;
-        notify->shard_actors_told = 0;
-    }
-    return err;
+    TROUPE_TRY(notify_tell_shard_actors(notify, change->is_join, &record));
+    TROUPE_TRY(notify_tell_watchers(notify, change->is_join, &record));
+    notify->number++;
+    notify->shard_actors_told = 0;
+    return TROUPE_OK;
 }
 
 /* ---- formatting ------------------------------------------------------------------------------ */
@@ -190,8 +186,8 @@ static troupe_err_t presence_write_event(trp_buf_t *out, bool is_join,
     const trp_view_t views[] = {TRP_HUB_VIEW("{\"group\":"),
                                 trp_hub_json_quote_name(record->group, group)};
     const char *event = is_join ? ",\"event\":\"join\"," : ",\"event\":\"leave\",";
-    troupe_err_t err = trp_hub_json_append(out, views, TRP_ARRAY_LEN(views));
-    return err == TROUPE_OK ? member_write(out, event, *record) : err;
+    TROUPE_TRY(trp_hub_json_append(out, views, TRP_ARRAY_LEN(views)));
+    return member_write(out, event, *record);
 }
 
 static troupe_err_t others_write(trp_buf_t *out, const trp_presence_entry_t *asker, size_t size_max)

@@ -174,15 +174,11 @@ static troupe_err_t sync_actor_init(troupe_actor_t *self, void *state, const voi
     sync_actor->self = self;
     sync_actor->shard = trp_hub_shard_of(sync_actor->hub, self);
     trp_presence_notify_init(&sync_actor->notify, self, sync_actor->hub);
-    troupe_err_t err = troupe_timer_every(self, SYNC_ACTOR_TICK_KEY, TRP_REPLICATION_TICK_MS,
-                                          sync_actor->hub->types[TRP_HUB_MAIL_OVERDUE], NULL, 0);
-    if (err == TROUPE_OK) {
-        err = sync_actor_follow_cluster(sync_actor);
-    }
-    if (err == TROUPE_OK) {
-        trp_hub_note_ready(sync_actor->hub);
-    }
-    return err;
+    TROUPE_TRY(troupe_timer_every(self, SYNC_ACTOR_TICK_KEY, TRP_REPLICATION_TICK_MS,
+                                  sync_actor->hub->types[TRP_HUB_MAIL_OVERDUE], NULL, 0));
+    TROUPE_TRY(sync_actor_follow_cluster(sync_actor));
+    trp_hub_note_ready(sync_actor->hub);
+    return TROUPE_OK;
 }
 
 /* Only a backplane needs a BYE. In a cluster, the node has already left. */

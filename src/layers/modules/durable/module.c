@@ -404,10 +404,7 @@ static troupe_err_t durable_act(durable_sub_t *sub, const char *topic)
     if (strcmp(action, "retain") == 0) {
         return troupe_durable_retain(node, topic, request->age_ms, request->size, timeout_ms);
     }
-    troupe_err_t err = durable_check(node, topic, request);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(durable_check(node, topic, request));
     if (strcmp(action, "read") == 0 || strcmp(action, "dead") == 0) {
         sub->session->is_patient = true;
         return (action[0] == 'r' ? troupe_durable_read : troupe_durable_read_dead)(

@@ -58,8 +58,8 @@ static troupe_err_t lease_thread_read(lease_thread_t *self)
     self->cell.seq = 0;
     self->copy_error = TROUPE_OK;
     trp_buf_clear(&self->record);
-    const troupe_err_t err = self->store->read(self->store, &query, 1, lease_thread_on_row, self);
-    return err != TROUPE_OK ? err : self->copy_error;
+    TROUPE_TRY(self->store->read(self->store, &query, 1, lease_thread_on_row, self));
+    return self->copy_error;
 }
 
 /* Versions are not counted up, because a restore would repeat them. */

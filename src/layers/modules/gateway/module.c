@@ -296,10 +296,7 @@ static troupe_err_t rolls_take(const trp_admin_session_t *session,
                                const trp_admin_request_t *request, uint32_t limit, rolls_t *rolls)
 {
     if (request->wait_ms > 0) {
-        troupe_err_t err = rolls_look(session, request, TRP_TOP_SESSIONS_LEN_MAX, &rolls->before);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(rolls_look(session, request, TRP_TOP_SESSIONS_LEN_MAX, &rolls->before));
         trp_top_sessions_index(&rolls->before);
         rolls->between_ns = gateway_pause(session, request->wait_ms);
     }
@@ -455,10 +452,7 @@ static void gateway_read_protocol(const struct troupe_protocol *protocol, uint64
 static troupe_err_t gateway_create(trp_node_t *node)
 {
     const troupe_node_options_t *own = &node->settings.values.node;
-    troupe_err_t err = trp_gateway_create(node->base.runtime, &node->modules.gateway);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_gateway_create(node->base.runtime, &node->modules.gateway));
     trp_gateway_t *gateway = node->modules.gateway;
     gateway->read_protocol = gateway_read_protocol;
     gateway->drain_gate.connections_max = own->gateway_connections_max;

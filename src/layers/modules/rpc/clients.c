@@ -257,15 +257,9 @@ troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *ar
     if (items == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = clients_go(&job, false);
-    if (err == TROUPE_OK) {
-        err = clients_go(&job, true);
-    }
-    if (err == TROUPE_OK) {
-        err = clients_check(&job);
-    }
-    if (err == TROUPE_OK) {
-        *ret_clients = job.clients;
-    }
-    return err;
+    TROUPE_TRY(clients_go(&job, false));
+    TROUPE_TRY(clients_go(&job, true));
+    TROUPE_TRY(clients_check(&job));
+    *ret_clients = job.clients;
+    return TROUPE_OK;
 }

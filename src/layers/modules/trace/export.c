@@ -414,9 +414,9 @@ static troupe_err_t export_receive(troupe_actor_t *self, void *state,
 static troupe_err_t export_init(troupe_actor_t *self, void *state, const void *args)
 {
     *(exporter_t *)state = *(const exporter_t *)args;
-    const troupe_err_t err =
-        troupe_timer_every(self, EXPORT_TIMER, EXPORT_INTERVAL_MS, TROUPE_TYPE_BYTES, NULL, 0);
-    return err == TROUPE_OK ? export_post(self, state) : err;
+    TROUPE_TRY(
+        troupe_timer_every(self, EXPORT_TIMER, EXPORT_INTERVAL_MS, TROUPE_TYPE_BYTES, NULL, 0));
+    return export_post(self, state);
 }
 
 static void export_stop(troupe_actor_t *self, void *state, troupe_err_t reason TRP_UNUSED)

@@ -127,13 +127,11 @@ bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node)
 static TRP_NOINLINE troupe_err_t call_send_paced(troupe_actor_t *self, trp_actor_call_t *call,
                                                  trp_letter_spec_t *question, uint32_t left_ms)
 {
-    troupe_err_t err =
-        trp_ask_open(self, question->to.node, left_ms, call_on_reply, call, &question->sender);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(
+        trp_ask_open(self, question->to.node, left_ms, call_on_reply, call, &question->sender));
     call->ask = trp_ask_on_abandon(self, call_abandon);
-    err = trp_session_window_send(self, question, call->attempt.key_hash, &call->charge);
+    troupe_err_t err =
+        trp_session_window_send(self, question, call->attempt.key_hash, &call->charge);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, call->ask);
     }
@@ -379,10 +377,7 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
     TRP_REFUSE_IF(caller, request->proxy->connection == NULL && !trp_ask_is_actor(request->proxy),
                   "the proxy belongs to another node");
     TRP_REFUSE_IF(caller, trp_rpc_shard_of(self->dispatcher) == NULL, "the node has no services");
-    troupe_err_t err = trp_proxy_ref(request->proxy);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_proxy_ref(request->proxy));
     trp_actor_call_t *call = call_take(trp_rpc_shard_of(self->dispatcher));
     if (call == NULL) {
         trp_proxy_unref(request->proxy);
@@ -391,7 +386,7 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
     call->slot = NULL;
     call->fn = on_result;
     call->context = context;
-    err = ask_begin(self, request, call);
+    troupe_err_t err = ask_begin(self, request, call);
     if (err != TROUPE_OK) {
         if (err == TROUPE_ENOENT) {
             call->shard->unserved_caller = self->id;
@@ -523,12 +518,9 @@ static troupe_err_t endpoint_send(trp_actor_call_t *call, trp_view_t frame,
         attempt.request = (trp_rpc_buffer_t){data, (uint32_t)frame.size, 0};
     }
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = trp_pending_table_take(proxy->pending, &inflight, &attempt, &slot);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_pending_table_take(proxy->pending, &inflight, &attempt, &slot));
     trp_store_le64(data + TRP_REQUEST_ID_OFFSET, slot->id);
-    err = trp_rpc_connection_send(proxy->connection, frame, 0);
+    troupe_err_t err = trp_rpc_connection_send(proxy->connection, frame, 0);
     if (err != TROUPE_OK) {
         trp_pending_table_put(slot);
         return err;
@@ -543,11 +535,8 @@ static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call
 {
     trp_rpc_t *rpc = call->shard->rpc;
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = trp_ask_open(self, 0, timeout_ms, on_reply, call, &call->ask);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = endpoint_send(call, frame, &slot);
+    TROUPE_TRY(trp_ask_open(self, 0, timeout_ms, on_reply, call, &call->ask));
+    troupe_err_t err = endpoint_send(call, frame, &slot);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, call->ask);
         return err;

@@ -129,11 +129,9 @@ static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy,
         .connect_timeout_ms = options->connect_timeout_ms,
         .idle_ms = options->idle_ms,
     };
-    troupe_err_t err = trp_rpc_connection_open(&connection, &proxy->connection);
-    if (err == TROUPE_OK) {
-        proxy->pending = trp_rpc_connection_pending(proxy->connection);
-    }
-    return err;
+    TROUPE_TRY(trp_rpc_connection_open(&connection, &proxy->connection));
+    proxy->pending = trp_rpc_connection_pending(proxy->connection);
+    return TROUPE_OK;
 }
 
 /* Binds the proxy to an endpoint, a fixed servant or a directory entry. */
@@ -377,17 +375,11 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
     const trp_attempt_t attempt = {.servant = lookup, .deadline_ns = deadline_ns};
     troupe_slot_t *slot = NULL;
     troupe_type_t type;
-    troupe_err_t err =
-        trp_types_find(&rpc->runtime->types, LOCATE_TYPE, strlen(LOCATE_TYPE), &type);
-    if (err == TROUPE_OK) {
-        err = trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_types_find(&rpc->runtime->types, LOCATE_TYPE, strlen(LOCATE_TYPE), &type));
+    TROUPE_TRY(trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot));
     const trp_external_letter_t letter = {
         lookup, {rpc->runtime->uid, slot->id}, type, address, strlen(address), deadline_ns, NULL};
-    err = trp_external_send(rpc->runtime, &letter);
+    troupe_err_t err = trp_external_send(rpc->runtime, &letter);
     if (err != TROUPE_OK) {
         trp_pending_table_put(slot);
         return err;
@@ -400,14 +392,11 @@ static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const cha
                                   uint64_t deadline_ns, troupe_ref_t *ret_ref)
 {
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = locate_begin(rpc, lookup, address, deadline_ns, &slot);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(locate_begin(rpc, lookup, address, deadline_ns, &slot));
     if (!trp_slots_await(&slot, 1, 1, deadline_ns)) {
         (void)trp_slot_end(slot, TROUPE_ETIMEOUT);
     }
-    err = slot->error;
+    troupe_err_t err = slot->error;
     if (err == TROUPE_OK && slot->size == sizeof(*ret_ref)) {
         memcpy(ret_ref, trp_slot_data(slot), sizeof(*ret_ref));
     } else if (err == TROUPE_OK) {

@@ -370,12 +370,9 @@ static TRP_NOINLINE troupe_err_t rpc_request_intercept(const trp_rpc_request_t *
         .added = headers,
         .headers = trp_view_make(given->data, given->size),
     };
-    troupe_err_t err =
-        trp_interceptors_begin(proxy->interceptors, proxy->interceptor_len, &exchange, memos);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = rpc_request_join_headers(given, headers, memos);
+    TROUPE_TRY(
+        trp_interceptors_begin(proxy->interceptors, proxy->interceptor_len, &exchange, memos));
+    troupe_err_t err = rpc_request_join_headers(given, headers, memos);
     if (err != TROUPE_OK) {
         exchange.seen.error = err;
         trp_interceptors_end(proxy->interceptors, memos, &exchange);
@@ -392,9 +389,8 @@ static troupe_err_t rpc_request_write_headers(const trp_rpc_request_t *outgoing,
     if (TRP_LIKELY(outgoing->proxy->interceptor_len == 0)) {
         return rpc_request_add_given(outgoing, request, key, headers);
     }
-    troupe_err_t err = rpc_request_add_given(outgoing, request, key, &given);
-    return err == TROUPE_OK ? rpc_request_intercept(outgoing, request, &given, headers, memos)
-                            : err;
+    TROUPE_TRY(rpc_request_add_given(outgoing, request, key, &given));
+    return rpc_request_intercept(outgoing, request, &given, headers, memos);
 }
 
 /* Puts the span's context into the finished headers. A valid header of the program's own is the span's parent. */
@@ -477,13 +473,8 @@ troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_req
     troupe_request_t complete = *request;
     complete.options = TRP_SIZED_READ_OPTIONAL(request->options);
     request = &complete;
-    troupe_err_t err = request_check(request);
-    if (err == TROUPE_OK) {
-        err = rpc_request_find_within(outgoing, request);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(request_check(request));
+    TROUPE_TRY(rpc_request_find_within(outgoing, request));
     bool is_oneway = (outgoing->method->flags & TROUPE_METHOD_ONEWAY) != 0;
     bool is_idempotent = (outgoing->method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
     outgoing->now_ns = is_oneway ? 0 : trp_clock_now();
@@ -492,16 +483,10 @@ troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_req
         is_oneway && outgoing->proxy->interceptor_len > 0 ? trp_clock_now() : outgoing->now_ns;
     outgoing->deadline_ns = is_oneway ? 0 : rpc_request_deadline(outgoing, request);
     troupe_text_t key = {"", 0};
-    err = rpc_request_choose(outgoing, request, &key);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(rpc_request_choose(outgoing, request, &key));
     outgoing->is_local = trp_proxy_is_local(outgoing->proxy, &outgoing->choice);
     trp_headers_t headers = {outgoing->data + TRP_REQUEST_SIZE, 0, TROUPE_HEADERS_SIZE_MAX};
-    err = rpc_request_write_headers(outgoing, request, key, &headers, &inflight->memos);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(rpc_request_write_headers(outgoing, request, key, &headers, &inflight->memos));
     if (TRP_UNLIKELY(outgoing->proxy->tracer != NULL)) {
         rpc_request_begin_span(inflight, request->options->within, &headers);
     }
@@ -518,7 +503,7 @@ troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_req
     };
     trp_request_put(outgoing->data, &head);
     outgoing->size = TRP_REQUEST_SIZE + headers.size;
-    err = rpc_request_write_body(outgoing, request->message);
+    troupe_err_t err = rpc_request_write_body(outgoing, request->message);
     inflight->tally.bytes_out = outgoing->size - TRP_REQUEST_SIZE - headers.size;
     return err;
 }

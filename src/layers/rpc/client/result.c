@@ -52,15 +52,13 @@ troupe_text_t troupe_result_header(const troupe_result_t *result, const char *na
 static troupe_err_t result_keep(troupe_result_t *result, trp_view_t bytes, const void **ret_data)
 {
     void *copy = NULL;
-    troupe_err_t err = troupe_memory_take(&result->memory, bytes.size + 1, &copy);
-    if (err == TROUPE_OK) {
-        if (bytes.size > 0) {
-            memcpy(copy, bytes.data, bytes.size);
-        }
-        ((char *)copy)[bytes.size] = '\0'; /* Texts are returned as C strings. */
-        *ret_data = copy;
+    TROUPE_TRY(troupe_memory_take(&result->memory, bytes.size + 1, &copy));
+    if (bytes.size > 0) {
+        memcpy(copy, bytes.data, bytes.size);
     }
-    return err;
+    ((char *)copy)[bytes.size] = '\0'; /* Texts are returned as C strings. */
+    *ret_data = copy;
+    return TROUPE_OK;
 }
 
 static troupe_err_t result_keep_headers(troupe_result_t *result, trp_view_t headers)
@@ -178,10 +176,7 @@ static troupe_err_t result_read_frame(troupe_result_t *result, const trp_infligh
     if (trp_answer_get(outcome->frame, &answer, &headers, &body.bytes) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
-    troupe_err_t err = result_keep_headers(result, headers);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(result_keep_headers(result, headers));
     if (answer.status == TROUPE_OK) {
         return result_read_reply(result, inflight, &body);
     }

@@ -371,11 +371,9 @@ troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec
     if (!trp_call_pacer_is_open(&window->pacer, key)) {
         return window_enqueue(self->dispatcher, window, letter, key, charge);
     }
-    const troupe_err_t err = trp_send(self->dispatcher, letter);
-    if (err == TROUPE_OK) {
-        window_count(window, letter, key, charge);
-    }
-    return err;
+    TROUPE_TRY(trp_send(self->dispatcher, letter));
+    window_count(window, letter, key, charge);
+    return TROUPE_OK;
 }
 
 void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant,

@@ -207,11 +207,8 @@ static TRP_NOINLINE troupe_err_t oneway_park(const trp_rpc_request_t *outgoing)
         .deadline_ns = trp_clock_add(now, trp_clock_from_ms(proxy->dispatch_timeout_ms)),
         .request = {outgoing->data, (uint32_t)outgoing->size, 0}};
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = trp_proxy_ref(proxy);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_pending_table_take(proxy->pending, &inflight, &attempt, &slot);
+    TROUPE_TRY(trp_proxy_ref(proxy));
+    troupe_err_t err = trp_pending_table_take(proxy->pending, &inflight, &attempt, &slot);
     if (err == TROUPE_OK) {
         trp_store_le64(outgoing->data + TRP_REQUEST_ID_OFFSET, slot->id);
         err = trp_rpc_connection_send(proxy->connection,
@@ -270,14 +267,11 @@ TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
 {
     trp_rpc_request_t outgoing;
     trp_inflight_t inflight;
-    troupe_err_t err = call_request_check(request, 0);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(call_request_check(request, 0));
     TRP_REFUSE_IF(trp_request_caller(request), (request->method->flags & TROUPE_METHOD_ONEWAY) == 0,
                   "troupe_proxy_send needs a one-way method");
     trp_inflight_begin(&inflight, request);
-    err = trp_rpc_request_write(&outgoing, request, &inflight);
+    troupe_err_t err = trp_rpc_request_write(&outgoing, request, &inflight);
     if (err == TROUPE_OK && outgoing.proxy->connection == NULL) {
         err = oneway_admit(&outgoing, request);
     }
@@ -302,20 +296,15 @@ TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
 
 troupe_err_t troupe_proxy_begin(const troupe_request_t *request, troupe_slot_t **ret_slot)
 {
-    troupe_err_t err = call_request_check(request, TROUPE_METHOD_ONEWAY);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(call_request_check(request, TROUPE_METHOD_ONEWAY));
     TRP_REFUSE_NULL(trp_request_caller(request), ret_slot);
     troupe_slot_t *slot = NULL;
-    err = slot_begin(request, false, &slot);
-    if (err == TROUPE_OK) {
-        if (request->proxy->rpc != NULL) {
-            trp_rpc_watch_deadline(request->proxy->rpc, slot->attempt.deadline_ns);
-        }
-        *ret_slot = slot;
+    TROUPE_TRY(slot_begin(request, false, &slot));
+    if (request->proxy->rpc != NULL) {
+        trp_rpc_watch_deadline(request->proxy->rpc, slot->attempt.deadline_ns);
     }
-    return err;
+    *ret_slot = slot;
+    return TROUPE_OK;
 }
 
 /* Each slot records its index. A duplicate overwrites the earlier index. */

@@ -50,11 +50,7 @@ troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection)
     const trp_view_t none = {NULL, 0};
     size_t sent = 1;
     while (out->size > 0 && sent > 0) {
-        troupe_err_t err =
-            trp_client_socket_write(&connection->sock, trp_buf_view(out), none, &sent);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_client_socket_write(&connection->sock, trp_buf_view(out), none, &sent));
         trp_buf_consume(out, sent);
     }
     if (out->size == 0 && out->capacity > 2 * TRP_RPC_CONNECTION_OUT_MAX) {
@@ -171,9 +167,8 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
     if (!may_wait && connection->out.size == 0 && connection->sock.ssl == NULL) {
         return connection_write(connection, head, rest);
     }
-    troupe_err_t err =
-        connection_wait_space(connection, epoch, sizeof(bytes) + rest.size, deadline_ns);
-    return err == TROUPE_OK ? connection_join(connection, head, rest, may_wait) : err;
+    TROUPE_TRY(connection_wait_space(connection, epoch, sizeof(bytes) + rest.size, deadline_ns));
+    return connection_join(connection, head, rest, may_wait);
 }
 
 /* EAGAIN: the socket of this epoch is gone, and the frame was not sent. */

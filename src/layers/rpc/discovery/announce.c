@@ -261,11 +261,9 @@ static troupe_err_t announce_on_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint
                                        trp_view_t data)
 {
     trp_announcement_t list;
-    troupe_err_t err = trp_announcement_read(data, uid, &list);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_service_directory_set_node(&rpc->directory, uid, list.servants, list.len);
+    TROUPE_TRY(trp_announcement_read(data, uid, &list));
+    troupe_err_t err =
+        trp_service_directory_set_node(&rpc->directory, uid, list.servants, list.len);
     trp_free(list.servants);
     if (err == TROUPE_OK && (list.flags & TRP_ANNOUNCE_KNOWS_QUIET) != 0) {
         announce_set_knows_quiet(&rpc->announce, uid, true);

@@ -29,14 +29,12 @@ static troupe_err_t describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_
     const trp_inflight_t inflight = {.proxy = NULL};
     const trp_attempt_t attempt = {.servant = servant, .deadline_ns = deadline_ns};
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot));
     const trp_request_t request = {
         .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .id = slot->id};
     trp_request_put(frame, &request);
-    err = trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0, false);
+    troupe_err_t err =
+        trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0, false);
     if (err != TROUPE_OK) {
         trp_pending_table_put(slot);
         return err;
@@ -215,18 +213,15 @@ troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t de
         return TROUPE_ETHREAD;
     }
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = describe_begin(rpc, servant, deadline_ns, &slot);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(describe_begin(rpc, servant, deadline_ns, &slot));
     if (!trp_slots_await(&slot, 1, 1, deadline_ns)) {
         (void)trp_slot_end(slot, TROUPE_ETIMEOUT);
     }
     trp_view_t description = describe_read(slot);
-    err = slot->error != TROUPE_OK      ? slot->error
-          : description.size == 0       ? TROUPE_EPROTOCOL
-          : description.size > capacity ? TROUPE_ETOOBIG
-                                        : TROUPE_OK;
+    troupe_err_t err = slot->error != TROUPE_OK      ? slot->error
+                       : description.size == 0       ? TROUPE_EPROTOCOL
+                       : description.size > capacity ? TROUPE_ETOOBIG
+                                                     : TROUPE_OK;
     if (description.size > 0) {
         *ret_size = description.size;
     }

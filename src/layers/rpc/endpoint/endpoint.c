@@ -473,11 +473,8 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
         .greet_context = options->greet_context,
     };
     if (options->services != NULL) {
-        const troupe_err_t err = trp_exposed_create(trp_node_runtime(node), options->services,
-                                                    options->service_len, &rules.exposed);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_exposed_create(trp_node_runtime(node), options->services,
+                                      options->service_len, &rules.exposed));
     }
     troupe_listener_options_t listener = options->listener;
     listener.session.behavior = &session_behavior;

@@ -314,11 +314,9 @@ static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *forward, ui
                                   size};
     trp_store_le64(frame + TRP_REQUEST_LEFT_OFFSET,
                    attempt->servant.node == self->dispatcher->uid ? attempt->deadline_ns : left_ns);
-    troupe_err_t err = trp_ask(self, &question, timeout_ms, on_reply, forward);
-    if (err == TROUPE_OK) {
-        forward->ask = trp_ask_on_abandon(self, forward_abandon);
-    }
-    return err;
+    TROUPE_TRY(trp_ask(self, &question, timeout_ms, on_reply, forward));
+    forward->ask = trp_ask_on_abandon(self, forward_abandon);
+    return TROUPE_OK;
 }
 
 static trp_letter_spec_t forward_oneway_letter(const troupe_actor_t *self, trp_forward_t *forward)
@@ -473,10 +471,7 @@ static troupe_err_t forward_admit(troupe_actor_t *self, trp_guest_t *guest,
             return TROUPE_EFULL;
         }
     }
-    troupe_err_t err = trp_forward_choose(self, guest, parts);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_forward_choose(self, guest, parts));
     trp_forward_t *forward =
         forward_take(trp_rpc_shard_of(self->dispatcher), guest, parts->route, kind);
     if (forward == NULL) {
@@ -489,7 +484,7 @@ static troupe_err_t forward_admit(troupe_actor_t *self, trp_guest_t *guest,
     forward->attempt.deadline_ns = kind != TRP_FORWARD_ONEWAY ? forward_deadline(&parts->head) : 0;
     forward->attempt.may_repeat =
         kind == TRP_FORWARD_DESCRIBE || (parts->head.flags & TRP_REQUEST_IDEMPOTENT) != 0;
-    err = forward_write(forward, parts);
+    troupe_err_t err = forward_write(forward, parts);
     if (err != TROUPE_OK) {
         forward_put(forward);
         return err;

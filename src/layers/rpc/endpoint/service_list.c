@@ -24,8 +24,8 @@ static troupe_err_t list_add(trp_buf_t *rows, const troupe_service_info_t *info,
     trp_store_le64(head, info->hash);
     head[8] = (uint8_t)info->instances;
     head[9] = (uint8_t)name_size;
-    troupe_err_t err = trp_buf_append(rows, head, sizeof(head));
-    return err == TROUPE_OK ? trp_buf_append(rows, info->name, name_size) : err;
+    TROUPE_TRY(trp_buf_append(rows, head, sizeof(head)));
+    return trp_buf_append(rows, info->name, name_size);
 }
 
 /* Several servants of one version are one row. */

@@ -85,10 +85,7 @@ troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name, troup
 {
     TRP_REFUSE_NULL(NULL, name);
     TRP_REFUSE_IF(NULL, value.data == NULL && value.size > 0, "value.data is NULL");
-    troupe_err_t err = call_check(&call);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(call_check(&call));
     return trp_answer_headers_add(&call->out, name, value);
 }
 
@@ -228,15 +225,9 @@ troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply)
         return err;
     }
     if (!troupe_ref_is_none(call->caller)) {
-        troupe_err_t err = trp_answer_write(shard, call, reply);
-        if (err != TROUPE_OK) {
-            return err;
-        }
-        err =
-            trp_answer_send(call, shard->out_type, trp_view_make(shard->out.data, shard->out.size));
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(trp_answer_write(shard, call, reply));
+        TROUPE_TRY(trp_answer_send(call, shard->out_type,
+                                   trp_view_make(shard->out.data, shard->out.size)));
         if (call->counts != NULL) {
             trp_counter_add(&call->counts->bytes_out, shard->out.size - TRP_ANSWER_SIZE);
         }
@@ -268,10 +259,7 @@ troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply)
 
 troupe_err_t troupe_call_end(troupe_call_t *call)
 {
-    troupe_err_t err = call_check(&call);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(call_check(&call));
     const trp_reply_t answer = {.status = TROUPE_OK};
     return (call->method->flags & TROUPE_METHOD_STREAM) != 0
                ? trp_call_answer(call, &answer)
@@ -280,10 +268,7 @@ troupe_err_t troupe_call_end(troupe_call_t *call)
 
 troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error, const void *data)
 {
-    troupe_err_t err = call_check(&call);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(call_check(&call));
     TRP_REFUSE_NULL(NULL, error);
     TRP_REFUSE_NULL(NULL, data);
     for (uint32_t i = 0; i < call->method->error_len; i++) {
@@ -300,10 +285,7 @@ troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error
 
 troupe_err_t troupe_call_fail(troupe_call_t *call, troupe_err_t error, const char *text)
 {
-    troupe_err_t err = call_check(&call);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(call_check(&call));
     TRP_REFUSE_IF(NULL, error == TROUPE_OK || error == TROUPE_ERAISED,
                   "`error` is TROUPE_OK or TROUPE_ERAISED");
     const trp_reply_t answer = {.status = error, .text = troupe_text_from(text)};

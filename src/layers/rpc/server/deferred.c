@@ -135,11 +135,8 @@ static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_du
     if (!due_keep_headers(due, call)) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller,
-                                     sizeof(due->call.caller));
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller,
+                             sizeof(due->call.caller)));
     due->is_open = true;
     due->since_ns = shard->d->now;
     due->is_remote = call->caller.node != shard->d->uid;

@@ -102,13 +102,10 @@ static void instance_router_remove(instance_router_t *instance_router,
 static troupe_err_t instance_router_enter(instance_router_t *instance_router,
                                           instance_router_child_t *child)
 {
-    troupe_err_t err =
-        trp_table_add(&instance_router->children, &child->entry, child->key, child->key_size);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_table_add(&instance_router->children_by_ref, &child->entry_by_ref, &child->ref,
-                        sizeof(child->ref));
+    TROUPE_TRY(
+        trp_table_add(&instance_router->children, &child->entry, child->key, child->key_size));
+    troupe_err_t err = trp_table_add(&instance_router->children_by_ref, &child->entry_by_ref,
+                                     &child->ref, sizeof(child->ref));
     if (err != TROUPE_OK) {
         trp_table_remove(&instance_router->children, &child->entry);
     }

@@ -79,11 +79,8 @@ troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_opt
     };
     kind.entities_max = kind.entities_max != 0 ? kind.entities_max : front->instances_max;
     kind.spawn = &front->spawn;
-    const troupe_err_t err =
-        trp_service_directory_open(&front->rpc->directory, front->service, &front->versions);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(
+        trp_service_directory_open(&front->rpc->directory, front->service, &front->versions));
     trp_rpc_check_versions(front->rpc);
     return trp_host_configure(trp_entities_of(front->rpc->runtime->node), &kind, &extension,
                               &front->kind);
@@ -101,12 +98,9 @@ static troupe_err_t key_front_version(const trp_served_t *front, troupe_ref_t ot
     if (!trp_service_directory_look_up(directory, front->service->name, &choice)) {
         return TROUPE_ENOENT;
     }
-    const troupe_err_t err =
-        trp_service_directory_compare(directory, front->versions, choice.contract, 0, text);
-    if (err == TROUPE_OK) {
-        *ret_contract = choice.contract;
-    }
-    return err;
+    TROUPE_TRY(trp_service_directory_compare(directory, front->versions, choice.contract, 0, text));
+    *ret_contract = choice.contract;
+    return TROUPE_OK;
 }
 
 static troupe_err_t key_front_check(const void *context, troupe_ref_t owner)

@@ -204,11 +204,8 @@ static troupe_err_t call_open_stream(troupe_call_t *call)
     if ((call->method->flags & TROUPE_METHOD_STREAM) == 0) {
         return TROUPE_OK;
     }
-    troupe_err_t err = troupe_call_defer(call, &id);
-    if (err == TROUPE_OK) {
-        err = trp_reply_stream_open(call->due);
-    }
-    return err;
+    TROUPE_TRY(troupe_call_defer(call, &id));
+    return trp_reply_stream_open(call->due);
 }
 
 static troupe_err_t call_run(troupe_call_t *call, void *state, const void *request)

@@ -275,13 +275,8 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     }
     plain.interceptors = NULL; /* Interceptors run in the instances. */
     plain.interceptor_len = 0;
-    troupe_err_t err = served_new(worker->rpc, &servant, &plain, &router);
-    if (err == TROUPE_OK) {
-        err = served_set_spawn(router, options);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(served_new(worker->rpc, &servant, &plain, &router));
+    TROUPE_TRY(served_set_spawn(router, options));
     bool is_call = options->instances == TROUPE_INSTANCE_CALL;
     worker->is_private = true;
     worker->is_once = is_call;
@@ -292,7 +287,7 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     router->instances_max =
         options->instances_max != 0 ? options->instances_max : TRP_SERVANT_INSTANCES_MAX;
     *ret_router = router;
-    err = is_kind ? trp_key_front_configure(router, options) : TROUPE_OK;
+    troupe_err_t err = is_kind ? trp_key_front_configure(router, options) : TROUPE_OK;
     worker->versions = router->versions;
     return err;
 }

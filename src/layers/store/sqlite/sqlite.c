@@ -225,17 +225,15 @@ static troupe_err_t sqlite_select_pair(sqlite_store_t *self, const char *sql, ui
                                        uint64_t *ret_second)
 {
     sqlite3_stmt *statement = NULL;
-    troupe_err_t err = sqlite_check(self, sqlite3_prepare_v2(self->db, sql, -1, &statement, NULL));
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(sqlite_check(self, sqlite3_prepare_v2(self->db, sql, -1, &statement, NULL)));
     const int code = sqlite3_step(statement);
     if (code == SQLITE_ROW) {
         *ret_first = sqlite_number(statement, 0);
         *ret_second = sqlite_number(statement, 1);
     }
-    err = code == SQLITE_DONE ? trp_engine_fail(&self->base, TROUPE_EBODY, "troupe_meta is empty")
-                              : sqlite_check(self, code);
+    troupe_err_t err = code == SQLITE_DONE
+                           ? trp_engine_fail(&self->base, TROUPE_EBODY, "troupe_meta is empty")
+                           : sqlite_check(self, code);
     (void)sqlite3_finalize(statement);
     return err;
 }
@@ -405,10 +403,7 @@ static troupe_err_t sqlite_connect(sqlite_store_t *self)
 
 static troupe_err_t sqlite_begin(sqlite_store_t *self)
 {
-    troupe_err_t err = sqlite_connect(self);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(sqlite_connect(self));
     /* Commits to a deleted file would succeed, and be gone at the next start. */
     int has_moved = 0;
     (void)sqlite3_file_control(self->db, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
@@ -652,16 +647,11 @@ static troupe_err_t sqlite_look(troupe_store_t *store, uint64_t first, uint64_t 
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     const troupe_store_row_t range = {.shard = first, .seq = trp_engine_last_id(first, len)};
-    troupe_err_t err = sqlite_connect(self);
-    if (err == TROUPE_OK) {
-        err = sqlite_visit(self, self->statements[SQLITE_SQL_WRITERS], visitor->writer,
-                           visitor->context);
-    }
-    if (err == TROUPE_OK) {
-        err = sqlite_visit(self, sqlite_bind(self, SQLITE_SQL_SHARDS, 0, &range), visitor->shard,
-                           visitor->context);
-    }
-    return err;
+    TROUPE_TRY(sqlite_connect(self));
+    TROUPE_TRY(sqlite_visit(self, self->statements[SQLITE_SQL_WRITERS], visitor->writer,
+                            visitor->context));
+    return sqlite_visit(self, sqlite_bind(self, SQLITE_SQL_SHARDS, 0, &range), visitor->shard,
+                        visitor->context);
 }
 
 static troupe_err_t sqlite_end(troupe_store_t *store, uint64_t writer, uint64_t turn)

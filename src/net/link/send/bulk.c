@@ -348,10 +348,7 @@ troupe_err_t trp_bulk_set_standin(trp_bulk_set_t *set, const trp_standin_t *stan
 {
     *ret_bulk = NULL;
     trp_bulk_in_t *bulk = NULL;
-    troupe_err_t err = bulk_set_expect(set, standin, &bulk);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(bulk_set_expect(set, standin, &bulk));
     bulk->has_standin = true;
     bulk->type = type;
     memcpy(bulk->mask, mask, sizeof(bulk->mask));

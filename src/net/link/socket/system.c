@@ -123,11 +123,8 @@ static void *system_starter_main(void *argument)
 troupe_err_t trp_system_run_starter(void (*start)(void *), void *context)
 {
     system_starter_t starter = {.start = start, .context = context};
-    const troupe_err_t err =
-        trp_thread_start("troupe-starter", system_starter_main, &starter, &starter.probe.thread);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(
+        trp_thread_start("troupe-starter", system_starter_main, &starter, &starter.probe.thread));
     system_probe_join(&starter.probe);
     return starter.is_allowed ? TROUPE_OK : TROUPE_EPERM;
 }

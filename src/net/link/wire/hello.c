@@ -248,10 +248,7 @@ troupe_err_t trp_hello_get_refusal(trp_unpack_zone_t *zone, trp_view_t body,
         {"addr", NULL, &refusal.address, TRP_LINK_ADDRESS_SIZE_MAX},
         {"text", NULL, &refusal.text, TRP_LINK_TEXT_SIZE_MAX},
     };
-    troupe_err_t err = hello_get_map(zone, body, slots, TRP_ARRAY_LEN(slots), NULL);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(hello_get_map(zone, body, slots, TRP_ARRAY_LEN(slots), NULL));
     switch (reason) {
     case TROUPE_ECLUSTER:
     case TROUPE_EVERSION:

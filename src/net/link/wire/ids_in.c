@@ -128,11 +128,9 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
     }
     const trp_type_t *own = trp_types_at(numbers->types, type.id);
     *linked_id = own->is_linked ? type.id : 0;
-    troupe_err_t err = ids_in_compare(numbers, own, definition);
-    if (err == TROUPE_OK) {
-        numbers->type_ids[number] = type.id;
-    }
-    return err;
+    TROUPE_TRY(ids_in_compare(numbers, own, definition));
+    numbers->type_ids[number] = type.id;
+    return TROUPE_OK;
 }
 
 static troupe_err_t ids_in_make_types(trp_ids_in_t *numbers)

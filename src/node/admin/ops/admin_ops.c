@@ -38,13 +38,10 @@ static troupe_err_t ops_serve_one(trp_admin_session_t *session)
     trp_admin_request_t request;
     char problem[TRP_ADMIN_PROBLEM_SIZE];
     uint64_t deadline_ns = trp_clock_add(trp_clock_now(), trp_clock_from_ms(TRP_ADMIN_IDLE_MS));
-    troupe_err_t err =
-        trp_admin_frame_read(session->fd, session->stop_fd, deadline_ns, &session->in);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_admin_frame_read(session->fd, session->stop_fd, deadline_ns, &session->in));
     trp_arena_init(&arena);
-    err = trp_admin_request_parse(session->in.data, session->in.size, &arena, &request, problem);
+    troupe_err_t err =
+        trp_admin_request_parse(session->in.data, session->in.size, &arena, &request, problem);
     if (err == TROUPE_OK) {
         TRP_LOG(&session->node->log, TROUPE_LOG_NODE, TROUPE_LOG_DEBUG, "admin.request", "op=%s",
                 trp_admin_op_name(request.op));

@@ -36,10 +36,7 @@ troupe_err_t trp_losses_read(trp_writer_t *writer)
     trp_writer_status_t *status = writer->options.status;
     const troupe_store_query_t query = {TROUPE_STORE_CELLS, losses_row("", 0), LOSSES_LEN, 1};
     uint64_t numbers[LOSSES_LEN] = {0};
-    const troupe_err_t err = writer->store->read(writer->store, &query, 1, losses_on_row, numbers);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(writer->store->read(writer->store, &query, 1, losses_on_row, numbers));
     if (numbers[LOSSES_WENT_BACK] > atomic_load(&status->went_back)) {
         atomic_store(&status->went_back, numbers[LOSSES_WENT_BACK]);
     }
@@ -82,11 +79,8 @@ static troupe_err_t losses_commit(trp_writer_t *writer, const troupe_store_row_t
     troupe_store_t *store = writer->store;
     uint64_t id = 0;
     uint64_t turn = 1;
-    troupe_err_t err = trp_writer_register(writer, &id);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = store->look(store, 0, 0, &visitor);
+    TROUPE_TRY(trp_writer_register(writer, &id));
+    troupe_err_t err = store->look(store, 0, 0, &visitor);
     if (writer->losses.unstored == TRP_LOSS_NONE) {
         err = TROUPE_OK;
     } else if (err == TROUPE_OK) {
@@ -109,16 +103,13 @@ troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost)
     trp_writer_losses_t *losses = &writer->losses;
     trp_writer_status_t *status = writer->options.status;
     TRP_ASSERT(writer->id == 0 && losses->unstored != TRP_LOSS_NONE);
-    troupe_err_t err = trp_losses_read(writer);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_losses_read(writer));
     const uint64_t highest = trp_max(atomic_load(&status->went_back), losses->resumed);
     const uint64_t number = trp_max(trp_clock_wall_ms(), highest + 1);
     const troupe_store_row_t rows[] = {losses_row(losses_names[LOSSES_WENT_BACK], number),
                                        losses_row(losses_names[LOSSES_STOPPED], number)};
     const bool stops = losses->unstored == TRP_LOSS_STOP && !losses_is_late(writer);
-    err = losses_commit(writer, rows, stops ? 2 : 1);
+    troupe_err_t err = losses_commit(writer, rows, stops ? 2 : 1);
     if (err != TROUPE_OK) {
         return err;
     }

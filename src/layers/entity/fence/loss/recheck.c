@@ -43,10 +43,7 @@ static void recheck_on_writer(void *context, uint64_t id, uint64_t node, uint64_
 /* The members must answer after the database has, because the old primary may confirm their writes until then. */
 static troupe_err_t recheck_ask(trp_writer_t *writer)
 {
-    const troupe_err_t err = trp_losses_read(writer);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_losses_read(writer));
     writer->recheck.state = TRP_RECHECK_ASKING;
     atomic_fetch_add(&writer->options.status->asked_round, 1);
     trp_writer_tell_change(writer);
