@@ -45,6 +45,13 @@ static inline uint64_t *trp_map_find(const trp_map_t *map, uint64_t key)
     return entry != NULL ? &entry->value : NULL;
 }
 
+/* For a map whose values are pointers. NULL: the map lacks the key. */
+static inline void *trp_map_get(const trp_map_t *map, uint64_t key)
+{
+    const uint64_t *value = trp_map_find(map, key);
+    return value != NULL ? (void *)(uintptr_t)*value : NULL;
+}
+
 /* Enters or replaces. TROUPE_ENOMEM, only when the key is new. */
 troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value);
 

@@ -107,8 +107,7 @@ troupe_err_t trp_durable_find_producer(troupe_node_t *node, uint64_t id,
                                        char ret_topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1])
 {
     trp_durable_t *durable = durable_lock(node);
-    const uint64_t *value = trp_map_find(&durable->producers, durable_slot(id));
-    const durable_producer_t *producer = value != NULL ? (void *)(uintptr_t)*value : NULL;
+    const durable_producer_t *producer = trp_map_get(&durable->producers, durable_slot(id));
     const bool is_found = producer != NULL && producer->id == id;
     if (is_found) {
         memcpy(ret_topic, producer->topic, strlen(producer->topic) + 1);

@@ -83,8 +83,7 @@ void trp_nats_requests_keep(trp_nats_requests_t *requests, trp_nats_request_t *r
 
 trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, trp_view_t reply)
 {
-    const uint64_t *value = trp_map_find(&requests->by_reply, requests_hash(requests, reply));
-    trp_nats_request_t *request = value != NULL ? (trp_nats_request_t *)(uintptr_t)*value : NULL;
+    trp_nats_request_t *request = trp_map_get(&requests->by_reply, requests_hash(requests, reply));
     return request != NULL && trp_view_equal(trp_view_make(request->reply, request->size), reply)
                ? request
                : NULL;

@@ -32,8 +32,7 @@ static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, 
 
 static subscription_t *subscribe_at(const trp_map_t *map, uint64_t key)
 {
-    const uint64_t *value = trp_map_find(map, key);
-    return value != NULL ? (subscription_t *)(uintptr_t)*value : NULL;
+    return trp_map_get(map, key);
 }
 
 static subscription_t *subscribe_find(const trp_nats_client_t *client, uint64_t key)

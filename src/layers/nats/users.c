@@ -95,8 +95,7 @@ static uint64_t users_digest(const trp_nats_users_t *users, uint64_t digest, con
 static const trp_nats_user_t *users_look_up(const trp_nats_users_t *users, uint64_t kind,
                                             const char *text)
 {
-    const uint64_t *user = trp_map_find(&users->index, users_digest(users, kind, text) | 1);
-    return user != NULL ? (const trp_nats_user_t *)(uintptr_t)*user : NULL;
+    return trp_map_get(&users->index, users_digest(users, kind, text) | 1);
 }
 
 /* Enters the newest user. Returns a problem, or NULL. */

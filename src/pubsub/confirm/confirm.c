@@ -154,8 +154,7 @@ static void confirm_complete(trp_confirm_t *confirm)
 
 static void confirm_add(trp_pubsub_shard_t *shard, const trp_confirm_answer_t *answer)
 {
-    const uint64_t *value = trp_map_find(&shard->confirms, answer->key);
-    trp_confirm_t *confirm = value != NULL ? (trp_confirm_t *)(uintptr_t)*value : NULL;
+    trp_confirm_t *confirm = trp_map_get(&shard->confirms, answer->key);
     if (confirm == NULL || confirm->is_waiting) {
         return; /* The publish has ended already. */
     }

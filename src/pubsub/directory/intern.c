@@ -345,8 +345,7 @@ const trp_atom_t *trp_intern_cache_get(trp_intern_cache_t *cache, trp_intern_t *
     if (id == 0) {
         return NULL;
     }
-    const uint64_t *found = trp_map_find(&cache->copies, id);
-    const trp_atom_t *copy = found != NULL ? (const trp_atom_t *)(uintptr_t)*found : NULL;
+    const trp_atom_t *copy = trp_map_get(&cache->copies, id);
     if (TRP_UNLIKELY(copy == NULL || copy->refs != atomic_load_explicit(intern_drops(atoms, id),
                                                                         memory_order_relaxed))) {
         copy = intern_cache_fetch(cache, atoms, id);

@@ -45,8 +45,7 @@ void trp_node_entries_fini(trp_node_entries_t *bucket)
 trp_registry_entry_t *trp_node_entries_find(const trp_node_entries_t *bucket,
                                             const trp_atom_t *name, const trp_atom_t *group)
 {
-    const uint64_t *value = trp_map_find(&bucket->map, trp_node_entries_key(name, group));
-    return value != NULL ? (trp_registry_entry_t *)(uintptr_t)*value : NULL;
+    return trp_map_get(&bucket->map, trp_node_entries_key(name, group));
 }
 
 static troupe_err_t node_entries_make(trp_node_entries_t *bucket, const trp_atom_t *name,

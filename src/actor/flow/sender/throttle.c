@@ -119,8 +119,7 @@ static void throttle_show_epoch(trp_throttles_t *throttles)
 
 static throttle_t *throttle_find(const trp_throttles_t *throttles, uint64_t key)
 {
-    const uint64_t *value = trp_map_find(&throttles->by_key, key);
-    return value != NULL ? (throttle_t *)(uintptr_t)*value : NULL;
+    return trp_map_get(&throttles->by_key, key);
 }
 
 static void throttle_matches_add(throttle_matches_t *matches, throttle_t *throttle)

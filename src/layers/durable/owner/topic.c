@@ -47,8 +47,7 @@ typedef struct topic_mark {
 
 static topic_mark_t *topic_find_mark(const trp_durable_topic_t *topic, uint64_t producer)
 {
-    const uint64_t *value = trp_map_find(&topic->marks_by_id, producer);
-    return value != NULL ? (topic_mark_t *)(uintptr_t)*value : NULL;
+    return trp_map_get(&topic->marks_by_id, producer);
 }
 
 /* NULL: no memory. */

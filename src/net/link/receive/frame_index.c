@@ -25,8 +25,8 @@ static bool index_reserve(trp_frame_index_t *index, size_t len)
 /* Returns the envelope's dispatcher, or `dispatchers` for the common chain. */
 static inline uint32_t index_chain_of(const uint8_t *at, uint32_t dispatchers)
 {
-    const uint32_t kind = at[4] & ~(uint32_t)TRP_ENVELOPE_RUN;
-    const uint32_t index = trp_id_dispatcher(trp_load_le64(at + 8));
+    const uint32_t kind = at[TRP_AT_KIND] & ~(uint32_t)TRP_ENVELOPE_RUN;
+    const uint32_t index = trp_id_dispatcher(trp_load_le64(at + TRP_AT_TARGET));
     return (kind == TRP_ENVELOPE_USER || kind == TRP_ENVELOPE_PLACED) && index < dispatchers
                ? index
                : dispatchers;

@@ -15,8 +15,7 @@
 
 trp_peer_t *trp_hop_find(trp_link_t *link, uint64_t uid)
 {
-    const uint64_t *hop = trp_map_find(&link->hops, uid);
-    return hop != NULL ? (trp_peer_t *)(uintptr_t)*hop : NULL;
+    return trp_map_get(&link->hops, uid);
 }
 
 void trp_hop_begin_session(trp_link_t *link, trp_peer_t *peer)
@@ -73,7 +72,8 @@ void trp_hop_frame_free(void *data TRP_UNUSED, void *hint)
     if (frame->is_charged) {
         trp_depot_discharge(link->budget.depot, frame->capacity);
     }
-    atomic_fetch_sub(&link->relayed_size, frame->capacity);
+    const uint64_t relayed_size = atomic_fetch_sub(&link->relayed_size, frame->capacity);
+    TRP_ASSERT(relayed_size >= frame->capacity);
     atomic_fetch_sub(&frame->hop->hop.size[frame->is_data], frame->capacity);
     trp_peer_unref(&frame->hop);
     trp_free(frame);
