@@ -60,7 +60,9 @@ static troupe_err_t hub_set(trp_event_hub_t *hub, uint64_t id, uint32_t mask)
         }
     } else if (at < TRP_EVENT_SUBSCRIBERS_MAX) {
         hub->subscribers[at] = (trp_event_subscriber_t){id, mask};
-        hub->len = at == hub->len ? at + 1 : hub->len;
+        if (at == hub->len) {
+            hub->len = at + 1;
+        }
     } else {
         err = TROUPE_EFULL;
     }

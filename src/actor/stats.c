@@ -9,6 +9,7 @@
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/letter_queue.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/sized.h"
 
 typedef struct stats_gather {
@@ -149,7 +150,7 @@ trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d)
 
 static void work_lower(uint64_t *earliest_ns, uint64_t ns)
 {
-    *earliest_ns = ns < *earliest_ns ? ns : *earliest_ns;
+    *earliest_ns = trp_min(*earliest_ns, ns);
 }
 
 /* A stopping node stops the actor anyway, so a module's request to stop it is no work. */

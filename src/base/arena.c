@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/memory.h"
+#include "base/number.h"
 
 #define ARENA_ALIGN 16u
 /* The first block, unless one value needs more; each next one is as large as all before. */
@@ -43,8 +44,8 @@ static troupe_err_t arena_grow(troupe_memory_t *memory, size_t size)
     if (size > allowed) {
         return TROUPE_ETOOBIG;
     }
-    wanted = wanted < size ? size : wanted;
-    wanted = wanted > allowed ? allowed : wanted;
+    wanted = trp_max(wanted, size);
+    wanted = trp_min(wanted, allowed);
     arena_block_t *block = trp_alloc(sizeof(*block) + wanted);
     if (block == NULL) {
         return TROUPE_ENOMEM;

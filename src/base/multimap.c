@@ -50,7 +50,9 @@ void trp_multimap_remove(trp_multimap_t *map, trp_multimap_link_t *link)
         return;
     }
     trp_multimap_ring_t *ring = multimap_probe(map, link->key);
-    ring->first = ring->first == link ? link->next : ring->first;
+    if (ring->first == link) {
+        ring->first = link->next;
+    }
     link->prev->next = link->next;
     link->next->prev = link->prev;
     link->next = NULL;

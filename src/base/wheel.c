@@ -9,6 +9,7 @@
 #include "base/wheel.h"
 
 #include "base/clock.h"
+#include "base/number.h"
 
 #define WHEEL_SLOT_MASK ((uint64_t)TRP_WHEEL_SLOTS - 1)
 #define WHEEL_LOOKS_MAX 32u
@@ -134,7 +135,7 @@ static uint64_t wheel_first_tick(trp_wheel_t *wheel, const wheel_place_t *place)
             return place->start;
         }
         uint64_t tick = wheel_tick_of(TRP_CONTAINER_OF(link, trp_wheel_timer_t, link)->deadline_ns);
-        first = tick < first ? tick : first;
+        first = trp_min(first, tick);
     }
     return first;
 }

@@ -164,7 +164,9 @@ static troupe_err_t subscribers_add(troupe_actor_t *self, subscribers_t *list,
     if (!trp_ref_map_set(&list->places, subscriber->ref, at + 1)) {
         return TROUPE_ENOMEM;
     }
-    list->len = at == list->len ? at + 1 : list->len;
+    if (at == list->len) {
+        list->len = at + 1;
+    }
     list->items[at] = *subscriber;
     return subscribers_tell_all(list, self->dispatcher, subscriber);
 }

@@ -21,6 +21,7 @@
 #include "base/array.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "contract/value.h"
 
@@ -43,7 +44,7 @@ static void compare_report(trp_comparison_t *comparison, troupe_change_t change,
     char where[COMPARE_TEXT_SIZE];
     char text[COMPARE_TEXT_SIZE];
     bool is_more = change == TROUPE_CHANGE_BREAKING && comparison->change != change;
-    comparison->change = change > comparison->change ? change : comparison->change;
+    comparison->change = trp_max(comparison->change, change);
     if (comparison->on_change == NULL || (comparison->is_brief && !is_more)) {
         return;
     }
@@ -140,7 +141,9 @@ static bool compare_grow(trp_comparison_t *comparison)
         return false;
     }
     trp_compare_pair_t *pairs = trp_realloc(comparison->pairs, capacity * sizeof(*pairs));
-    comparison->pairs = pairs != NULL ? pairs : comparison->pairs;
+    if (pairs != NULL) {
+        comparison->pairs = pairs;
+    }
     if (pairs == NULL ||
         trp_hash_table_reserve(&comparison->seen, &compare_kind, capacity, NULL) != TROUPE_OK) {
         comparison->err = TROUPE_ENOMEM;

@@ -73,7 +73,9 @@ static troupe_err_t compatible_match(trp_view_t ours, trp_view_t theirs, size_t 
     }
     if (err == TROUPE_OK) {
         err = compatible_change(own, other, &reason);
-        err = err == TROUPE_EVERSION ? compatible_change(other, own, NULL) : err;
+        if (err == TROUPE_EVERSION) {
+            err = compatible_change(other, own, NULL);
+        }
     }
     troupe_contract_destroy(&own);
     troupe_contract_destroy(&other);

@@ -217,7 +217,9 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
     const char *last = at; /* One past the mantissa. */
     const char *point = NULL;
     for (; last < end && *last != 'e' && *last != 'E'; last++) {
-        point = *last == '.' ? last : point;
+        if (*last == '.') {
+            point = last;
+        }
     }
     int32_t whole = (int32_t)((point != NULL ? point : last) - at) +
                     (last < end ? decode_exponent(last + 1, end) : 0);
@@ -247,7 +249,9 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     bool is_there = false;
     if (trp_json_peek(&decoder->json) == '"') {
         is_there = trp_json_take_string(&decoder->json, &string);
-        digits = is_there ? string.raw : digits;
+        if (is_there) {
+            digits = string.raw;
+        }
     } else {
         is_there = trp_json_take_number(&decoder->json, &digits);
     }

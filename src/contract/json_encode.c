@@ -189,7 +189,9 @@ static void encode_elements(encode_t *encoder, const troupe_layout_field_t *fiel
     uint32_t shown = encoder->is_json || len < ENCODE_ELEMENTS_MAX ? len : ENCODE_ELEMENTS_MAX;
     const char *element = trp_value_pointer(message + field->offset);
     char text[32];
-    shown = element != NULL ? shown : 0; /* The short form may get an invalid message. */
+    if (element == NULL) {
+        shown = 0; /* The short form may get an invalid message. */
+    }
     encode_words(encoder, is_map ? "{" : "[");
     for (uint32_t i = 0; i < shown; i++, element += field->element_size) {
         encode_words(encoder, i == 0 ? "" : encoder->is_json ? "," : ", ");

@@ -138,8 +138,12 @@ static uint32_t load_find(const void *items, uint32_t len, size_t size, troupe_t
         if (order == 0) {
             return middle;
         }
-        low = order > 0 ? middle + 1 : low;
-        high = order > 0 ? high : middle;
+        if (order > 0) {
+            low = middle + 1;
+        }
+        if (order <= 0) {
+            high = middle;
+        }
     }
     return UINT32_MAX;
 }

@@ -9,6 +9,7 @@
 #include "base/hash.h"
 #include "base/map.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "contract/msgpack_read.h"
 #include "contract/msgpack_write.h"
 #include "contract/value.h"
@@ -144,7 +145,7 @@ static trp_unknown_t unknown_in_field(const troupe_layout_field_t *field, trp_vi
     for (size_t i = 0; unknown_take_value(&items, &value); i++) {
         const trp_unknown_t found =
             unknown_in_value(is_map && i % 2 == 0 ? field->key : &field->type, value);
-        worst = found > worst ? found : worst;
+        worst = trp_max(worst, found);
     }
     return worst;
 }
@@ -160,7 +161,7 @@ trp_unknown_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message
         const trp_unknown_t found = known != NULL ? unknown_in_field(known, field.value)
                                     : unknown_is_new(layout, field.number) ? TRP_UNKNOWN_FIELD
                                                                            : TRP_UNKNOWN_NONE;
-        worst = found > worst ? found : worst;
+        worst = trp_max(worst, found);
     }
     return worst;
 }
@@ -370,16 +371,25 @@ static troupe_err_t unknown_merge_field(const troupe_layout_field_t *field, trp_
         err = unknown_is_list_of(field, layout) ? unknown_add_items(&match, old) : TROUPE_OK;
     }
     match.old_len = match.len;
-    err = err == TROUPE_OK ? unknown_add_items(&match, items) : err;
-    err = err == TROUPE_OK ? unknown_pair(&match, false) : err;
-    err = err == TROUPE_OK ? unknown_pair(&match, true) : err;
-    err = err == TROUPE_OK ? trp_buf_append(out, value.data, value.size - items.size) : err;
+    if (err == TROUPE_OK) {
+        err = unknown_add_items(&match, items);
+    }
+    if (err == TROUPE_OK) {
+        err = unknown_pair(&match, false);
+    }
+    if (err == TROUPE_OK) {
+        err = unknown_pair(&match, true);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_buf_append(out, value.data, value.size - items.size);
+    }
     for (size_t i = match.old_len; err == TROUPE_OK && i < match.len; i++) {
         const unknown_item_t *item = &match.items[i];
         const unknown_item_t before = item->partner != NULL ? *item->partner : (unknown_item_t){0};
         err = is_map ? trp_buf_append(out, item->key.data, item->key.size) : TROUPE_OK;
-        err = err == TROUPE_OK ? unknown_merge_value(&field->type, item->value, before.value, out)
-                               : err;
+        if (err == TROUPE_OK) {
+            err = unknown_merge_value(&field->type, item->value, before.value, out);
+        }
     }
     trp_free(match.items);
     return err;
@@ -434,8 +444,9 @@ troupe_err_t trp_unknown_merge(const troupe_layout_t *layout, trp_view_t message
         } else if (field != NULL) {
             const trp_view_t before = was.number == is.number ? was.value : trp_view_make("", 0);
             err = trp_buf_append(out, is.bytes.data, is.bytes.size - is.value.size);
-            err = err == TROUPE_OK ? unknown_merge_field(field, is.value, before, elements, out)
-                                   : err;
+            if (err == TROUPE_OK) {
+                err = unknown_merge_field(field, is.value, before, elements, out);
+            }
             len--;
             is = unknown_next_field(&message);
         } else {

@@ -29,7 +29,9 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
     troupe_err_t modules_err = TROUPE_OK;
     TRP_MODULES_FOREACH (module, own->settings.modules, reload) {
         const troupe_err_t err = module->reload(own);
-        modules_err = modules_err == TROUPE_OK ? err : modules_err;
+        if (modules_err == TROUPE_OK) {
+            modules_err = err;
+        }
     }
     if (own->link == NULL || !own->settings.has_keys) {
         return modules_err;
@@ -47,5 +49,6 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
     }
     explicit_bzero(&fresh.secret_key, sizeof(fresh.secret_key));
     trp_settings_fini(&fresh);
-    return err == TROUPE_OK ? modules_err : err;
+    TROUPE_TRY(err);
+    return modules_err;
 }

@@ -105,15 +105,16 @@ static troupe_err_t node_make_modules(trp_node_t *node, const trp_known_peers_t 
         err = trp_node_make_pubsub(node);
     }
     TRP_MODULES_FOREACH (module, node->settings.modules, create) {
-        err = err == TROUPE_OK ? module->create(node) : err;
+        if (err == TROUPE_OK) {
+            err = module->create(node);
+        }
     }
     if (err == TROUPE_OK && node->settings.has_links) {
         err = trp_node_cluster_create(node, inherited, trp_node_lose_servers, &node->cluster);
     }
-    if (err == TROUPE_OK) {
-        err = trp_monitor_create(node, &node->monitor);
-    }
-    return err == TROUPE_OK ? trp_lookup_init(node) : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_monitor_create(node, &node->monitor));
+    return trp_lookup_init(node);
 }
 
 /* A node's inheritance from its last incarnation. Each field may be NULL. */
@@ -272,7 +273,9 @@ bool trp_node_is_dispatcher(const trp_node_t *node)
 static troupe_err_t node_start_modules(trp_node_t *node, trp_start_stage_t stage, troupe_err_t err)
 {
     TRP_MODULES_FOREACH (module, node->settings.modules, start[stage]) {
-        err = err == TROUPE_OK ? module->start[stage](node) : err;
+        if (err == TROUPE_OK) {
+            err = module->start[stage](node);
+        }
     }
     return err;
 }

@@ -116,9 +116,7 @@ troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topi
 {
     trp_pubsub_shard_t *shard = NULL;
     troupe_err_t err = trp_pubsub_shard_get(self, &shard);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     trp_message_t *message = shard->d->message;
     if (message == NULL || (message->flags & TRP_MESSAGE_PUBLISHED) == 0) {
         return TROUPE_ENOENT;

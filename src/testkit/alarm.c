@@ -50,7 +50,9 @@ static void alarm_sift(alarm_item_t item, size_t index)
     for (size_t first; (first = ALARM_FAN_OUT * index + 1) < alarm_heap.len;) {
         size_t child = first;
         for (size_t i = first + 1; i < first + ALARM_FAN_OUT && i < alarm_heap.len; i++) {
-            child = alarm_is_before(&items[i], &items[child]) ? i : child;
+            if (alarm_is_before(&items[i], &items[child])) {
+                child = i;
+            }
         }
         if (!alarm_is_before(&items[child], &item)) {
             break;

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "testkit/alarm.h"
 
 #define CONNECTION_DELAY_NS 100000u
@@ -325,7 +326,7 @@ trp_connection_counts_t trp_connections_count(connection_end_t *end)
 {
     if (connection_is_passable(end->peer)) {
         uint64_t acked = connection_received(end->peer);
-        end->counts.acked = acked > end->counts.acked ? acked : end->counts.acked;
+        end->counts.acked = trp_max(end->counts.acked, acked);
     }
     trp_connection_counts_t counts = end->counts;
     counts.received = connection_received(end);
@@ -509,7 +510,9 @@ static void connection_on_arrival(trp_sim_alarm_t *alarm)
 {
     connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, arrival);
     if (!connection_is_passable(end) || connection_meets(end->connection, TROUPE_SIM_DROP)) {
-        end->retry_ns = end->retry_ns == 0 ? CONNECTION_RETRY_MIN_NS : end->retry_ns;
+        if (end->retry_ns == 0) {
+            end->retry_ns = CONNECTION_RETRY_MIN_NS;
+        }
         trp_sim_alarm_set(alarm, trp_world.now + end->retry_ns, connection_on_arrival);
         end->retry_ns *= end->retry_ns < CONNECTION_RETRY_MAX_NS ? 2 : 1;
         return;

@@ -289,7 +289,9 @@ static int descriptor_poll(struct pollfd *fds, nfds_t len, uint64_t deadline, bo
                 fds[i].revents = fds[i].fd < 0 ? 0 : POLLNVAL;
             } else {
                 fds[i].revents = descriptor_is_readable(descriptor) ? fds[i].events & POLLIN : 0;
-                key = len == 1 ? descriptor : key;
+                if (len == 1) {
+                    key = descriptor;
+                }
             }
             ready += fds[i].revents != 0;
         }

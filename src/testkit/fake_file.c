@@ -119,8 +119,12 @@ int trp_fake_open(const char *path, int flags, ...)
     if (file == NULL && (flags & O_CREAT) == 0) {
         return -1;
     }
-    file = file != NULL ? file : file_create(host, path);
-    file->size = (flags & O_TRUNC) != 0 ? 0 : file->size;
+    if (file == NULL) {
+        file = file_create(host, path);
+    }
+    if ((flags & O_TRUNC) != 0) {
+        file->size = 0;
+    }
     file->refs++;
     trp_descriptor_t *descriptor = trp_descriptor_open(TRP_DESCRIPTOR_FILE);
     descriptor->owner = file;

@@ -71,7 +71,9 @@ static int socket_look_up(const char *name, uint16_t port, struct addrinfo **ret
     struct addrinfo *infos = ip != 0 ? socket_answer_v4(ip, port, NULL) : NULL;
     for (uint32_t i = trp_world.hosts_len; i > 0 && strcmp(name, SOCKET_ALL_HOSTS) == 0; i--) {
         ip = trp_world_listed_ip(host, i - 1);
-        infos = ip != 0 ? socket_answer_v4(ip, port, infos) : infos;
+        if (ip != 0) {
+            infos = socket_answer_v4(ip, port, infos);
+        }
     }
     *ret_infos = infos;
     return infos != NULL ? 0 : EAI_NONAME;
@@ -198,7 +200,9 @@ int trp_fake_getsockopt(int fd, int level, int option, void *ret_value, socklen_
     const trp_connection_counts_t counts = trp_connections_count(socket_end(fd));
     const struct tcp_info info = {.tcpi_bytes_received = counts.received,
                                   .tcpi_bytes_acked = counts.acked};
-    *size = *size < sizeof(info) ? *size : (socklen_t)sizeof(info);
+    if (*size >= sizeof(info)) {
+        *size = (socklen_t)sizeof(info);
+    }
     memcpy(ret_value, &info, *size);
     return 0;
 }

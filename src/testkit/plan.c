@@ -58,7 +58,9 @@ static void plan_draw_nodes(trp_random_t *random, uint32_t nodes, trp_fault_t *f
         fault->to = all & ~fault->from;
         while (trp_plan_one_in(random, 3) && (fault->to & (fault->to - 1)) != 0) {
             uint32_t fewer = fault->to & ~(1u << trp_plan_between(random, 0, nodes - 1));
-            fault->to = fewer != 0 ? fewer : fault->to;
+            if (fewer != 0) {
+                fault->to = fewer;
+            }
         }
     }
 }
@@ -410,7 +412,9 @@ uint64_t trp_plan_play(trp_plan_player_t *player)
             plan_set_store(player, fault, is_active);
         }
         const uint64_t change = now < begin ? begin : end;
-        next = change > now && change < next ? change : next;
+        if (change > now && change < next) {
+            next = change;
+        }
     }
     for (uint32_t i = 0; i < trp_world.hosts_len && has_changed; i++) {
         plan_set_host(player, i);
@@ -425,8 +429,9 @@ troupe_err_t troupe_sim_plan_draw(uint64_t seed, uint32_t nodes, const char *kin
 {
     uint32_t choices[TRP_PLAN_FAULTS_MAX];
     uint32_t len = 0;
-    kinds = kinds != NULL ? kinds
-                          : "partition cut delay bandwidth break silence pause crash stop drift";
+    if (kinds == NULL) {
+        kinds = "partition cut delay bandwidth break silence pause crash stop drift";
+    }
     while (len < TRP_ARRAY_LEN(choices) && plan_take_kind(&kinds, NULL, &choices[len])) {
         kinds += strspn(kinds, " ");
         len++;
@@ -457,7 +462,9 @@ static troupe_err_t plan_keep_processes(const trp_plan_player_t *player)
         if (err != TROUPE_OK && err != TROUPE_EBUSY) {
             return err;
         }
-        result = err != TROUPE_OK ? err : result;
+        if (err != TROUPE_OK) {
+            result = err;
+        }
         (void)!troupe_sim_pause(player->sim, i, trp_plan_has(player, TRP_FAULT_PAUSE, i));
     }
     return result;

@@ -188,7 +188,9 @@ troupe_err_t troupe_probe_subscribe(troupe_probe_t *probe, const char *topic)
     while (err == TROUPE_OK && probe->subscribed == TROUPE_EAGAIN) {
         err = trp_fiber_wait(probe, deadline) ? TROUPE_OK : TROUPE_ETIMEOUT;
     }
-    err = err != TROUPE_OK ? err : probe->subscribed;
+    if (err == TROUPE_OK) {
+        err = probe->subscribed;
+    }
     probe->subscribed = TROUPE_OK;
     return err;
 }

@@ -378,10 +378,7 @@ troupe_err_t troupe_sim_thread(troupe_sim_t *sim, uint32_t index,
                                void (*run)(troupe_node_t *node, void *user), void *user)
 {
     trp_program_t *program = NULL;
-    troupe_err_t err = run != NULL ? simulation_find(sim, index, &program) : TROUPE_EINVAL;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(run != NULL ? simulation_find(sim, index, &program) : TROUPE_EINVAL);
     troupe_node_t *node = program->node != NULL ? program->node : program->starting;
     if (node == NULL) {
         return TROUPE_ESTOPPED;

@@ -416,12 +416,8 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
                                     troupe_reply_fn on_reply, void *context)
 {
     uint64_t id = 0;
-    troupe_err_t err = trp_is_here(self)
-                           ? trp_ask_open(self, to.node, timeout_ms, on_reply, context, &id)
-                           : trp_here_error(self);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, to.node, timeout_ms, on_reply, context, &id)
+                                 : trp_here_error(self));
     trp_dispatcher_t *d = self->dispatcher;
     trp_handler_note_ask(d, id, to.id);
     const trp_deadline_t deadline =
@@ -442,7 +438,8 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
         trp_balance_enter(d, TRP_USER, TRP_MADE);
         return trp_send_made(d, question);
     }
-    err = trp_send_question(d, &(trp_letter_spec_t){to, id, type, body, size}, deadline);
+    troupe_err_t err =
+        trp_send_question(d, &(trp_letter_spec_t){to, id, type, body, size}, deadline);
     if (err != TROUPE_OK) {
         trp_ask_cancel(d, id);
     }

@@ -246,7 +246,9 @@ void troupe_abort(troupe_actor_t *self, troupe_abort_t how, troupe_err_t error, 
         return;
     }
     trp_dispatcher_t *d = self->dispatcher;
-    error = error > TROUPE_OK && error <= TROUPE_EINTERNAL ? error : TROUPE_EFAILED;
+    if (error <= TROUPE_OK || error > TROUPE_EINTERNAL) {
+        error = TROUPE_EFAILED;
+    }
     const bool is_replaced = (self->flags & TRP_CELL_ENTITY) != 0 &&
                              d->runtime->entities.aborted(self, how, error, text);
     const bool is_crash = how == TROUPE_ABORT_CRASH;

@@ -109,7 +109,9 @@ static void router_leave(router_t *router, troupe_ref_t routee)
         return;
     }
     (void)trp_ref_map_set(&router->places, routee, 0);
-    gap = gap < router->next ? router_fill_gap(router, gap, --router->next) : gap;
+    if (gap < router->next) {
+        gap = router_fill_gap(router, gap, --router->next);
+    }
     (void)router_fill_gap(router, gap, --router->len);
 }
 
@@ -161,11 +163,15 @@ static size_t choose_smallest(trp_dispatcher_t *d, router_t *router)
     uint64_t best_len = routee_len(d, &router->routees[best]);
     for (size_t i = 1, at = best + 1; i < router->len && i < ROUTER_LOOKS_MAX && best_len > 0;
          i++, at++) {
-        at = at < router->len ? at : 0;
+        if (at >= router->len) {
+            at = 0;
+        }
         if (router->routees[at].ref.node == d->uid) {
             uint64_t len = routee_len(d, &router->routees[at]);
-            best = len < best_len ? at : best;
-            best_len = len < best_len ? len : best_len;
+            if (len < best_len) {
+                best = at;
+                best_len = len;
+            }
         }
     }
     return best;
@@ -194,7 +200,9 @@ static size_t router_choose(troupe_actor_t *self, router_t *router, const troupe
         return at;
     }
     default:
-        router->next = router->next >= router->len ? 0 : router->next;
+        if (router->next >= router->len) {
+            router->next = 0;
+        }
         return router->next++;
     }
 }
@@ -212,14 +220,14 @@ static troupe_err_t router_fill(troupe_actor_t *self, router_t *router, const ro
             options.args = plan->args_size > 0 ? tail : NULL;
             options.args_size = plan->args_size;
             err = troupe_spawn(self, plan->behavior, &options, &routee);
-            err = err == TROUPE_OK ? router_put(self, router, routee) : err;
+            if (err == TROUPE_OK) {
+                err = router_put(self, router, routee);
+            }
         } else {
             memcpy(&routee, tail + i * sizeof(routee), sizeof(routee));
             err = router_enter(self, router, routee);
         }
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
     }
     return TROUPE_OK;
 }
@@ -242,7 +250,9 @@ static troupe_err_t router_init(troupe_actor_t *self, void *state, const void *a
     router->hash_key = plan->hash_key;
     troupe_err_t err = trp_types_find(self->dispatcher->types, ROUTER_COMMAND_NAME,
                                       strlen(ROUTER_COMMAND_NAME), &router->command_type);
-    err = err == TROUPE_OK ? router_fill(self, router, plan) : err;
+    if (err == TROUPE_OK) {
+        err = router_fill(self, router, plan);
+    }
     if (err != TROUPE_OK) {
         router_stop(self, state, err); /* Not called when init fails. */
     }

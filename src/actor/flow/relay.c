@@ -69,7 +69,9 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
         relay->first = task->next;
         trp_message_free(&d->pool, task);
     } while (relay->first != NULL && relay->first->target == 0);
-    relay->senders = relay->first != NULL ? relay->senders : 0;
+    if (relay->first == NULL) {
+        relay->senders = 0;
+    }
     /* The relay waits for no single subscriber, but goes behind them all in the run queue. */
     trp_parking_cancel(d);
     if (trp_dispatcher_backlog(d) >= TRP_BACKLOG_HIGH &&

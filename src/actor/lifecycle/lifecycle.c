@@ -257,7 +257,9 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
     end_tell(d, cell, reason);
     lifecycle_end_extra(cell);
-    d->found = d->found == cell ? NULL : d->found;
+    if (d->found == cell) {
+        d->found = NULL;
+    }
     trp_slot_table_free(&core->slot_table, trp_id_slot(cell->id));
     core->actors--;
     trp_cell_slab_put(&core->cells, cell, cell->cell_size);

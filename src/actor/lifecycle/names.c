@@ -153,7 +153,9 @@ void trp_names_sweep(trp_names_t *names)
 {
     pthread_mutex_lock(&names->mutex);
     trp_names_t swept = {.retired = names->is_closing ? NULL : names->retired};
-    names->retired = names->is_closing ? names->retired : NULL;
+    if (!names->is_closing) {
+        names->retired = NULL;
+    }
     pthread_mutex_unlock(&names->mutex);
     names_free_retired(&swept);
 }
@@ -257,14 +259,9 @@ troupe_err_t trp_names_resolve(trp_names_t *names, const char *path, uint64_t *r
     for (uint32_t depth = 0; *path != '\0'; depth++) {
         char text[TROUPE_NAME_SIZE_MAX + 1];
         size_t size = 0;
-        troupe_err_t err =
-            depth == TRP_PATH_DEPTH_MAX ? TROUPE_EINVAL : trp_names_component(&path, text, &size);
-        if (err == TROUPE_OK) {
-            err = trp_names_find(names, id, text, size, &id);
-        }
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(depth == TRP_PATH_DEPTH_MAX ? TROUPE_EINVAL
+                                               : trp_names_component(&path, text, &size));
+        TROUPE_TRY(trp_names_find(names, id, text, size, &id));
     }
     *ret_id = id;
     return TROUPE_OK;

@@ -550,7 +550,9 @@ void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_par
     activation_enter(d, cell);
     fn(cell, context);
     activation_attend(d, cell);
-    d->park_on = may_park ? d->park_on : NULL;
+    if (!may_park) {
+        d->park_on = NULL;
+    }
     activation_leave(d, cell);
 }
 

@@ -11,6 +11,7 @@
 #include "actor/scheduler/watchdog.h"
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/thread.h"
 #include "base/tsan.h"
 
@@ -42,7 +43,8 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
         pthread_mutex_unlock(&core->owner);
         return false;
     }
-    d->now = core->slices.checked_at = now > d->now ? now : d->now;
+    d->now = trp_max(d->now, now);
+    core->slices.checked_at = d->now;
     core->is_sending = is_sending;
     core->is_in_task = true;
     core->borrower_cancel_state = trp_cancel_disable();
@@ -145,7 +147,9 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     atomic_thread_fence(memory_order_seq_cst); /* As in dispatcher_sleep of loop.c. */
     must_wake = must_wake || trp_round_has_work(d) || trp_watchdog_is_due(d) ||
                 core->channel_set.dirty_len > 0 || core->wheel_next < core->sleeps_until;
-    core->sleeps_until = must_wake ? 0 : core->sleeps_until;
+    if (must_wake) {
+        core->sleeps_until = 0;
+    }
     trp_cancel_restore(&core->borrower_cancel_state);
     pthread_mutex_unlock(&core->owner);
     if (must_wake) {

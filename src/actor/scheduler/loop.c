@@ -250,13 +250,17 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
                 prefetched = channel_prefetch_entities(d, channel, i, len);
             }
             trp_deliver_other(d, message);
-            len = channel_is_paused(d, from) || d->backlog > flood_mark ? i + 1 : len;
+            if (channel_is_paused(d, from) || d->backlog > flood_mark) {
+                len = i + 1;
+            }
         } else {
             const bool is_row = message->target == last && last != refused;
             last = message->target;
             const uint32_t row = is_row ? channel_deliver_row(d, channel, i, len) : 0;
             if (row == 0) {
-                refused = is_row ? last : refused;
+                if (is_row) {
+                    refused = last;
+                }
                 d->runtime->topics.expand(d->runtime->topics.context, d, message);
             }
             i += row > 0 ? row - 1 : 0;

@@ -139,7 +139,7 @@ static void asker_start(troupe_actor_t *self, void *context)
         return;
     }
     uint64_t left_ms = (ask->deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    left_ms = left_ms < TROUPE_ASK_TIMEOUT_MAX_MS ? left_ms : TROUPE_ASK_TIMEOUT_MAX_MS;
+    left_ms = trp_min(left_ms, TROUPE_ASK_TIMEOUT_MAX_MS);
     start->err = ask->replies_max == 0 ? TROUPE_OK
                                        : trp_ask_open(self, ask->node, (uint32_t)left_ms,
                                                       asker_on_reply, asker, &asker->ask_id);
@@ -269,7 +269,9 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     if (err == TROUPE_OK) {
         troupe_err_t unsettled = asker_wait(asker, ask);
         pthread_mutex_lock(&asker->mutex);
-        asker->err = asker->ask != NULL ? unsettled : asker->err;
+        if (asker->ask != NULL) {
+            asker->err = unsettled;
+        }
         asker->ask = NULL;
         err = ask->replies_len > 0 ? TROUPE_OK : asker->err;
         pthread_mutex_unlock(&asker->mutex);

@@ -43,7 +43,9 @@ void trp_detector_fini(trp_cluster_core_t *core)
 static void detector_add_health(trp_cluster_core_t *core, int change)
 {
     int health = (int)core->detector.health + change;
-    health = health < 0 ? 0 : health;
+    if (health < 0) {
+        health = 0;
+    }
     core->detector.health = health > TRP_HEALTH_MAX ? TRP_HEALTH_MAX : (uint32_t)health;
 }
 
@@ -269,7 +271,7 @@ static void detector_begin(trp_cluster_core_t *core)
     if (!probe->sent) { /* No connection: there is no answer to wait for before others are asked. */
         uint64_t end_at = probe->ask_at + core->timings.probe_timeout / 2;
         probe->ask_at = core->time.now;
-        probe->end_at = end_at < probe->end_at ? end_at : probe->end_at;
+        probe->end_at = trp_min(probe->end_at, end_at);
     }
     core->stats.probes++;
 }
@@ -443,7 +445,7 @@ uint64_t trp_detector_wakeup(const trp_cluster_core_t *core)
 {
     const trp_detector_t *detector = &core->detector;
     uint64_t next = detector_relay_wakeup(core);
-    next = detector->suspicion_at < next ? detector->suspicion_at : next;
+    next = trp_min(next, detector->suspicion_at);
     if (detector_members_len(core) < 2) {
         return next;
     }

@@ -82,5 +82,7 @@ void trp_missing_links_on_change(trp_cluster_core_t *core, uint64_t uid)
     const uint64_t heard_at =
         trp_member_is_guest(member) ? member->heard_at : core->detector.heard_at;
     member->was_closed = core->time.now - heard_at < trp_clock_from_ms(MISSING_LINKS_CLOSED_MS);
-    core->links_at = core->links_at == TRP_CLOCK_NEVER ? core->time.now : core->links_at;
+    if (core->links_at == TRP_CLOCK_NEVER) {
+        core->links_at = core->time.now;
+    }
 }

@@ -107,7 +107,9 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
     rumor->uid = uid;
     rumor->by = by;
     rumor->incarnation = incarnation;
-    rumor->left = count > rumor->left ? count : rumor->left;
+    if (count > rumor->left) {
+        rumor->left = count;
+    }
     rumors_rise(rumors->items, (size_t)(rumor - rumors->items));
 }
 

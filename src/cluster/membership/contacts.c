@@ -174,7 +174,9 @@ troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address,
 {
     trp_contact_t *contact = trp_contacts_find(core, address);
     if (contact != NULL) {
-        contact->origin = origin == TRP_CONTACT_MET ? contact->origin : origin;
+        if (origin != TRP_CONTACT_MET) {
+            contact->origin = origin;
+        }
         return TROUPE_OK;
     }
     if (address[0] == '\0' ||
@@ -191,8 +193,9 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
     for (size_t i = 0; i < join->contacts_len; i++) {
         trp_contact_t *contact = &join->contacts[i];
         contact->is_first = false;
-        contact->origin =
-            contact->origin == TRP_CONTACT_LISTED ? TRP_CONTACT_DELISTED : contact->origin;
+        if (contact->origin == TRP_CONTACT_LISTED) {
+            contact->origin = TRP_CONTACT_DELISTED;
+        }
     }
     /* Mark the seeds that stay first, so that adding the new ones cannot evict them. */
     for (size_t i = 0; i < len; i++) {

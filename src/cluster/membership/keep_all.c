@@ -3,6 +3,7 @@
 
 #include "cluster/membership/keep_all.h"
 
+#include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/membership/voter_set.h"
@@ -19,7 +20,7 @@ static void keep_all_promote_self(trp_cluster_core_t *core)
     }
     for (size_t i = 0; i < core->members.len; i++) {
         uint64_t other = trp_member_up_epoch(core->members.items[i]->up_number);
-        epoch = other > epoch ? other : epoch;
+        epoch = trp_max(epoch, other);
     }
     if (epoch == 0 && core->totals.live_len < core->members_min) {
         return;
@@ -110,7 +111,7 @@ void trp_keep_all_tick(trp_cluster_core_t *core)
     bool is_outnumbered = keep_all_is_outnumbered(core);
     for (size_t i = 0; i < core->members.len; i++) {
         uint64_t due = keep_all_watch(core, core->members.items[i], is_outnumbered);
-        state->due_at = due < state->due_at ? due : state->due_at;
+        state->due_at = trp_min(state->due_at, due);
     }
 }
 

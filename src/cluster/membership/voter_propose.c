@@ -445,14 +445,14 @@ uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
         return TRP_CLOCK_NEVER;
     }
     uint64_t next = propose_exit_wakeup(core);
-    next = settle->unknown_ask_at < next ? settle->unknown_ask_at : next;
+    next = trp_min(next, settle->unknown_ask_at);
     if (core->changed_at >= settle->checked_at) {
         const bool proposes = trp_voters_leader(core) == core->self;
         next = trp_min(next, (proposes ? settle->proposed_at : settle->checked_at) + delay);
     }
     if (propose_is_mine(core)) {
         uint64_t step = settle->accept_came ? core->time.now : settle->resend_at;
-        next = step < next ? step : next;
+        next = trp_min(next, step);
     }
     return next;
 }

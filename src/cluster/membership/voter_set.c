@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 
@@ -248,8 +249,7 @@ troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t
         trp_uids_swap(&settle->proposed, &next);
         settle->change = *change;
         settle->has_proposal = true;
-        settle->ballot_seen =
-            change->ballot > settle->ballot_seen ? change->ballot : settle->ballot_seen;
+        settle->ballot_seen = trp_max(settle->ballot_seen, change->ballot);
         settle->proposed_at = core->time.now;
         voters_accept(core, is_relayed);
     }

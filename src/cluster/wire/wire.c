@@ -48,12 +48,8 @@ troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp
                              trp_unpack_t *ret_items)
 {
     trp_unpack_t outer;
-    troupe_err_t err = message.size > TRP_MESSAGE_SIZE_MAX
-                           ? TROUPE_EPROTOCOL
-                           : trp_unpack_open(zone_p, &message, &outer);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(message.size > TRP_MESSAGE_SIZE_MAX ? TROUPE_EPROTOCOL
+                                                   : trp_unpack_open(zone_p, &message, &outer));
     trp_unpack_t parts = trp_unpack_array(&outer);
     if (trp_unpack_u64(&parts) != TRP_WIRE_VERSION) {
         return parts.is_bad || parts.len < 2 ? TROUPE_EPROTOCOL : TROUPE_EVERSION;

@@ -31,16 +31,15 @@ troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t
     TRP_REFUSE_UNUSABLE(node);
     troupe_err_t err =
         trp_durable_check_name(TRP_CALLER_AS("a call on a durable topic", node), topic);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     *client = (trp_durable_client_t){.node = node};
     memcpy(client->topic, topic, strlen(topic) + 1);
     while (err == TROUPE_OK && client->id == 0) {
         err = trp_random_system(&client->id, sizeof(client->id));
     }
-    err = err == TROUPE_OK ? trp_durable_type(node, &client->type) : err;
-    return err == TROUPE_OK ? troupe_kind_open(node, TROUPE_DURABLE_KIND, &client->kind) : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_durable_type(node, &client->type));
+    return troupe_kind_open(node, TROUPE_DURABLE_KIND, &client->kind);
 }
 
 troupe_err_t trp_durable_client_open(const trp_durable_client_t *client, troupe_inbox_t **ret_inbox)
@@ -144,13 +143,15 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
         err =
             troupe_inbox_entity_ask(inbox, troupe_entity(client->kind, client->topic), client->type,
                                     out.data, out.size, (uint32_t)timeout_ms, &answer->letter);
-        err = trp_durable_may_retry(err) ? client_sleep(client, inbox, deadline_ns) : err;
+        if (trp_durable_may_retry(err)) {
+            err = client_sleep(client, inbox, deadline_ns);
+        }
     }
     trp_buf_fini(&out);
     client->misses = 0;
-    return err == TROUPE_OK ? trp_durable_client_read(client, troupe_letter_message(answer->letter),
-                                                      TRP_DURABLE_ANSWER, &answer->frame)
-                            : err;
+    TROUPE_TRY(err);
+    return trp_durable_client_read(client, troupe_letter_message(answer->letter),
+                                   TRP_DURABLE_ANSWER, &answer->frame);
 }
 
 troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_inbox_t *inbox,
@@ -261,7 +262,9 @@ troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t 
     troupe_type_t id;
     void *body = NULL;
     troupe_err_t err = trp_types_find(types, out->type_name.data, out->type_name.size, &id);
-    err = err == TROUPE_OK ? client_decode(types, id, &entry, &body) : err;
+    if (err == TROUPE_OK) {
+        err = client_decode(types, id, &entry, &body);
+    }
     if (err == TROUPE_ENOMEM) {
         return err;
     }

@@ -128,7 +128,9 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
         bool is_final = err == TROUPE_EBODY || (err == TROUPE_EPROTOCOL && !producer->has_ids) ||
                         (err == TROUPE_EFULL && producer->client.ends_if_full);
         producer->has_retried = true;
-        producer->error = is_final ? err : producer->error;
+        if (is_final) {
+            producer->error = err;
+        }
         if (is_final || trp_durable_client_pause(self, &producer->client) != TROUPE_OK) {
             troupe_stop(self);
         }
@@ -164,8 +166,8 @@ static troupe_err_t producer_init(troupe_actor_t *self, void *state, const void 
     trp_buf_init(&producer->senders, PRODUCER_QUEUE_SIZE_MAX);
     troupe_err_t err = trp_durable_client_init(&producer->client, client->node, client->topic);
     producer->client.ends_if_full = client->ends_if_full;
-    return err == TROUPE_OK ? trp_durable_note_producer(client->node, self->id, client->topic)
-                            : err;
+    TROUPE_TRY(err);
+    return trp_durable_note_producer(client->node, self->id, client->topic);
 }
 
 /* After an error, the actor stops instead of failing. A restart would store later entries without the earlier ones. */
@@ -236,8 +238,9 @@ static troupe_err_t producer_put_headers(const troupe_entry_options_t *options,
         err = size <= TROUPE_ENTRY_HEADERS_SIZE_MAX
                   ? trp_buf_append_block(out, header->name.data, header->name.size)
                   : TROUPE_ETOOBIG;
-        err = err == TROUPE_OK ? trp_buf_append_block(out, header->value.data, header->value.size)
-                               : err;
+        if (err == TROUPE_OK) {
+            err = trp_buf_append_block(out, header->value.data, header->value.size);
+        }
         if (trp_trace_is_header(header->name.data, header->name.size)) {
             traceparent = NULL;
         } else if (trp_trace_is_state_header(header->name.data, header->name.size)) {
@@ -277,13 +280,11 @@ static troupe_err_t producer_put_wrapped(const troupe_entry_options_t *options,
     /* The wrapper is written behind the place of its entry, so that one buffer is enough. */
     const size_t size = extras.id.size + headers.size + entry->type.size + entry->body.size +
                         PRODUCER_FRAMING_SIZE_MAX;
-    err = err == TROUPE_OK ? trp_buf_reserve(out, 2 * size + PRODUCER_FRAMING_SIZE_MAX) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_buf_reserve(out, 2 * size + PRODUCER_FRAMING_SIZE_MAX));
     wrapper = trp_buf_fixed(out->data + out->size + size + PRODUCER_FRAMING_SIZE_MAX, size);
-    err = trp_durable_wrap(&wrapper, &extras, entry);
-    return err == TROUPE_OK ? trp_durable_put_entry(out, entry) : err;
+    TROUPE_TRY(trp_durable_wrap(&wrapper, &extras, entry));
+    return trp_durable_put_entry(out, entry);
 }
 
 /* Appends the entry to `out`. */
@@ -296,9 +297,9 @@ static troupe_err_t producer_encode(troupe_node_t *node, const troupe_entry_opti
     options = TRP_SIZED_READ_OPTIONAL(options);
     TRP_REFUSE_IF(TRP_CALLER_AS("a durable publish", node), options == NULL,
                   TRP_RULE_SIZED(options));
-    troupe_err_t err = trp_typed_body_encode(types, body, scratch, &entry.body);
-    if (err != TROUPE_OK || entry.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
-        return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
+    TROUPE_TRY(trp_typed_body_encode(types, body, scratch, &entry.body));
+    if (entry.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
+        return TROUPE_ETOOBIG;
     }
     const trp_type_t *type = trp_types_at(types, body->type.id);
     entry.type = trp_view_from_string(type->name);
@@ -310,7 +311,7 @@ static troupe_err_t producer_encode(troupe_node_t *node, const troupe_entry_opti
     if (options->id.size == 0 && options->headers_len == 0 && traceparent == NULL) {
         return trp_durable_put_entry(out, &entry);
     }
-    err = producer_put_wrapped(options, traceparent, &entry, out);
+    troupe_err_t err = producer_put_wrapped(options, traceparent, &entry, out);
     TRP_REFUSE_IF(
         TRP_CALLER_AS("a durable publish", node), err == TROUPE_EINVAL,
         "a header needs a name of 1 to 255 bytes; no text of the id or the headers may be NULL");
@@ -336,20 +337,19 @@ static troupe_err_t producer_write_outbox(troupe_actor_t *self, const char *topi
                               .shard = TRP_STORE_OUTBOX_SHARD,
                               .key = troupe_text_from(topic),
                               .body = trp_durable_text(trp_buf_view(&local->entry))};
-    return err == TROUPE_OK ? trp_journal_write(self, &row) : err;
+    TROUPE_TRY(err);
+    return trp_journal_write(self, &row);
 }
 
 troupe_err_t troupe_entity_publish(troupe_actor_t *self, const char *topic,
                                    const troupe_entry_options_t *options, troupe_type_t type,
                                    const void *body, size_t size)
 {
-    troupe_err_t err =
-        trp_is_here(self)
-            ? trp_durable_check_name(TRP_CALLER_AS("an actor's durable publish", NULL), topic)
-            : trp_here_error(self);
-    return err == TROUPE_OK ? producer_write_outbox(self, topic, troupe_ref_none(), options,
-                                                    &(trp_typed_body_t){type, body, size})
-                            : err;
+    TROUPE_TRY(trp_is_here(self) ? trp_durable_check_name(
+                                       TRP_CALLER_AS("an actor's durable publish", NULL), topic)
+                                 : trp_here_error(self));
+    return producer_write_outbox(self, topic, troupe_ref_none(), options,
+                                 &(trp_typed_body_t){type, body, size});
 }
 
 troupe_err_t troupe_producer_spawn(troupe_actor_t *self, const char *topic,
@@ -359,14 +359,11 @@ troupe_err_t troupe_producer_spawn(troupe_actor_t *self, const char *topic,
     troupe_ref_t ref;
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(client);
     spawn.place = TROUPE_PLACE_SAME;
-    troupe_err_t err = trp_is_here(self)
-                           ? trp_durable_client_init(&client, troupe_actor_node(self), topic)
-                           : trp_here_error(self);
-    err = err == TROUPE_OK ? troupe_spawn(self, &producer_behavior, &spawn, &ref) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_durable_note_producer(client.node, ref.id, topic); /* Its init runs only later. */
+    TROUPE_TRY(trp_is_here(self) ? trp_durable_client_init(&client, troupe_actor_node(self), topic)
+                                 : trp_here_error(self));
+    TROUPE_TRY(troupe_spawn(self, &producer_behavior, &spawn, &ref));
+    troupe_err_t err =
+        trp_durable_note_producer(client.node, ref.id, topic); /* Its init runs only later. */
     if (err != TROUPE_OK) {
         troupe_kill(self, ref);
     } else if (ret_producer != NULL) {
@@ -394,20 +391,22 @@ troupe_err_t troupe_producer_ask_with(troupe_actor_t *self, troupe_ref_t produce
         !trp_entity_config(trp_entity_of(self))->options.is_durable ||
         atomic_load(&local->entities->has_old_topics)) {
         trp_buf_clear(&local->entry);
-        err = err == TROUPE_OK
-                  ? producer_encode(node, options, &typed, &local->scratch, &local->entry)
-                  : err;
-        return err == TROUPE_OK ? troupe_ask(self, producer, own, local->entry.data,
-                                             local->entry.size, timeout_ms, on_reply, context)
-                                : err;
+        TROUPE_TRY(err);
+        TROUPE_TRY(producer_encode(node, options, &typed, &local->scratch, &local->entry));
+        return troupe_ask(self, producer, own, local->entry.data, local->entry.size, timeout_ms,
+                          on_reply, context);
     }
     if (err == TROUPE_OK) {
         err = producer.node == asker.node || producer.node == 0
                   ? trp_durable_find_producer(node, producer.id, topic)
                   : TROUPE_EPERM;
     }
-    err = err == TROUPE_OK ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &asker.id) : err;
-    err = err == TROUPE_OK ? producer_write_outbox(self, topic, asker, options, &typed) : err;
+    if (err == TROUPE_OK) {
+        err = trp_ask_open(self, 0, timeout_ms, on_reply, context, &asker.id);
+    }
+    if (err == TROUPE_OK) {
+        err = producer_write_outbox(self, topic, asker, options, &typed);
+    }
     if (err != TROUPE_OK && asker.id != 0) {
         trp_ask_cancel(self->dispatcher, asker.id);
     }
@@ -458,10 +457,15 @@ troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t 
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(producer->client);
     troupe_err_t err = trp_durable_client_init(&producer->client, node, topic);
     producer->client.ends_if_full = ends_if_full;
-    err = err == TROUPE_OK ? trp_durable_client_open(&producer->client, &producer->inbox) : err;
-    err = err == TROUPE_OK ? troupe_port_open(node, &producer->port) : err;
-    err = err == TROUPE_OK ? troupe_node_spawn(node, &producer_behavior, &spawn, &producer->actor)
-                           : err;
+    if (err == TROUPE_OK) {
+        err = trp_durable_client_open(&producer->client, &producer->inbox);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_port_open(node, &producer->port);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_node_spawn(node, &producer_behavior, &spawn, &producer->actor);
+    }
     if (err != TROUPE_OK) {
         troupe_producer_close(&producer);
         return err;
@@ -520,9 +524,7 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
             }
             continue;
         }
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
         const troupe_message_t *receipt = troupe_letter_message(letters[len - 1]);
         producer->last = producer_read_receipt(receipt);
         producer->error =
@@ -530,7 +532,9 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
         producer->in_flight -= (uint32_t)len;
         troupe_letters_free(letters, len);
     }
-    producer->sent_size = producer->in_flight > 0 ? producer->sent_size : 0;
+    if (producer->in_flight <= 0) {
+        producer->sent_size = 0;
+    }
     return producer->error;
 }
 

@@ -46,7 +46,9 @@ static troupe_err_t reader_call_once(troupe_node_t *node, const char *topic,
     TRP_DEFER_CANCEL();
     reader_t reader;
     troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
-    err = err == TROUPE_OK ? reader_call(&reader, frame) : err;
+    if (err == TROUPE_OK) {
+        err = reader_call(&reader, frame);
+    }
     reader_close(&reader);
     return err;
 }
@@ -95,9 +97,15 @@ static troupe_err_t reader_read(reader_t *reader, trp_durable_op_t op, uint64_t 
         frame.seq = entry.seq + 1;
         troupe_err_t result = TROUPE_OK;
         err = trp_durable_deliver(reader->client.node, &entry, &delivery, &result);
-        err = err == TROUPE_OK ? result : err;
-        err = err == TROUPE_OK && entry.seq >= last ? TROUPE_EEND : err;
-        err = err == TROUPE_OK && items->size == 0 ? reader_call(reader, &frame) : err;
+        if (err == TROUPE_OK) {
+            err = result;
+        }
+        if (err == TROUPE_OK && entry.seq >= last) {
+            err = TROUPE_EEND;
+        }
+        if (err == TROUPE_OK && items->size == 0) {
+            err = reader_call(reader, &frame);
+        }
     }
     return err == TROUPE_EEND ? TROUPE_OK : err;
 }
@@ -107,7 +115,9 @@ troupe_err_t troupe_durable_read(troupe_node_t *node, const char *topic, uint64_
 {
     reader_t reader;
     troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
-    err = err == TROUPE_OK ? reader_read(&reader, TRP_DURABLE_READ, seq, fn, context) : err;
+    if (err == TROUPE_OK) {
+        err = reader_read(&reader, TRP_DURABLE_READ, seq, fn, context);
+    }
     reader_close(&reader);
     return err;
 }
@@ -117,7 +127,9 @@ troupe_err_t troupe_durable_read_dead(troupe_node_t *node, const char *topic, ui
 {
     reader_t reader;
     troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
-    err = err == TROUPE_OK ? reader_read(&reader, TRP_DURABLE_READ_DEAD, seq, fn, context) : err;
+    if (err == TROUPE_OK) {
+        err = reader_read(&reader, TRP_DURABLE_READ_DEAD, seq, fn, context);
+    }
     reader_close(&reader);
     return err;
 }
@@ -158,7 +170,9 @@ troupe_err_t troupe_durable_find(troupe_node_t *node, const char *topic, uint64_
     reader_t reader;
     TRP_REFUSE_NULL(node, ret_seq);
     troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
-    err = err == TROUPE_OK ? reader_search(&reader, time_ms, ret_seq) : err;
+    if (err == TROUPE_OK) {
+        err = reader_search(&reader, time_ms, ret_seq);
+    }
     reader_close(&reader);
     return err;
 }
@@ -175,8 +189,9 @@ static troupe_err_t reader_describe(reader_t *reader, troupe_node_t *node, const
         &info->dead_letters, &info->dead_bytes,    &info->age_max_ms, &info->bytes_max,
         &info->consumers,    &info->unreadable_seq};
     troupe_err_t err = reader_open(reader, node, topic, timeout_ms);
-    err = err == TROUPE_OK ? reader_call(reader, &(trp_durable_frame_t){.op = TRP_DURABLE_INFO})
-                           : err;
+    if (err == TROUPE_OK) {
+        err = reader_call(reader, &(trp_durable_frame_t){.op = TRP_DURABLE_INFO});
+    }
     if (err == TROUPE_OK &&
         (!trp_durable_take_entry(&reader->answer.frame.items, &entry) ||
          !trp_durable_take_numbers(&entry.body, numbers, TRP_ARRAY_LEN(numbers)))) {
@@ -216,7 +231,9 @@ troupe_err_t troupe_durable_info(troupe_node_t *node, const char *topic, uint32_
     trp_durable_entry_t entry;
     TRP_REFUSE_IF(node, !trp_sized_is_valid(ret_info), TRP_RULE_SIZED(ret_info));
     troupe_err_t err = reader_describe(&reader, node, topic, timeout_ms, &info);
-    err = err == TROUPE_OK ? TRP_SIZED_WRITE(ret_info, &info) : err;
+    if (err == TROUPE_OK) {
+        err = TRP_SIZED_WRITE(ret_info, &info);
+    }
     while (err == TROUPE_OK && fn != NULL &&
            trp_durable_take_entry(&reader.answer.frame.items, &entry)) {
         err = reader_give_consumer(&entry, fn, context);
@@ -234,11 +251,15 @@ static troupe_err_t reader_operate(troupe_node_t *node, const char *topic,
     reader_t reader;
     troupe_durable_info_t info = {0};
     troupe_err_t err = reader_describe(&reader, node, topic, timeout_ms, &info);
-    err = err == TROUPE_EBODY && frame.op == TRP_DURABLE_REMOVE ? TROUPE_OK : err;
+    if (err == TROUPE_EBODY && frame.op == TRP_DURABLE_REMOVE) {
+        err = TROUPE_OK;
+    }
     frame.seq =
         trp_min(frame.seq, frame.flags == TRP_DURABLE_DEAD ? info.dead_last_seq : info.last_seq);
     do {
-        err = err == TROUPE_OK ? reader_call(&reader, &frame) : err;
+        if (err == TROUPE_OK) {
+            err = reader_call(&reader, &frame);
+        }
     } while (err == TROUPE_OK && frame.op == TRP_DURABLE_RESEND &&
              reader.answer.frame.seq < frame.seq);
     reader_close(&reader);
@@ -268,9 +289,10 @@ troupe_err_t troupe_durable_resend(troupe_node_t *node, const char *topic, const
                                            trp_view_from_string(consumer != NULL ? consumer : ""),
                                        .seq = TROUPE_DURABLE_END,
                                        .flags = TRP_DURABLE_DEAD};
-    troupe_err_t err =
-        consumer != NULL ? trp_durable_check_name(TRP_CALLER(node), consumer) : TROUPE_OK;
-    return err == TROUPE_OK ? reader_operate(node, topic, frame, timeout_ms) : err;
+    if (consumer != NULL) {
+        TROUPE_TRY(trp_durable_check_name(TRP_CALLER(node), consumer));
+    }
+    return reader_operate(node, topic, frame, timeout_ms);
 }
 
 troupe_err_t troupe_durable_delete(troupe_node_t *node, const char *topic, uint32_t timeout_ms)

@@ -197,7 +197,9 @@ troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras
     if (err == TROUPE_OK) {
         err = trp_buf_append_block(out, extras->headers.data, extras->headers.size);
     }
-    err = err == TROUPE_OK ? trp_durable_put_entry(out, entry) : err;
+    if (err == TROUPE_OK) {
+        err = trp_durable_put_entry(out, entry);
+    }
     *entry = (trp_durable_entry_t){.type = trp_view_from_string(TRP_DURABLE_WRAPPER),
                                    .body = trp_buf_view(out)};
     return err == TROUPE_OK && out->size > TRP_DURABLE_WRAPPED_SIZE_MAX ? TROUPE_ETOOBIG : err;

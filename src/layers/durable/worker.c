@@ -122,7 +122,9 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     trp_durable_frame_t frame = worker->fetch;
     frame.name = trp_view_from_string(worker->name);
     frame.items = trp_buf_view(&worker->verdicts);
-    frame.len = worker->is_ending || worker->is_retired || worker->is_stuck ? 0 : frame.len;
+    if (worker->is_ending || worker->is_retired || worker->is_stuck) {
+        frame.len = 0;
+    }
     frame.wait_ms = frame.len == 0 ? 0 : trp_min(wait_ms, WORKER_WAIT_MS);
     return frame;
 }
@@ -232,9 +234,9 @@ static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t
     delivery->tracer = trp_node_runtime(node)->tracer;
     for (uint32_t len = 0;
          worker_went_back(node) == went_back && trp_durable_take_entry(&items, &entry);) {
-        troupe_err_t err = trp_durable_deliver(node, &entry, delivery, &result);
-        if (err != TROUPE_OK || result == TROUPE_ECANCELED) {
-            return err != TROUPE_OK ? err : TROUPE_EEND;
+        TROUPE_TRY(trp_durable_deliver(node, &entry, delivery, &result));
+        if (result == TROUPE_ECANCELED) {
+            return TROUPE_EEND;
         }
         if (result != TROUPE_OK && result != TROUPE_EEND && delivery->lacks_lease &&
             !delivery->is_given_up) {
@@ -373,7 +375,9 @@ troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_opti
     troupe_inbox_t *inbox = NULL;
     TRP_REFUSE_NULL(node, fn);
     troupe_err_t err = worker_init(&worker, node, options);
-    err = err == TROUPE_OK ? trp_durable_client_open(&worker.client, &inbox) : err;
+    if (err == TROUPE_OK) {
+        err = trp_durable_client_open(&worker.client, &inbox);
+    }
     if (err == TROUPE_OK) {
         /* troupe_node_destroy reads this, and then leaves the node's memory to the last inbox. */
         atomic_store(&trp_node_runtime(node)->has_consumed, true);
@@ -627,9 +631,8 @@ troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_o
         }
         extra->is_consumer = true;
     }
-    return err == TROUPE_OK ? troupe_spawn(self, &worker_behavior, &spawn,
-                                           ret_child != NULL ? ret_child : &child)
-                            : err;
+    TROUPE_TRY(err);
+    return troupe_spawn(self, &worker_behavior, &spawn, ret_child != NULL ? ret_child : &child);
 }
 
 /* ---- the parent ------------------------------------------------------------------------------ */
@@ -872,7 +875,9 @@ troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_o
     trp_durable_frame_t frame;
     trp_durable_answer_t answer = {0};
     troupe_err_t err = worker_prepare_verdict(&worker, node, options, lease, verdict, &frame);
-    err = err == TROUPE_OK ? trp_durable_client_open(&worker.client, &worker.inbox) : err;
+    if (err == TROUPE_OK) {
+        err = trp_durable_client_open(&worker.client, &worker.inbox);
+    }
     if (err == TROUPE_OK) {
         err = trp_durable_client_call(&worker.client, worker.inbox, &frame,
                                       trp_clock_now() + trp_clock_from_ms(timeout_ms), &answer);

@@ -140,8 +140,9 @@ static troupe_err_t entities_register(trp_entities_t *entities)
         runtime->types.types[entities->wire_type.id]->is_housekeeping = entities_is_for_a_topic;
     }
     type.name = ENTITIES_DELETE_TYPE;
-    err =
-        err == TROUPE_OK ? trp_types_register(&runtime->types, &type, &entities->delete_type) : err;
+    if (err == TROUPE_OK) {
+        err = trp_types_register(&runtime->types, &type, &entities->delete_type);
+    }
     if (err == TROUPE_OK) {
         err = trp_types_register_local(&runtime->types, ENTITIES_LOCAL_TYPE, TROUPE_BULK_SIZE_MAX,
                                        &entities->local_type);
@@ -154,7 +155,8 @@ static troupe_err_t entities_register(trp_entities_t *entities)
         err = trp_link_listen(entities->link, system, trp_placement_on_link, entities);
     }
     const trp_runtime_hook_t hook = {entities, entities_attach, entities_detach};
-    return err == TROUPE_OK ? trp_runtime_add_hook(runtime, &hook) : err;
+    TROUPE_TRY(err);
+    return trp_runtime_add_hook(runtime, &hook);
 }
 
 troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,

@@ -81,7 +81,9 @@ static troupe_err_t inspect_read(const inspect_walk_t *walk, const troupe_store_
                                  trp_read_t **ret_read)
 {
     troupe_err_t err = inspect_begin(walk, query, ret_read);
-    err = err == TROUPE_OK ? inspect_await(walk, *ret_read) : err;
+    if (err == TROUPE_OK) {
+        err = inspect_await(walk, *ret_read);
+    }
     if (err != TROUPE_OK) {
         inspect_end(walk, ret_read);
     }
@@ -117,19 +119,20 @@ static troupe_err_t inspect_walk(const inspect_walk_t *walk, troupe_store_range_
     for (bool is_full = true; is_full && err == TROUPE_OK;) {
         trp_read_t *read = NULL;
         troupe_store_row_t row = {.key = {"", 0}, .name = {"", 0}};
-        err = inspect_read(walk, &query, &read);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(inspect_read(walk, &query, &read));
         err = read->error;
         for (trp_view_t rows = trp_buf_view(&read->rows);
              err == TROUPE_OK && trp_rows_take(&rows, &row);) {
             row.op = op;
             /* A longer key belongs to no entity. Durable topics keep their dead letters under such keys. */
-            err = row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX ? walk->fn(walk->user, &row) : err;
+            if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX) {
+                err = walk->fn(walk->user, &row);
+            }
         }
         is_full = read->is_full;
-        err = err == TROUPE_OK ? inspect_advance(&query, &row, after) : err;
+        if (err == TROUPE_OK) {
+            err = inspect_advance(&query, &row, after);
+        }
         trp_read_destroy(read);
     }
     return err;
@@ -194,7 +197,9 @@ static troupe_err_t inspect_begin_pair(const inspect_walk_t *walk, const troupe_
     inspect_pair_t old = *pair; /* It may hold the key. */
     *pair = (inspect_pair_t){NULL, NULL};
     troupe_err_t err = inspect_begin(walk, &events, &pair->events);
-    err = err == TROUPE_OK ? inspect_begin(walk, &state, &pair->state) : err;
+    if (err == TROUPE_OK) {
+        err = inspect_begin(walk, &state, &pair->state);
+    }
     inspect_end(walk, &old.events);
     inspect_end(walk, &old.state);
     return err;
@@ -236,11 +241,17 @@ static troupe_err_t inspect_give_key(const inspect_walk_t *walk, inspect_pair_t 
     troupe_err_t err = TROUPE_OK;
     for (bool has_more = true; has_more && err == TROUPE_OK;) {
         err = inspect_await(walk, pair->events);
-        err = err == TROUPE_OK ? inspect_await(walk, pair->state) : err;
+        if (err == TROUPE_OK) {
+            err = inspect_await(walk, pair->state);
+        }
         troupe_store_row_t next = pair->events->query.from;
-        err = err == TROUPE_OK ? inspect_give_pair(walk, pair, &next) : err;
+        if (err == TROUPE_OK) {
+            err = inspect_give_pair(walk, pair, &next);
+        }
         has_more = err == TROUPE_OK && pair->events->is_full;
-        err = has_more ? inspect_begin_pair(walk, &next, pair) : err;
+        if (has_more) {
+            err = inspect_begin_pair(walk, &next, pair);
+        }
     }
     return err;
 }
@@ -249,7 +260,9 @@ static troupe_err_t inspect_give_key(const inspect_walk_t *walk, inspect_pair_t 
 static troupe_err_t inspect_give_keys(inspect_export_t *export, troupe_err_t err)
 {
     for (inspect_pair_t *pair = export->pairs; pair < export->pairs + export->len; pair++) {
-        err = err == TROUPE_OK ? inspect_give_key(&export->walk, pair) : err;
+        if (err == TROUPE_OK) {
+            err = inspect_give_key(&export->walk, pair);
+        }
         inspect_end(&export->walk, &pair->events);
         inspect_end(&export->walk, &pair->state);
     }
@@ -310,13 +323,10 @@ troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeou
         return TROUPE_OK;
     }
     trp_writer_info(writer, &info);
-    troupe_err_t err =
+    TROUPE_TRY(
         info.problem[0] != '\0'
             ? TROUPE_EUNREACHABLE
-            : inspect_read(&(inspect_walk_t){entities, .timeout_ms = timeout_ms}, &query, &read);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+            : inspect_read(&(inspect_walk_t){entities, .timeout_ms = timeout_ms}, &query, &read));
     troupe_store_row_t cell;
     troupe_text_t topic = {"", 0};
     for (trp_view_t rows = trp_buf_view(&read->rows); trp_rows_take(&rows, &cell);
@@ -326,7 +336,7 @@ troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeou
             trp_outbox_report(writer, &cell);
         }
     }
-    err = read->len > 0 ? TROUPE_EAGAIN : read->error;
+    troupe_err_t err = read->len > 0 ? TROUPE_EAGAIN : read->error;
     trp_read_destroy(read);
     return err;
 }

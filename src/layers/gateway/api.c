@@ -88,10 +88,9 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
         args.config.peek = *peek;
     }
     args.config.rules.tls_greeting = tls_greeting;
-    return err == TROUPE_OK
-               ? trp_runtime_spawn(runtime, runtime->guardian_user, &trp_gateway_listener_behavior,
-                                   &spawn, ret_listener)
-               : err;
+    TROUPE_TRY(err);
+    return trp_runtime_spawn(runtime, runtime->guardian_user, &trp_gateway_listener_behavior,
+                             &spawn, ret_listener);
 }
 
 troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
@@ -144,7 +143,9 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
     trp_tls_config_t config;
     troupe_err_t err = trp_tls_config_init(options, &config, &text);
     if (err != TROUPE_OK || !listener->config.rules.has_tls) {
-        text = text != NULL ? text : "the listener has no TLS";
+        if (text == NULL) {
+            text = "the listener has no TLS";
+        }
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "listener.options",
                 "listener=%s text=%s", listener->source.address, text);
         err = TROUPE_EINVAL;
@@ -385,9 +386,8 @@ troupe_err_t trp_gateway_connect_system(trp_runtime_t *runtime,
     troupe_spawn_options_t spawn;
     const troupe_err_t err = connect_prepare(runtime, options, &args, &spawn);
     args.config.drain_gate = drain_gate;
-    return err == TROUPE_OK
-               ? trp_runtime_spawn_system(runtime, &trp_connector_behavior, &spawn, ret_connector)
-               : err;
+    TROUPE_TRY(err);
+    return trp_runtime_spawn_system(runtime, &trp_connector_behavior, &spawn, ret_connector);
 }
 
 troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
@@ -446,7 +446,8 @@ static troupe_err_t source_drain(trp_session_origin_t *source, troupe_ref_t who,
     (void)!trp_external_system(source->drain_gate->runtime, who, TRP_SYSTEM_POISON);
     uint64_t until = trp_clock_now() + trp_clock_from_ms(TRP_GATEWAY_CUT_MS);
     troupe_err_t end = trp_drain_wait_closed(source, until);
-    return err == TROUPE_OK ? end : err;
+    TROUPE_TRY(err);
+    return end;
 }
 
 static troupe_err_t drain_check(const troupe_node_t *node, trp_gateway_t **ret_gateway)

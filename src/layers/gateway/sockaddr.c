@@ -45,7 +45,9 @@ static uint32_t sockaddr_find_interface(const char *zone)
     uint32_t index = if_nametoindex(zone);
     if (index == 0 && strspn(zone, "0123456789") == strlen(zone)) {
         index = (uint32_t)strtoul(zone, NULL, 10);
-        index = if_indextoname(index, name) != NULL ? index : 0;
+        if (if_indextoname(index, name) == NULL) {
+            index = 0;
+        }
     }
     return index;
 }
@@ -78,7 +80,9 @@ static troupe_err_t sockaddr_set_4(const char *host, uint16_t port, trp_sockaddr
     address->sin_family = AF_INET;
     address->sin_port = htons(port);
     ret_endpoint->size = sizeof(*address);
-    host = strcmp(host, "localhost") == 0 ? "127.0.0.1" : host;
+    if (strcmp(host, "localhost") == 0) {
+        host = "127.0.0.1";
+    }
     return inet_pton(AF_INET, host, &address->sin_addr) == 1 ? TROUPE_OK : TROUPE_EINVAL;
 }
 

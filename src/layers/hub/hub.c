@@ -155,7 +155,8 @@ static troupe_err_t hub_build_routes(troupe_hub_t *hub)
     for (size_t i = 0; err == TROUPE_OK && i < options->handler_len; i++) {
         err = hub_add_handler(hub, &options->handlers[i]);
     }
-    return err == TROUPE_OK ? hub_add_handler(hub, &trp_hub_builtin) : err;
+    TROUPE_TRY(err);
+    return hub_add_handler(hub, &trp_hub_builtin);
 }
 
 static bool hub_is_presence_sync(const trp_runtime_t *runtime TRP_UNUSED, trp_view_t packed)

@@ -37,7 +37,8 @@ static troupe_err_t root_actor_init(troupe_actor_t *self, void *state, const voi
     if (err == TROUPE_OK && root_actor->hub->bridge != NULL) {
         err = trp_inbound_actor_spawn(self, root_actor->hub->bridge);
     }
-    return err == TROUPE_OK ? root_actor_spawn_shard_actors(self, root_actor->hub) : err;
+    TROUPE_TRY(err);
+    return root_actor_spawn_shard_actors(self, root_actor->hub);
 }
 
 static void root_actor_on_post(troupe_actor_t *self, troupe_hub_t *hub, trp_view_t packed)

@@ -126,7 +126,9 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
         const uint64_t id = found.refs[i].id;
         troupe_err_t post_err =
             trp_runtime_post(hub->runtime, trp_id_dispatcher(id), refresh_arrive, &id, sizeof(id));
-        err = err != TROUPE_OK ? err : post_err;
+        if (err == TROUPE_OK) {
+            err = post_err;
+        }
     }
     trp_free(found.refs);
     return found.has_failed ? TROUPE_ENOMEM : err;
@@ -147,11 +149,11 @@ static troupe_err_t order_post(troupe_hub_t *hub, troupe_text_t action, troupe_t
     troupe_err_t err = trp_buf_append_string(&data, "[");
     for (size_t i = 0; err == TROUPE_OK && i <= group_len; i++) {
         err = trp_hub_json_quote(&data, i == 0 ? session : groups[i - 1]);
-        err = err == TROUPE_OK ? trp_buf_append_string(&data, i < group_len ? "," : "]") : err;
+        if (err == TROUPE_OK) {
+            err = trp_buf_append_string(&data, i < group_len ? "," : "]");
+        }
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     const trp_hub_cast_t cast = {
         .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
         .action = action,

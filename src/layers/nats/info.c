@@ -40,7 +40,8 @@ static troupe_err_t info_get_section(void *context, trp_buf_t *out)
     for (size_t i = 0; i < TRP_NATS_TRANSPORT_LEN && err == TROUPE_OK; i++) {
         err = trp_buf_append_block(out, nats->own.addresses[i], strlen(nats->own.addresses[i]));
     }
-    return err == TROUPE_OK ? trp_buf_append(out, nats->own.key, TRP_NATS_KEY_SIZE) : err;
+    TROUPE_TRY(err);
+    return trp_buf_append(out, nats->own.key, TRP_NATS_KEY_SIZE);
 }
 
 static trp_nats_peer_t *info_find_peer(trp_nats_t *nats, uint64_t uid)

@@ -85,7 +85,9 @@ troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret
         trp_list_init(&nats->shards[i].clients);
     }
     troupe_err_t err = trp_random_system(&nats->seed, sizeof(nats->seed));
-    err = err == TROUPE_OK ? trp_random_system(nats->own.key, TRP_NATS_KEY_SIZE) : err;
+    if (err == TROUPE_OK) {
+        err = trp_random_system(nats->own.key, TRP_NATS_KEY_SIZE);
+    }
     if (err == TROUPE_OK) {
         err = trp_types_register_local(&runtime->types, "troupe.nats", sizeof(trp_nats_note_t),
                                        &nats->note_type);
@@ -143,10 +145,12 @@ static troupe_err_t listener_open(trp_nats_t *nats, trp_nats_transport_t transpo
         err = trp_nats_info_write(nats, NULL, &line);
         greeting = nats->greeting;
     }
-    err = err == TROUPE_OK
-              ? trp_gateway_listen(nats->options.node, options, NULL, greeting, &listener)
-              : err;
-    err = err == TROUPE_OK ? troupe_listener_get(nats->options.node, listener, &info) : err;
+    if (err == TROUPE_OK) {
+        err = trp_gateway_listen(nats->options.node, options, NULL, greeting, &listener);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_listener_get(nats->options.node, listener, &info);
+    }
     if (err != TROUPE_OK) {
         TRP_LOG(nats->runtime->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "nats.listen_failed",
                 "address=%s error=%s", options->address, troupe_err_name(err));

@@ -271,8 +271,12 @@ static TRP_ALWAYS_INLINE uint8_t *output_line(uint8_t *at, trp_view_t sid,
         *at++ = 'H';
     }
     at = output_word(output_word(trp_nats_put(at, TRP_NATS_TEXT("MSG")), message->subject), sid);
-    at = message->reply.size > 0 ? output_word(at, message->reply) : at;
-    at = message->headers.size > 0 ? output_number(at, (uint32_t)message->headers.size) : at;
+    if (message->reply.size > 0) {
+        at = output_word(at, message->reply);
+    }
+    if (message->headers.size > 0) {
+        at = output_number(at, (uint32_t)message->headers.size);
+    }
     at = output_number(at, (uint32_t)(message->headers.size + message->body.size));
     return trp_nats_put(at, TRP_NATS_TEXT("\r\n"));
 }
@@ -311,7 +315,9 @@ bool trp_nats_send_message(trp_nats_client_t *client, trp_view_t sid,
     }
     uint8_t *start = session->output.last->data + session->output.last->end;
     uint8_t *at = output_line(start, sid, message);
-    at = message->headers.size > 0 ? trp_nats_put(at, message->headers) : at;
+    if (message->headers.size > 0) {
+        at = trp_nats_put(at, message->headers);
+    }
     at = trp_nats_put(trp_nats_put(at, message->body), TRP_NATS_TEXT("\r\n"));
     (void)trp_writer_take_space(session, (size_t)(at - start));
     trp_nats_count(client, TRP_NATS_SENT, 1);

@@ -384,7 +384,9 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         if (!protocol_is_one_line(value) || !(is_status || protocol_is_name(name))) {
             return false;
         }
-        at = at == room ? trp_nats_put(at, PROTOCOL_VERSION) : at;
+        if (at == room) {
+            at = trp_nats_put(at, PROTOCOL_VERSION);
+        }
         if (!is_status) {
             at = trp_nats_put(trp_nats_put(at, PROTOCOL_CRLF), name);
             *at++ = ':';
@@ -394,7 +396,9 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         }
         at = trp_nats_put(at, value);
     }
-    at = at != room ? trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n")) : at;
+    if (at != room) {
+        at = trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n"));
+    }
     message->headers = at != room ? trp_view_make(room, (size_t)(at - room)) : raw;
     return message->reply.size == 0 ||
            trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;

@@ -128,7 +128,9 @@ static TRP_NOINLINE void publish_privately(trp_nats_client_t *client, const publ
     trp_nats_message_t out = {.subject = publish->subject, .body = publish->body};
     const bool is_fit = trp_nats_headers_write(publish->headers, headers, &out) &&
                         !trp_nats_subject_is_jetstream(out.reply);
-    out.headers.size = client->modes.has_headers ? out.headers.size : 0;
+    if (!client->modes.has_headers) {
+        out.headers.size = 0;
+    }
     if (!is_fit || !trp_nats_deliver_reply(client, &out)) {
         publish_drop(client->self->dispatcher, publish,
                      is_fit ? TROUPE_DROP_NO_SUBSCRIBER : TROUPE_DROP_BAD_BODY);

@@ -98,7 +98,9 @@ static reserved_target_t *reserved_find_proxy(reserved_targets_t *targets,
     for (size_t i = 0; i < RESERVED_PROXIES_MAX; i++) {
         reserved_target_t *target = &targets->proxies[i];
         if (target->service == NULL) {
-            unused = unused != NULL ? unused : target;
+            if (unused == NULL) {
+                unused = target;
+            }
         } else if (strcmp(target->service->service.name, service->service.name) == 0) {
             return target;
         }
@@ -134,7 +136,9 @@ static reserved_target_t *reserved_find_producer(trp_nats_client_t *client, cons
         if (strcmp(known->topic, topic) == 0) {
             return known;
         }
-        idle = idle == NULL && known->pending_len == 0 ? known : idle;
+        if (idle == NULL && known->pending_len == 0) {
+            idle = known;
+        }
     }
     if (idle != NULL && targets->producers_len >= RESERVED_PRODUCERS_KEPT) {
         reserved_remove_producer(client, idle);
@@ -325,7 +329,9 @@ static void reserved_visit(void *user, const troupe_service_info_t *info)
     if (i == search->len || is_local) {
         search->versions[i] = (reserved_version_t){info->servant, info->hash};
         search->len += i == search->len;
-        search->at = is_local ? i : search->at;
+        if (is_local) {
+            search->at = i;
+        }
     }
 }
 
@@ -546,9 +552,7 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
     troupe_err_t err = trp_dynamic_split(request->name, search.name, &dynamic.method)
                            ? reserved_find_service(client, &search, &dynamic.service)
                            : TROUPE_ENOSUBSCRIBER;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     reserved_target_t *target = reserved_find_proxy(client->targets, dynamic.service);
     if (target == NULL) {
         return reserved_no_room(client->targets);
@@ -559,9 +563,7 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
         where.service = &dynamic.service->service;
         where.principal = client->user != NULL ? client->user->name : NULL;
         err = troupe_proxy_open(client->nats->options.node, &where, &proxy);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
         proxy->is_for_outside_user =
             where.principal != NULL && !client->nats->options.settings->nats_unbounded_pacing;
         target->service = dynamic.service;
@@ -574,7 +576,9 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
     troupe_request_t call = {.proxy = target->proxy, .options = &options};
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, RESERVED_MEMORY_MAX);
     err = trp_dynamic_prepare(&dynamic, &memory, &call, &request->end);
-    err = err == TROUPE_OK ? reserved_send_call(client, target, request->message, &call) : err;
+    if (err == TROUPE_OK) {
+        err = reserved_send_call(client, target, request->message, &call);
+    }
     troupe_memory_free(&memory);
     return err;
 }
@@ -777,7 +781,9 @@ bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message
     reserved_request_t request = {.message = message};
     troupe_err_t err =
         client->is_stopping && !is_call ? TROUPE_ESTOPPED : reserved_run(client, &request, is_call);
-    err = err == TROUPE_EAGAIN && client->is_stopping ? TROUPE_ESTOPPED : err;
+    if (err == TROUPE_EAGAIN && client->is_stopping) {
+        err = TROUPE_ESTOPPED;
+    }
     if (err == TROUPE_ENOSUBSCRIBER) {
         trp_nats_deliver_no_responders(client, message->reply);
     } else if (err != TROUPE_OK && err != TROUPE_EAGAIN && !is_call) {

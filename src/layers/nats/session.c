@@ -216,7 +216,9 @@ static void session_take(trp_nats_client_t *client, trp_view_t frame)
     const size_t size =
         session_parse(client, input->data + client->parsed_size, input->size - client->parsed_size);
     client->parsed_size += size;
-    client->parsed_ns = size > 0 ? d->now : client->parsed_ns;
+    if (size > 0) {
+        client->parsed_ns = d->now;
+    }
     if (client->parsed_size >= input->size / 2) {
         trp_input_consume(input, &d->pool, client->parsed_size);
         client->parsed_size = 0;
@@ -229,7 +231,9 @@ static void session_take(trp_nats_client_t *client, trp_view_t frame)
 static void session_finish(trp_nats_client_t *client)
 {
     trp_dispatcher_t *d = client->self->dispatcher;
-    client->cancel_ns = client->cancel_ns != 0 ? client->cancel_ns : d->now + SESSION_ENDED_NS;
+    if (client->cancel_ns == 0) {
+        client->cancel_ns = d->now + SESSION_ENDED_NS;
+    }
     if (d->now >= client->cancel_ns) {
         trp_nats_targets_cancel(client, NULL);
     } else if (!trp_wheel_is_armed(&client->control.timer)) {

@@ -214,8 +214,12 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
         err = trp_map_put(&client->subscriptions, subscribe_sid_key(client, op->sid),
                           (uintptr_t)added);
     }
-    err = err == TROUPE_OK ? subscribe_index(client, added) : err;
-    err = err == TROUPE_OK ? subscribe_change(client, added, false) : err;
+    if (err == TROUPE_OK) {
+        err = subscribe_index(client, added);
+    }
+    if (err == TROUPE_OK) {
+        err = subscribe_change(client, added, false);
+    }
     if (err != TROUPE_OK) {
         subscribe_remove(client, added);
         trp_free(added);
@@ -443,7 +447,9 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
          !trp_nats_is_left_to_clients(client, out.reply))) {
         return TROUPE_DROP_BAD_BODY;
     }
-    out.headers.size = client->modes.has_headers ? out.headers.size : 0;
+    if (!client->modes.has_headers) {
+        out.headers.size = 0;
+    }
     if (out.reply.size == 0 && trp_id_is_ask(message->sender.id)) {
         /* The client may answer through another node. */
         const troupe_ref_t asker = {trp_uid_outward(d->runtime, message->sender.node),

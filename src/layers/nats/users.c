@@ -51,7 +51,9 @@ static __typeof__(crypt_checksalt) *users_checksalt;
 static void users_load_crypt(void)
 {
     void *library = dlopen("libcrypt.so.1", RTLD_NOW | RTLD_LOCAL);
-    library = library != NULL ? library : dlopen("libcrypt.so.2", RTLD_NOW | RTLD_LOCAL);
+    if (library == NULL) {
+        library = dlopen("libcrypt.so.2", RTLD_NOW | RTLD_LOCAL);
+    }
     if (library != NULL) {
         memcpy(&users_crypt, &(void *){dlsym(library, "crypt_rn")}, sizeof(void *));
         memcpy(&users_checksalt, &(void *){dlsym(library, "crypt_checksalt")}, sizeof(void *));
@@ -475,7 +477,9 @@ troupe_err_t trp_nats_users_read(const char *path, bool has_authority, char *ret
     trp_text_file_t file;
     const char *problem = NULL;
     troupe_err_t err = trp_text_file_read_secret(&file, path, USERS_FILE_SIZE_MAX);
-    err = err == TROUPE_OK ? trp_nats_users_parse(&file, has_authority, &problem, ret_users) : err;
+    if (err == TROUPE_OK) {
+        err = trp_nats_users_parse(&file, has_authority, &problem, ret_users);
+    }
     if (err != TROUPE_OK) {
         const size_t size = trp_text_copy(ret_problem, capacity, "nats.users_file: ");
         (void)trp_text_file_explain(&file, path, problem, ret_problem + size, capacity - size);

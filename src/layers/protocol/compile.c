@@ -20,7 +20,9 @@ static troupe_err_t compile_numbers(troupe_protocol_t *protocol)
     uint32_t max = 0;
     for (uint32_t i = 0; i < protocol->len; i++) {
         uint32_t number = protocol->rows[i].handler.number;
-        max = number > max ? number : max;
+        if (number > max) {
+            max = number;
+        }
     }
     troupe_err_t err = trp_key_numbers_init(&protocol->numbers, protocol->len, max);
     for (uint32_t i = 0; i < protocol->len && err == TROUPE_OK; i++) {
@@ -130,10 +132,11 @@ static troupe_err_t compile_all(troupe_protocol_t *protocol)
     if (trp_protocol_is_numbered(protocol)) {
         err = compile_numbers(protocol);
     }
-    err = err == TROUPE_OK ? compile_names(protocol) : err;
-    err = err == TROUPE_OK ? compile_chains(protocol) : err;
-    err = err == TROUPE_OK ? trp_protocol_stats_init(&protocol->counts, protocol->len + 1) : err;
-    return err == TROUPE_OK ? trp_scratch_pool_init(&protocol->scratches) : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(compile_names(protocol));
+    TROUPE_TRY(compile_chains(protocol));
+    TROUPE_TRY(trp_protocol_stats_init(&protocol->counts, protocol->len + 1));
+    return trp_scratch_pool_init(&protocol->scratches);
 }
 
 troupe_err_t troupe_protocol_build(troupe_protocol_t *protocol)

@@ -55,10 +55,9 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
     if (err == TROUPE_OK && members.size > 0) {
         err = trp_buf_append_u8(out, ',');
     }
-    if (err == TROUPE_OK) {
-        err = trp_buf_append(out, members.data, members.size);
-    }
-    return err == TROUPE_OK ? trp_buf_append_u8(out, '}') : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_buf_append(out, members.data, members.size));
+    return trp_buf_append_u8(out, '}');
 }
 
 /* Appends a comma and a string member. */
@@ -85,17 +84,11 @@ static troupe_err_t frame_put_about(const troupe_protocol_t *protocol, trp_view_
 static troupe_err_t frame_put_error_object(const troupe_protocol_t *protocol, uint32_t code,
                                            trp_view_t about, trp_view_t text, trp_buf_t *out)
 {
-    troupe_err_t err = frame_put_member(protocol, protocol->options.error_key, out);
-    if (err == TROUPE_OK) {
-        err = trp_buf_append_format(out, ",\"code\":%" PRIu32, code);
-    }
-    if (err == TROUPE_OK) {
-        err = frame_put_about(protocol, about, out);
-    }
-    if (err == TROUPE_OK) {
-        err = frame_put_text(out, "text", text);
-    }
-    return err == TROUPE_OK ? trp_buf_append_u8(out, '}') : err;
+    TROUPE_TRY(frame_put_member(protocol, protocol->options.error_key, out));
+    TROUPE_TRY(trp_buf_append_format(out, ",\"code\":%" PRIu32, code));
+    TROUPE_TRY(frame_put_about(protocol, about, out));
+    TROUPE_TRY(frame_put_text(out, "text", text));
+    return trp_buf_append_u8(out, '}');
 }
 
 /* ---- keys before bodies ---------------------------------------------------------------------- */

@@ -45,11 +45,16 @@ static troupe_err_t print_members(const cJSON *json, uint32_t depth, trp_buf_t *
         err = item != json->child ? trp_buf_append_u8(out, ',') : TROUPE_OK;
         if (err == TROUPE_OK && is_object) {
             err = print_string(item->string, out);
-            err = err == TROUPE_OK ? trp_buf_append_u8(out, ':') : err;
+            if (err == TROUPE_OK) {
+                err = trp_buf_append_u8(out, ':');
+            }
         }
-        err = err == TROUPE_OK ? print_value(item, depth + 1, out) : err;
+        if (err == TROUPE_OK) {
+            err = print_value(item, depth + 1, out);
+        }
     }
-    return err == TROUPE_OK ? trp_buf_append_u8(out, is_object ? '}' : ']') : err;
+    TROUPE_TRY(err);
+    return trp_buf_append_u8(out, is_object ? '}' : ']');
 }
 
 static troupe_err_t print_value(const cJSON *json, uint32_t depth, trp_buf_t *out)

@@ -158,7 +158,9 @@ static troupe_outcome_t pipeline_check_state(const trp_run_t *run)
 {
     uint32_t state = run->in.session->state;
     uint32_t states = run->row->handler.states;
-    state = state != 0 ? state : TROUPE_STATE_NEW;
+    if (state == 0) {
+        state = TROUPE_STATE_NEW;
+    }
     return states == 0 || (states & state) != 0 ? TROUPE_OUTCOME_HANDLED : TROUPE_OUTCOME_FORBIDDEN;
 }
 

@@ -11,6 +11,7 @@
 #include "base/attr.h"
 #include "base/counter.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 /* A whole number of cache lines. */
 static size_t protocol_stats_size(uint32_t row_len)
@@ -61,7 +62,7 @@ static void protocol_stats_add(const trp_protocol_stats_row_t *row, troupe_handl
     }
     info->timed += trp_counter_get(&row->timed);
     info->ns_total += trp_counter_get(&row->ns_total);
-    info->ns_max = max > info->ns_max ? max : info->ns_max;
+    info->ns_max = trp_max(info->ns_max, max);
 }
 
 void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row,

@@ -415,7 +415,9 @@ troupe_err_t trp_dynamic_prepare(const trp_dynamic_call_t *call, troupe_memory_t
     void *message = NULL;
     dynamic_t dynamic = {.call = call, .memory = memory, .end = ret_end};
     troupe_err_t err = dynamic_find(&dynamic);
-    err = err == TROUPE_OK ? dynamic_read(&dynamic, true, &message) : err;
+    if (err == TROUPE_OK) {
+        err = dynamic_read(&dynamic, true, &message);
+    }
     ret_request->method = dynamic.method;
     ret_request->message = message;
     return err;

@@ -164,16 +164,12 @@ static troupe_err_t rpc_register_types(trp_rpc_t *rpc)
     if (err == TROUPE_OK) {
         rpc->runtime->types.types[rpc->leave_type.id]->is_poison = true;
         rpc->runtime->types.types[rpc->request_type.id]->is_housekeeping = rpc_is_no_call;
-    }
-    if (err == TROUPE_OK) {
         err = trp_types_register_local(&rpc->runtime->types, LOCAL_REQUEST_TYPE,
                                        TROUPE_BULK_SIZE_MAX, &rpc->local_request_type);
     }
-    if (err == TROUPE_OK) {
-        err = trp_types_register_local(&rpc->runtime->types, LOCAL_ANSWER_TYPE,
-                                       TROUPE_BULK_SIZE_MAX, &rpc->local_answer_type);
-    }
-    return err;
+    TROUPE_TRY(err);
+    return trp_types_register_local(&rpc->runtime->types, LOCAL_ANSWER_TYPE, TROUPE_BULK_SIZE_MAX,
+                                    &rpc->local_answer_type);
 }
 
 static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)

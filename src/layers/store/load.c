@@ -201,11 +201,10 @@ static bool load_has_bad_port(const char *url)
 troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
                             troupe_store_t **ret_store, char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
-    troupe_err_t err = create == NULL ? load_library(url, &create, problem) : TROUPE_OK;
-    if (err != TROUPE_OK) {
-        return err;
+    if (create == NULL) {
+        TROUPE_TRY(load_library(url, &create, problem));
     }
-    err = create(url, ret_store);
+    troupe_err_t err = create(url, ret_store);
     if (err != TROUPE_OK) {
         const char *reason =
             load_has_keyword(url)

@@ -275,10 +275,9 @@ static troupe_err_t admin_open_socket(trp_admin_t *admin)
         admin_close_fd(admin->lock_fd);
         err = admin_lock(admin);
     }
-    if (err == TROUPE_OK) {
-        err = admin_clear(admin);
-    }
-    return err == TROUPE_OK ? admin_bind(admin) : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(admin_clear(admin));
+    return admin_bind(admin);
 }
 
 /* ---- life -------------------------------------------------------------------------------------------- */
@@ -293,10 +292,7 @@ static troupe_err_t admin_start(trp_admin_t *admin)
         return TROUPE_ENOMEM;
     }
     bool has_events = admin->stop_fd >= 0 && admin->gone_fd >= 0;
-    troupe_err_t err = has_events ? admin_open_socket(admin) : TROUPE_ESYSTEM;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(has_events ? admin_open_socket(admin) : TROUPE_ESYSTEM);
     admin->has_thread =
         trp_thread_start("troupe-admin", admin_main, admin, &admin->thread) == TROUPE_OK;
     return admin->has_thread ? TROUPE_OK : TROUPE_ESYSTEM;

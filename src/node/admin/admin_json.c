@@ -165,22 +165,19 @@ static troupe_err_t admin_json_pack(const trp_type_t *type, trp_view_t json, trp
     void *packed = NULL;
     size_t size = 0;
     troupe_memory_free(&body->memory);
-    troupe_err_t err = troupe_memory_take(&body->memory, type->layout->size, &message);
-    if (err == TROUPE_OK) {
-        err = trp_layout_read_json(type->layout, json, true, &body->memory, message, problem);
+    TROUPE_TRY(troupe_memory_take(&body->memory, type->layout->size, &message));
+    TROUPE_TRY(trp_layout_read_json(type->layout, json, true, &body->memory, message, problem));
+    if (problem->text[0] != '\0') {
+        return TROUPE_EBODY;
     }
-    if (err != TROUPE_OK || problem->text[0] != '\0') {
-        return err != TROUPE_OK ? err : TROUPE_EBODY;
-    }
-    err = troupe_layout_pack(type->layout, message, NULL, 0, &size, problem);
+    troupe_err_t err = troupe_layout_pack(type->layout, message, NULL, 0, &size, problem);
     if (err == TROUPE_OK) {
         err = size <= type->size_max ? troupe_memory_take(&body->memory, size, &packed)
                                      : TROUPE_ETOOBIG;
     }
     body->message = (troupe_message_t){.type = {type->id}, .body = packed, .size = size};
-    return err == TROUPE_OK
-               ? troupe_layout_pack(type->layout, message, packed, size, &size, problem)
-               : err;
+    TROUPE_TRY(err);
+    return troupe_layout_pack(type->layout, message, packed, size, &size, problem);
 }
 
 /* Makes the body a message of this version. */

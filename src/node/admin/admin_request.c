@@ -163,7 +163,9 @@ static troupe_err_t admin_take_strings(admin_parse_t *parse, const admin_field_t
             return admin_refuse(parse, field->name, "must be a list of strings");
         }
         items[len] = trp_arena_keep(parse->arena, item->valuestring, strlen(item->valuestring));
-        items = items[len] != NULL ? items : NULL;
+        if (items[len] == NULL) {
+            items = NULL;
+        }
         len += 1;
     }
     if (items == NULL) {
@@ -275,7 +277,8 @@ static troupe_err_t admin_parse_root(admin_parse_t *parse, const cJSON *root)
     for (const cJSON *item = root->child; item != NULL && err == TROUPE_OK; item = item->next) {
         err = admin_take_field(parse, item);
     }
-    return err == TROUPE_OK ? admin_check_needs(parse) : err;
+    TROUPE_TRY(err);
+    return admin_check_needs(parse);
 }
 
 troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *arena,
@@ -296,7 +299,9 @@ troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t 
     troupe_err_t err = admin_parse_root(&parse, root);
     cJSON_Delete(root);
     if (err == TROUPE_OK) {
-        request.timeout_ms = request.timeout_ms > 0 ? request.timeout_ms : TRP_ADMIN_TIMEOUT_MS;
+        if (request.timeout_ms <= 0) {
+            request.timeout_ms = TRP_ADMIN_TIMEOUT_MS;
+        }
         *ret_request = request;
     }
     return err;

@@ -171,7 +171,8 @@ troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail
                             .handle = &handle,
                             .replies = ret_reply,
                             .replies_max = ret_reply != NULL ? 1 : 0};
-    return err == TROUPE_OK ? trp_thread_ask(runtime, &ask) : err;
+    TROUPE_TRY(err);
+    return trp_thread_ask(runtime, &ask);
 }
 
 /* If this fails, the sender ends with the node. */

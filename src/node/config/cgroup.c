@@ -50,7 +50,9 @@ static uint64_t cgroup_number(cgroup_reader_t *reader, const char *folder, const
 
 static void cgroup_lower(uint64_t *limit, uint64_t value)
 {
-    *limit = value != 0 && value < *limit ? value : *limit;
+    if (value != 0 && value < *limit) {
+        *limit = value;
+    }
 }
 
 static void cgroup_apply(cgroup_reader_t *reader, const char *folder, bool is_v2)

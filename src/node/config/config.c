@@ -286,7 +286,9 @@ troupe_err_t trp_config_assign_verbatim(troupe_config_t *config, const trp_confi
         for (size_t i = 0; i < len; i++) {
             config_warn_of_path(config, place, option, items[i]);
         }
-        err = strstr(option->about.key, "store.url") != NULL ? config_read_url_file(config) : err;
+        if (strstr(option->about.key, "store.url") != NULL) {
+            err = config_read_url_file(config);
+        }
     }
     return err;
 }
@@ -364,9 +366,7 @@ troupe_err_t troupe_config_create(troupe_config_t **ret_config)
         troupe_err_t err =
             trp_config_assign_text(config, &place, option, option->about.default_text);
         TRP_ASSERT(err != TROUPE_ECONFIG); /* The table's own defaults are good. */
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
     }
     *ret_config = config;
     config = NULL;

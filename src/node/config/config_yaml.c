@@ -53,10 +53,7 @@ static troupe_err_t config_read_element(config_reader_t *reader, const char *key
     if (err != TROUPE_OK || item->key == NULL) {
         return err;
     }
-    err = config_check_scalar(reader, key, item->key);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(config_check_scalar(reader, key, item->key));
     char pair[2 * TROUPE_CONFIG_TEXT_SIZE_MAX + 2];
     size_t size = trp_text_format(pair, sizeof(pair), "%s=%s", item->key->text, item->value->text);
     *ret_text = trp_arena_keep(&reader->arena, pair, size);
@@ -121,9 +118,8 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
              strchr(" \t\r\n", value->text[value->size - 1]) != NULL)) {
             return trp_config_assign_verbatim(reader->config, &place, option, &value->text, 1);
         }
-        return err == TROUPE_OK
-                   ? trp_config_assign_text(reader->config, &place, option, value->text)
-                   : err;
+        TROUPE_TRY(err);
+        return trp_config_assign_text(reader->config, &place, option, value->text);
     }
     if ((trp_option_is_list(option) || config_is_joined(option)) &&
         (value->kind == TRP_YAML_MAPPING) == is_map) {
@@ -244,7 +240,9 @@ static void config_explain_refusal(config_reader_t *reader, const char *text)
         const bool is_start = at == text || strchr(" \t\n,[]{}\"", at[-1]) != NULL;
         place.line += *at == '\n' ? 1 : 0;
         if (closer != '\0') {
-            closer = *at == closer || *at == '\n' ? '\0' : closer;
+            if (*at == closer || *at == '\n') {
+                closer = '\0';
+            }
         } else if (*at == '"' || (is_start && (*at == '\'' || *at == '#'))) {
             closer = *at == '#' ? '\n' : *at;
         } else if (strncmp(at, "\xc2\xa0", 2) == 0) {

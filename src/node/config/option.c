@@ -121,7 +121,9 @@ const char *trp_option_show_key(char *out, size_t capacity, const char *key)
         const char *name = option_table[i].about.key;
         const char *found = option_table[i].kind == TRP_OPTION_SECRET ? strstr(key, name) : NULL;
         const size_t end = found != NULL ? (size_t)(found - key) + strlen(name) : size;
-        size = end + strlen("_files") < size ? end : size; /* A shorter rest is a typing mistake. */
+        if (end + strlen("_files") < size) {
+            size = end; /* A shorter rest is a typing mistake. */
+        }
     }
     (void)trp_text_format(out, capacity, "%.*s%s", (int)size, key,
                           key[size] != '\0' && key[size] != '=' ? "..." : "");

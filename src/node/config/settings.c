@@ -50,9 +50,7 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
         if (err == TROUPE_ECONFIG) {
             return trp_option_problem(ret_problem, err, option->about.key, problem);
         }
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
     }
     return trp_settings_check_build(&settings->values, ret_problem);
 }
@@ -298,9 +296,12 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
         err = steps[i](settings, ret_problem);
     }
     TRP_MODULES_FOREACH (module, settings->modules, check_options) {
-        err = err == TROUPE_OK ? module->check_options(settings, ret_problem) : err;
+        if (err == TROUPE_OK) {
+            err = module->check_options(settings, ret_problem);
+        }
     }
-    return err == TROUPE_OK ? settings_check_cluster(settings, ret_problem) : err;
+    TROUPE_TRY(err);
+    return settings_check_cluster(settings, ret_problem);
 }
 
 troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_options_t *options,

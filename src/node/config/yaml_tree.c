@@ -72,7 +72,9 @@ static TRP_PRINTF(2, 3) void yaml_fail(yaml_reader_t *reader, const char *format
 static void *yaml_take(yaml_reader_t *reader, size_t size)
 {
     void *block = trp_arena_take(reader->arena, 1, size);
-    reader->err = block == NULL ? TROUPE_ENOMEM : reader->err;
+    if (block == NULL) {
+        reader->err = TROUPE_ENOMEM;
+    }
     return block;
 }
 

@@ -171,7 +171,9 @@ static const char *known_peers_take(trp_known_peers_t *peers, trp_text_file_t *f
         trp_node_address_t address;
         if (strlen(word) >= TROUPE_MEMBER_ADDRESS_SIZE ||
             trp_node_address_parse(word, &address) != TROUPE_OK || address.port == 0) {
-            line = problem == NULL ? file->line : line;
+            if (problem == NULL) {
+                line = file->line;
+            }
             problem = "isn't host:port";
         } else if (peers->len == TRP_KNOWN_PEERS_MAX) {
             return "has more than 64 addresses";

@@ -31,7 +31,9 @@ troupe_err_t trp_monitor_create(trp_node_t *node, trp_monitor_t **ret_monitor)
     (void)pthread_mutex_init(&monitor->collecting, NULL);
     trp_buf_init(&monitor->report, TRP_REPORT_SIZE_MAX);
     troupe_err_t err = trp_snapshot_init(monitor);
-    err = err == TROUPE_OK ? trp_cluster_view_init(monitor) : err;
+    if (err == TROUPE_OK) {
+        err = trp_cluster_view_init(monitor);
+    }
     if (err != TROUPE_OK) {
         trp_monitor_destroy(&monitor);
         return err;

@@ -48,7 +48,9 @@ const char *trp_readiness_obstacle(troupe_node_t *node, char out[TRP_READINESS_S
 {
     const char *obstacle = readiness_of_state(trp_node_of(node), out);
     TRP_MODULES_FOREACH (module, trp_node_of(node)->settings.modules, obstacle) {
-        obstacle = obstacle != NULL ? obstacle : module->obstacle(trp_node_of(node));
+        if (obstacle == NULL) {
+            obstacle = module->obstacle(trp_node_of(node));
+        }
     }
     /* Only the default group counts, because other groups are for actors that block. */
     const trp_group_t *group = &node->runtime->groups[0];

@@ -7,6 +7,7 @@
 
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "pubsub/publish/fanout.h"
 
@@ -99,7 +100,7 @@ static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
     if (backlog.len > 0) {
         sum->mail += backlog.len;
         sum->mail_size += backlog.size;
-        sum->mail_max = backlog.len > sum->mail_max ? backlog.len : sum->mail_max;
+        sum->mail_max = trp_max(sum->mail_max, backlog.len);
         sum->slow += (cell->flags & TRP_CELL_CONGESTED) != 0 ? 1 : 0;
         top_add(&walk->fullest, cell, backlog.len);
     }
@@ -315,8 +316,9 @@ static void snapshot_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
     snapshot_order_t *order = &((snapshot_gather_t *)base)->orders[d->index];
     trp_free(order->part);
-    order->sampler =
-        order->sampler != NULL ? order->sampler : trp_calloc(1, sizeof(*order->sampler));
+    if (order->sampler == NULL) {
+        order->sampler = trp_calloc(1, sizeof(*order->sampler));
+    }
     order->part = order->sampler != NULL ? part_make(d, order) : NULL;
 }
 
@@ -378,7 +380,7 @@ void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
     *ret_totals = (trp_snapshot_totals_t){0};
     for (uint32_t i = 0; i < len; i++) {
         const uint64_t busy_ns = trp_dispatcher_busy_ns(runtime->dispatchers[i]);
-        monitor->busy_ns[i] = busy_ns > monitor->busy_ns[i] ? busy_ns : monitor->busy_ns[i];
+        monitor->busy_ns[i] = trp_max(monitor->busy_ns[i], busy_ns);
         if (!atomic_load(&monitor->gather->is_pending[i])) {
             order_fill(&orders[i], i, running);
         }

@@ -38,7 +38,9 @@ uint64_t trp_wait_sampler_add(trp_wait_sampler_t *sampler, const troupe_actor_t 
         if (sample->actor == cell->id) {
             return trp_max(fresh.since_ns - sample->since_ns, sample->previous_ns);
         }
-        unused = sample->actor == 0 ? sample : unused;
+        if (sample->actor == 0) {
+            unused = sample;
+        }
     }
     if (unused != NULL && fresh.ahead.len > 0) {
         *unused = fresh;

@@ -47,7 +47,7 @@ static const char *notify_read_watchdog(trp_notify_t *notify)
     }
     /* A child inherits the variables, and must not feed its parent's watchdog. */
     if (pid == (uint64_t)getpid()) {
-        timeout_us = timeout_us < NOTIFY_TIMEOUT_US_MAX ? timeout_us : NOTIFY_TIMEOUT_US_MAX;
+        timeout_us = trp_min(timeout_us, NOTIFY_TIMEOUT_US_MAX);
         notify->period_ns = timeout_us * NOTIFY_NS_PER_US / NOTIFY_PERIODS_PER_TIMEOUT;
     }
     return NULL;

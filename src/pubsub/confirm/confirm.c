@@ -21,6 +21,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/confirm/confirm_state.h"
@@ -447,7 +448,7 @@ static void confirm_pause(trp_confirm_t *confirm)
     uint64_t max_ns = trp_clock_from_ms(RETRY_MAX_MS);
     uint64_t next_ns = confirm->retry_ns * 2;
     confirm->retry_ns = next_ns == 0 ? trp_clock_from_ms(RETRY_MIN_MS) : next_ns;
-    confirm->retry_ns = confirm->retry_ns < max_ns ? confirm->retry_ns : max_ns;
+    confirm->retry_ns = trp_min(confirm->retry_ns, max_ns);
     confirm->retry_at = trp_clock_add(confirm->shard->d->now, confirm->retry_ns);
 }
 
@@ -647,13 +648,13 @@ static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t
         .sender = confirm->actor, .shared = body, .size = (uint32_t)body->size, .type = body->type};
     trp_routing_words_t words;
     troupe_err_t err = confirm_note_missing(confirm);
-    err = err == TROUPE_OK ? trp_pending_acks_begin(&confirm->awaited, len) : err;
+    if (err == TROUPE_OK) {
+        err = trp_pending_acks_begin(&confirm->awaited, len);
+    }
     if (err == TROUPE_OK && confirm->may_wait) {
         err = confirm_depart(confirm, topic);
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     confirm->version = topic->targets->version;
     confirm_words(confirm, &words);
     trp_alarm_set(shard->d, &confirm->alarm,

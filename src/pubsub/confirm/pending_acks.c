@@ -72,8 +72,12 @@ static trp_pending_acks_node_t *pending_acks_replace(trp_pending_acks_t *awaited
 void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t answers)
 {
     trp_pending_acks_node_t *node = pending_acks_find(awaited, uid);
-    node = node != NULL ? node : pending_acks_new(awaited, uid);
-    node = node != NULL ? node : pending_acks_replace(awaited, uid);
+    if (node == NULL) {
+        node = pending_acks_new(awaited, uid);
+    }
+    if (node == NULL) {
+        node = pending_acks_replace(awaited, uid);
+    }
     if (node == NULL) {
         return;
     }
@@ -92,7 +96,9 @@ void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t
 void trp_pending_acks_add(trp_pending_acks_t *awaited, const trp_confirm_answer_t *answer)
 {
     trp_pending_acks_node_t *node = pending_acks_find(awaited, answer->node);
-    node = node != NULL ? node : pending_acks_new(awaited, answer->node);
+    if (node == NULL) {
+        node = pending_acks_new(awaited, answer->node);
+    }
     if (node == NULL) {
         return;
     }

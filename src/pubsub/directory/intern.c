@@ -118,7 +118,9 @@ static uint32_t intern_take_id(trp_intern_t *atoms)
     bool is_last = atoms->entry_len > atoms->len_max;
     if (id != 0 && (is_last || atoms->free_len >= TRP_INTERN_QUARANTINE)) {
         atoms->free_first = atoms->entries[id].next_free;
-        atoms->free_last = atoms->free_first == 0 ? 0 : atoms->free_last;
+        if (atoms->free_first == 0) {
+            atoms->free_last = 0;
+        }
         atoms->free_len--;
         return id;
     }

@@ -243,11 +243,8 @@ troupe_err_t troupe_history_subscribe(troupe_actor_t *self, troupe_text_t topic,
 {
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     options = TRP_SIZED_READ_OPTIONAL(options);
-    troupe_err_t err = options != NULL ? trp_history_check(self, topic)
-                                       : TRP_REFUSAL(self, TRP_RULE_SIZED(options));
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(options != NULL ? trp_history_check(self, topic)
+                               : TRP_REFUSAL(self, TRP_RULE_SIZED(options)));
     reader_args_t args = {.options = *options, .topic_size = topic.size};
     memcpy(args.topic, topic.data, topic.size);
     spawn.args = &args;

@@ -125,7 +125,9 @@ troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to,
     if (err == TROUPE_EOVERLOAD) {
         trp_events_overload(d);
     }
-    err = err == TROUPE_OK ? trp_send_shared(d, to, self->id, shared) : err;
+    if (err == TROUPE_OK) {
+        err = trp_send_shared(d, to, self->id, shared);
+    }
     trp_body_unref(shared);
     return err;
 }

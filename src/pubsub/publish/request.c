@@ -63,7 +63,8 @@ static TRP_NOINLINE troupe_err_t request_copy_object(trp_pubsub_shard_t *shard,
     const troupe_err_t err = trp_send_copy_object(shard->d, spec, what->headers, &what->shared);
     what->size = 0;
     what->headers.size = 0;
-    return err == TROUPE_OK ? trp_publish_admit(shard, topic, trp_body_weight(what->shared)) : err;
+    TROUPE_TRY(err);
+    return trp_publish_admit(shard, topic, trp_body_weight(what->shared));
 }
 
 /* Adds what a request has beyond a publish. */
@@ -135,15 +136,10 @@ troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t handle,
     TRP_REFUSE_IF(self, !troupe_ref_is_none(options->from), "options.from is only for ports");
     trp_pubsub_shard_t *shard = NULL;
     trp_route_cache_topic_t *topic = NULL;
-    troupe_err_t err = trp_pubsub_shard_get(self, &shard);
-    if (err == TROUPE_OK) {
-        err = handle.generation == 0
-                  ? TROUPE_ENOENT
-                  : trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_pubsub_shard_get(self, &shard));
+    TROUPE_TRY(handle.generation == 0 ? TROUPE_ENOENT
+                                      : trp_route_cache_resolve_id(&shard->cache, handle.id,
+                                                                   handle.generation, &topic));
     spec.sender = self->id;
     return request_publish(shard, topic, options, &spec);
 }
@@ -167,12 +163,9 @@ troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
     const trp_caller_t caller = {"troupe_*request", NULL};
     TRP_REFUSE_IF(caller, request->topic.data == NULL, "topic is NULL");
     TRP_REFUSE_IF(caller, request->options == NULL, TRP_RULE_SIZED(options));
-    troupe_err_t err = shard != NULL ? trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC,
-                                                               request->topic, &topic)
-                                     : TROUPE_ENOTREADY;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(shard != NULL
+                   ? trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, request->topic, &topic)
+                   : TROUPE_ENOTREADY);
     const uint64_t sender = trp_topic_request_begin(shard, topic, ask_id, request->options->many);
     troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
     options.to = TROUPE_TO_ALL;

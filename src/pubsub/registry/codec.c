@@ -221,7 +221,8 @@ troupe_err_t trp_gossip_decode(trp_view_t bytes, trp_gossip_t *ret_gossip)
     if (!codec_take(&fields, &gossip) || fields.is_bad || fields.at < fields.len ||
         bytes.size > 0) {
         trp_gossip_fini(&gossip);
-        return err != TROUPE_OK ? err : TROUPE_EPROTOCOL;
+        TROUPE_TRY(err);
+        return TROUPE_EPROTOCOL;
     }
     *ret_gossip = gossip;
     return TROUPE_OK;

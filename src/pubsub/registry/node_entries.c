@@ -136,9 +136,7 @@ troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t
     if (err == TROUPE_OK && entry == NULL) {
         err = node_entries_make(bucket, name, group, &entry);
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (entry->weight == 0 && trp_list_is_linked(&entry->tomb)) {
         trp_list_remove(&entry->tomb);
         bucket->tomb_len--;

@@ -210,9 +210,7 @@ static troupe_err_t delta_apply(trp_registry_t *registry, trp_registry_peer_t *p
     if (err == TROUPE_ENOENT) {
         return TROUPE_OK;
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     err = delta_apply_named(registry, peer, element, name, group);
     trp_intern_unref(registry->names, &name);
     trp_intern_unref(registry->names, &group);

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 typedef struct acks_entry {
     trp_node_link_t link;
@@ -55,7 +56,7 @@ static uint64_t acks_settled(const trp_acks_t *acks)
             continue;
         }
         uint64_t has = acks->owed[i] - 1 > acks->applied[i] ? acks->owed[i] - 1 : acks->applied[i];
-        settled = has < settled ? has : settled;
+        settled = trp_min(settled, has);
     }
     return settled;
 }

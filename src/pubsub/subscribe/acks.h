@@ -88,7 +88,9 @@ static inline void trp_acks_told(trp_acks_t *acks, uint32_t cache, uint64_t sequ
         acks->owed[cache] = sequence;
     }
     acks->told[cache] = sequence;
-    acks->cache_len = cache < acks->cache_len ? acks->cache_len : cache + 1;
+    if (cache >= acks->cache_len) {
+        acks->cache_len = cache + 1;
+    }
 }
 
 /* The dispatcher has applied all it was told up to that number. */

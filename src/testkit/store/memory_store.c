@@ -89,7 +89,9 @@ static memory_node_t *memory_seek(memory_node_t *node, const troupe_store_row_t 
         if (order == 0 && takes_equal) {
             return node;
         }
-        above = order > 0 ? node : above;
+        if (order > 0) {
+            above = node;
+        }
         node = node->children[order <= 0];
     }
     return above;
@@ -413,7 +415,9 @@ static const troupe_store_row_t *memory_next_key(const memory_store_t *self,
                troupe_text_equal(at->row.key, from.key)) {
             at = memory_seek(self->roots[table], &at->row, false);
         }
-        first = at != NULL && (first == NULL || memory_compare(first, &at->row) > 0) ? at : first;
+        if (at != NULL && (first == NULL || memory_compare(first, &at->row) > 0)) {
+            first = at;
+        }
     }
     return first != NULL ? &first->row : NULL;
 }

@@ -13,6 +13,7 @@
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "store/rows.h"
 #include "testkit/alarm.h"
@@ -191,7 +192,7 @@ static bool client_is_cut_off(void)
 
 static void client_wait(uint64_t from_ns, uint64_t to_ns)
 {
-    to_ns = to_ns < CLIENT_TIMEOUT_NS ? to_ns : CLIENT_TIMEOUT_NS;
+    to_ns = trp_min(to_ns, CLIENT_TIMEOUT_NS);
     if (to_ns > from_ns) {
         (void)trp_fiber_wait(NULL, trp_fiber_deadline(to_ns - from_ns));
     }
@@ -287,7 +288,9 @@ static troupe_err_t client_read_some(troupe_store_t *store, const troupe_store_q
     for (const client_item_t *at = call.items; at != NULL && at->index < *len && err == TROUPE_OK;
          at = at->next) {
         trp_store_meter_row(&meter, at->index, &at->row);
-        *len = meter.size >= size ? at->index + 1 : *len;
+        if (meter.size >= size) {
+            *len = at->index + 1;
+        }
     }
     trp_arena_fini(&call.arena);
     return err;

@@ -78,7 +78,9 @@ void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_
         }
         return;
     }
-    credit = credit != NULL ? credit : credit_add(credits, receiver);
+    if (credit == NULL) {
+        credit = credit_add(credits, receiver);
+    }
     if (credit != NULL) {
         credit->notice = *notice;
         credit->granted += notice->credits;
@@ -142,11 +144,15 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
             owed -= paid;
             pool += credit->left;
             pooled++;
-            members = notice->members > members ? notice->members : members;
+            if (notice->members > members) {
+                members = notice->members;
+            }
         } else {
             credit->left -= credits->spent;
             credit_add_grant(credit, is_forgiven && !credit_is_hard(credit));
-            credits->allowed = credit->left < credits->allowed ? credit->left : credits->allowed;
+            if (credit->left < credits->allowed) {
+                credits->allowed = credit->left;
+            }
         }
         credits->delay_ms = (uint32_t)trp_max(credits->delay_ms, notice->delay_ms);
         credits->is_inbox = (notice->flags & TRP_NOTICE_INBOX) != 0;
@@ -154,9 +160,13 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
     /* A member that has sent no notice can take any number of jobs. */
     credits->pool_debt = pooled >= members ? owed : 0;
     credits->pool = pooled >= members ? pool - owed : CREDITS_UNLIMITED;
-    credits->allowed = credits->pool < credits->allowed ? credits->pool : credits->allowed;
+    if (credits->pool < credits->allowed) {
+        credits->allowed = credits->pool;
+    }
     credits->spent = 0;
-    credits->open_at = credits->allowed > 0 ? now : credits->open_at;
+    if (credits->allowed > 0) {
+        credits->open_at = now;
+    }
 }
 
 /* ---- waiting --------------------------------------------------------------------------------- */

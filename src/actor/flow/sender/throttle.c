@@ -220,7 +220,9 @@ static void throttle_settle(trp_throttles_t *throttles, throttle_t *throttle, ui
     if (throttle->threads > 0) {
         int64_t left = trp_credits_left(&throttle->credits);
         /* Unlimited credit gives no turns, because a share of it would outlast the next limit. */
-        left = left <= UINT32_MAX ? left : 0;
+        if (left > UINT32_MAX) {
+            left = 0;
+        }
         throttle->turns = left > 0 ? (uint32_t)trp_min((uint64_t)left, throttle->threads) : 0;
         throttle->share = left > 0 ? (uint32_t)left / throttle->turns : 0;
         throttle->openings++;
@@ -313,17 +315,25 @@ bool trp_throttles_update(trp_throttles_t *throttles, trp_dispatcher_t *d, uint6
     const troupe_ref_t receiver = {node, notice->receiver};
     trp_destination_t to = {notice->space, trp_group_audience(notice->group),
                             .ref.id = notice->subject};
-    to.ref = to.space == TRP_FLOW_ACTOR ? receiver : to.ref;
-    to.name = to.space == TRP_FLOW_SET ? to.name : text;
+    if (to.space == TRP_FLOW_ACTOR) {
+        to.ref = receiver;
+    }
+    if (to.space != TRP_FLOW_SET) {
+        to.name = text;
+    }
     uint64_t key = trp_destination_key(&to);
-    key = notice->group != 0 ? trp_hash_u64(key ^ notice->group) | 1 : key;
+    if (notice->group != 0) {
+        key = trp_hash_u64(key ^ notice->group) | 1;
+    }
     pthread_mutex_lock(&throttles->mutex);
     throttle_t *throttle = throttle_find(throttles, key);
     if (throttle == NULL && notice->kind == TRP_NOTICE_CREDIT) {
         throttle = throttle_add(throttles, key, &to, now);
     }
     if (throttle != NULL) {
-        throttle->fetch.from = notice->kind != TRP_NOTICE_LIFT ? receiver : throttle->fetch.from;
+        if (notice->kind != TRP_NOTICE_LIFT) {
+            throttle->fetch.from = receiver;
+        }
         if (notice->kind == TRP_NOTICE_NAMES) {
             throttle_add_names(d, throttle, notice, text);
         } else {

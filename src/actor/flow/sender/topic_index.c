@@ -58,7 +58,9 @@ static uint64_t tokens_key(const tokens_t *tokens, uint64_t shape)
     }
     uint64_t key = trp_hash_u64(shape);
     for (uint32_t i = 0; i < len; i++) {
-        key = (shape >> i & 1) == 0 ? trp_hash_u64(key ^ tokens->hashes[i]) : key;
+        if ((shape >> i & 1) == 0) {
+            key = trp_hash_u64(key ^ tokens->hashes[i]);
+        }
     }
     return key | 1;
 }

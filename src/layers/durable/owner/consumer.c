@@ -50,23 +50,29 @@ static troupe_err_t consumer_describe(trp_durable_topic_t *topic, trp_cursor_t *
                                window->options.stated_waiting};
     trp_buf_clear(&topic->cell);
     troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
-    err = err == TROUPE_OK ? trp_durable_put_numbers(&topic->cell, stated, TRP_ARRAY_LEN(stated))
-                           : err;
+    if (err == TROUPE_OK) {
+        err = trp_durable_put_numbers(&topic->cell, stated, TRP_ARRAY_LEN(stated));
+    }
     const char *text = window->options.description;
-    err = err == TROUPE_OK ? trp_buf_append(&topic->cell, text, strlen(text)) : err;
+    if (err == TROUPE_OK) {
+        err = trp_buf_append(&topic->cell, text, strlen(text));
+    }
     const trp_durable_entry_t item = {.seq = begun,
                                       .time_ms = window->generation, /* When it was last raised. */
                                       .origin_seq = window->options.start_seq,
                                       .consumer = cursor->gauge.consumer,
                                       .body = trp_buf_view(&topic->cell)};
-    return err == TROUPE_OK ? trp_durable_put_entry(&topic->out, &item) : err;
+    TROUPE_TRY(err);
+    return trp_durable_put_entry(&topic->out, &item);
 }
 
 troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic)
 {
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        err = err == TROUPE_OK ? consumer_describe(topic, TRP_CURSOR_OF(link)) : err;
+        if (err == TROUPE_OK) {
+            err = consumer_describe(topic, TRP_CURSOR_OF(link));
+        }
     }
     return err;
 }
@@ -244,9 +250,7 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
         trp_cursor_remove_waiter(cursor, waiter);
     }
     troupe_err_t err = consumer_take_verdicts(topic, cursor, frame);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (frame->len == 0) {
         err = is_pull ? TROUPE_OK : trp_durable_answer(topic, asker, 0);
     } else if (cursor->waiters_len == CONSUMER_WAITERS_MAX) {
@@ -270,7 +274,9 @@ static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cur
         cursor->waits_until_ns = trp_min(cursor->waits_until_ns, waiter->until_ns);
         cursor->waiters_len++;
     }
-    err = err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+    if (err == TROUPE_OK) {
+        err = trp_cursor_serve(topic, cursor);
+    }
     return err == TROUPE_OK && is_pull ? consumer_count_pulls(topic, cursor, frame) : err;
 }
 
@@ -297,7 +303,9 @@ static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cu
         err = consumer_apply(topic, cursor, &settlement, true);
     }
     trp_window_compact(&cursor->window);
-    err = err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+    if (err == TROUPE_OK) {
+        err = trp_cursor_serve(topic, cursor);
+    }
     /* A PULL will follow, and need not wait for the store a second time. */
     return err == TROUPE_OK && frame->op == TRP_DURABLE_SETTLE_MANY ? trp_cursor_fill(topic, cursor)
                                                                     : err;
@@ -338,8 +346,12 @@ static void consumer_configure(trp_window_t *window, const trp_durable_frame_t *
         options.ack_timeout_ms = frame->ack_timeout_ms;
         options.stated_timeout_ns = frame->serial;
     }
-    options.tries_max = frame->tries_max != 0 ? frame->tries_max : options.tries_max;
-    options.stated_waiting = frame->size != 0 ? frame->size : options.stated_waiting;
+    if (frame->tries_max != 0) {
+        options.tries_max = frame->tries_max;
+    }
+    if (frame->size != 0) {
+        options.stated_waiting = frame->size;
+    }
     trp_view_t items = frame->items;
     trp_durable_entry_t item;
     if (trp_durable_take_entry(&items, &item) && item.body.size < sizeof(options.description)) {
@@ -397,8 +409,8 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
     }
     if (frame->op == TRP_DURABLE_DELETE) {
         err = is_new ? TROUPE_OK : trp_cursor_delete(topic, cursor);
-        return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), is_new)
-                                : err;
+        TROUPE_TRY(err);
+        return trp_durable_answer(topic, troupe_sender(topic->self), is_new);
     }
     if (is_new && (frame->op == TRP_DURABLE_PULL || frame->op == TRP_DURABLE_DESCRIBE)) {
         (void)!troupe_reply_error(topic->self, TROUPE_ENOENT);
@@ -424,5 +436,6 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
     if (err == TROUPE_OK && frame->op != TRP_DURABLE_SEEK) {
         return consumer_answer_described(topic, cursor);
     }
-    return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), 0) : err;
+    TROUPE_TRY(err);
+    return trp_durable_answer(topic, troupe_sender(topic->self), 0);
 }

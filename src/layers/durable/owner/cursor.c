@@ -169,7 +169,9 @@ troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic)
 {
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH_SAFE (link, &topic->cursors) {
-        err = err == TROUPE_OK ? trp_cursor_delete(topic, TRP_CURSOR_OF(link)) : err;
+        if (err == TROUPE_OK) {
+            err = trp_cursor_delete(topic, TRP_CURSOR_OF(link));
+        }
     }
     return err;
 }
@@ -228,7 +230,9 @@ static troupe_err_t cursor_take_page(troupe_actor_t *self, void *state, trp_view
     trp_cursor_t *cursor = NULL;
     (void)is_full;
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        cursor = TRP_CURSOR_OF(link)->id == (uintptr_t)context ? TRP_CURSOR_OF(link) : cursor;
+        if (TRP_CURSOR_OF(link)->id == (uintptr_t)context) {
+            cursor = TRP_CURSOR_OF(link);
+        }
     }
     if (cursor == NULL) {
         return TROUPE_OK;
@@ -245,7 +249,8 @@ static troupe_err_t cursor_take_page(troupe_actor_t *self, void *state, trp_view
         err = cursor_load(cursor, &entry);
     }
     cursor->reading = 0;
-    return err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+    TROUPE_TRY(err);
+    return trp_cursor_serve(topic, cursor);
 }
 
 static bool cursor_is_due(const trp_window_slot_t *slot, uint64_t now)
@@ -308,7 +313,9 @@ troupe_err_t trp_durable_cursors_offer(trp_durable_topic_t *topic, const trp_dur
 {
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        err = err == TROUPE_OK ? cursor_load(TRP_CURSOR_OF(link), entry) : err;
+        if (err == TROUPE_OK) {
+            err = cursor_load(TRP_CURSOR_OF(link), entry);
+        }
     }
     return err;
 }
@@ -479,8 +486,12 @@ static troupe_err_t cursor_review(trp_durable_topic_t *topic, trp_cursor_t *curs
         } else if (err == TROUPE_OK && slot->is_doomed) { /* A dead letter needs the body. */
             err = cursor_read(topic, cursor, slot->seq, 1);
         }
-        *wake_ns = slot->due_ns > now ? trp_min(*wake_ns, slot->due_ns) : *wake_ns;
-        *wake_ns = must_look ? trp_min(*wake_ns, now + CURSOR_LOOK_NS) : *wake_ns;
+        if (slot->due_ns > now) {
+            *wake_ns = trp_min(*wake_ns, slot->due_ns);
+        }
+        if (must_look) {
+            *wake_ns = trp_min(*wake_ns, now + CURSOR_LOOK_NS);
+        }
     }
     if (err != TROUPE_OK || topic->dead.last == dead_last) {
         return err;
@@ -637,7 +648,9 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
             trp_cursor_remove_waiter(cursor, waiter);
         } else {
             until_ns = trp_min(until_ns, waiter->until_ns);
-            wake_ns = waiter->until_ns > now ? trp_min(wake_ns, waiter->until_ns) : wake_ns;
+            if (waiter->until_ns > now) {
+                wake_ns = trp_min(wake_ns, waiter->until_ns);
+            }
         }
     }
     cursor->waits_until_ns = until_ns;
@@ -686,14 +699,17 @@ troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor)
     const uint64_t lag = trp_cursor_lag(topic, cursor);
     atomic_store(&cursor->gauge.value, lag);
     topic->is_caught_up = topic->is_caught_up && lag == 0;
-    return err == TROUPE_OK ? cursor_save(topic, cursor) : err;
+    TROUPE_TRY(err);
+    return cursor_save(topic, cursor);
 }
 
 troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)
 {
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &topic->cursors) {
-        err = err == TROUPE_OK ? trp_cursor_serve(topic, TRP_CURSOR_OF(link)) : err;
+        if (err == TROUPE_OK) {
+            err = trp_cursor_serve(topic, TRP_CURSOR_OF(link));
+        }
     }
     return err;
 }

@@ -204,7 +204,9 @@ static void log_count_page(trp_durable_log_t *log, trp_view_t rows)
     if (log->counted == log->expired && log->is_dead) {
         trp_durable_log_expire(log, entry.seq - 1, 0);
     }
-    log->counted = has_entry ? log->counted : log->trim_last;
+    if (!has_entry) {
+        log->counted = log->trim_last;
+    }
     for (; has_entry && entry.seq <= log->last; has_entry = trp_durable_log_take(&rows, &entry)) {
         log->size += entry.body.size;
         log->counted = entry.seq;
@@ -260,10 +262,8 @@ static troupe_err_t log_trim_page(troupe_actor_t *self, void *state, trp_view_t 
         is_kept = log_expire_page(topic, log, rows, &age_ms);
         err = trp_durable_log_write_trim(topic, log);
     }
-    err = err == TROUPE_OK ? log_put_state(topic) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
+    TROUPE_TRY(log_put_state(topic));
     if (!is_kept && log->expired < log->last) {
         return log_trim_read(topic, log, is_full && len < LOG_TRIM_LEN_MAX ? 2 * len : len);
     }
@@ -354,7 +354,8 @@ troupe_err_t trp_durable_log_append_dead(trp_durable_topic_t *topic, trp_durable
     troupe_err_t err = trp_durable_put_entry(&topic->cell, &letter);
     const troupe_store_row_t row = {.time_ms = letter.time_ms,
                                     .body = trp_durable_text(trp_buf_view(&topic->cell))};
-    return err == TROUPE_OK ? log_append_row(topic, &topic->dead, &row) : err;
+    TROUPE_TRY(err);
+    return log_append_row(topic, &topic->dead, &row);
 }
 
 static troupe_err_t log_set_timer(trp_durable_topic_t *topic, trp_durable_log_t *log)
@@ -425,7 +426,9 @@ void trp_durable_log_note_read(trp_durable_topic_t *topic, uint64_t seq, bool is
     trp_dispatcher_t *d = topic->self->dispatcher;
     const trp_view_t name = topic->gauge.topic;
     if (is_found) {
-        topic->unreadable = topic->unreadable == seq ? 0 : topic->unreadable;
+        if (topic->unreadable == seq) {
+            topic->unreadable = 0;
+        }
         return;
     }
     topic->unreadable = seq;

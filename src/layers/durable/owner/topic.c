@@ -172,8 +172,11 @@ static troupe_err_t topic_store(trp_durable_topic_t *topic, trp_durable_entry_t 
         return TROUPE_OK;
     }
     troupe_err_t err = trp_durable_log_append(topic, now_ms, entry);
-    err = err == TROUPE_OK && id.size > 0 ? trp_durable_ids_add(topic, id) : err;
-    return err == TROUPE_OK ? trp_durable_cursors_offer(topic, entry) : err;
+    if (err == TROUPE_OK && id.size > 0) {
+        err = trp_durable_ids_add(topic, id);
+    }
+    TROUPE_TRY(err);
+    return trp_durable_cursors_offer(topic, entry);
 }
 
 static troupe_err_t topic_finish(trp_durable_topic_t *topic)
@@ -197,7 +200,8 @@ static troupe_err_t topic_append(trp_durable_topic_t *topic, topic_mark_t *mark,
     mark->batch = frame->seq;
     mark->last = topic->entries.last;
     mark->time_ms = now_ms;
-    return err == TROUPE_OK ? topic_write_mark(topic, mark, true) : err;
+    TROUPE_TRY(err);
+    return topic_write_mark(topic, mark, true);
 }
 
 /* A duplicate gets the number of the first entry with its id, so each entry needs its own receipt. The receipts are
@@ -240,22 +244,25 @@ static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_
         return topic_refuse_full(topic);
     }
     bool must_sweep = mark == NULL && topic->mail_ns >= topic->sweep_ns;
-    troupe_err_t err = must_sweep ? topic_sweep_marks(topic, now_ms) : TROUPE_OK;
-    if (err != TROUPE_OK) {
-        return err;
+    if (must_sweep) {
+        TROUPE_TRY(topic_sweep_marks(topic, now_ms));
     }
     if (mark == NULL && topic->marks_by_id.len >= TOPIC_MARKS_MAX) {
         (void)!troupe_reply_error(topic->self, TROUPE_EBUSY);
         return TROUPE_OK;
     }
-    mark = mark != NULL ? mark : topic_add_mark(topic, frame->id);
+    if (mark == NULL) {
+        mark = topic_add_mark(topic, frame->id);
+    }
     if (mark == NULL) {
         return TROUPE_ENOMEM;
     }
     /* A batch that is older than the mark is a stale retry, and nobody waits for its answer. */
     const bool is_new = frame->seq > mark->batch;
-    err = is_new ? topic_append(topic, mark, frame, now_ms) : TROUPE_OK;
-    err = err == TROUPE_OK ? topic_confirm(topic, mark, frame) : err;
+    troupe_err_t err = is_new ? topic_append(topic, mark, frame, now_ms) : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        err = topic_confirm(topic, mark, frame);
+    }
     return err == TROUPE_OK && is_new ? topic_finish(topic) : err;
 }
 
@@ -342,16 +349,20 @@ static troupe_err_t topic_take_outbox(troupe_actor_t *self, void *state, trp_vie
            topic_is_next(topic, &cell)) {
         clock = trp_store_outbox_clock(&cell);
         err = trp_map_put(&topic->outbox_taken, trp_store_outbox_source(&cell), clock);
-        err =
-            err == TROUPE_OK && topic_can_read(topic, &cell) ? topic_take_cell(topic, &cell) : err;
+        if (err == TROUPE_OK && topic_can_read(topic, &cell)) {
+            err = topic_take_cell(topic, &cell);
+        }
     }
     topic->outbox_next = trp_min(topic->outbox_next, clock);
     const bool has_taken = written->size > 0;
-    err = err == TROUPE_OK && has_taken ? topic_finish(topic) : err;
+    if (err == TROUPE_OK && has_taken) {
+        err = topic_finish(topic);
+    }
     if (err == TROUPE_OK && (topic->is_outbox_due || (has_taken && (is_full || rows.size > 0)))) {
         err = topic_read_outbox(topic);
     }
-    return err == TROUPE_OK ? topic_watch(topic) : err;
+    TROUPE_TRY(err);
+    return topic_watch(topic);
 }
 
 static troupe_err_t topic_read_outbox(trp_durable_topic_t *topic)
@@ -382,8 +393,9 @@ static troupe_err_t topic_read_outbox(trp_durable_topic_t *topic)
 
 static troupe_err_t topic_answer_saved(trp_durable_topic_t *topic, troupe_err_t err)
 {
-    err = err == TROUPE_OK ? topic_finish(topic) : err;
-    return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), 0) : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(topic_finish(topic));
+    return trp_durable_answer(topic, troupe_sender(topic->self), 0);
 }
 
 static troupe_err_t topic_retain(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
@@ -449,9 +461,15 @@ static troupe_err_t topic_describe(trp_durable_topic_t *topic)
     troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
     const trp_durable_entry_t item = {.time_ms = topic->last_ms,
                                       .body = trp_buf_view(&topic->cell)};
-    err = err == TROUPE_OK ? trp_durable_answer_begin(topic, 0) : err;
-    err = err == TROUPE_OK ? trp_durable_put_entry(&topic->out, &item) : err;
-    err = err == TROUPE_OK ? trp_durable_cursors_describe(topic) : err;
+    if (err == TROUPE_OK) {
+        err = trp_durable_answer_begin(topic, 0);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_durable_put_entry(&topic->out, &item);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_durable_cursors_describe(topic);
+    }
     if (err == TROUPE_OK) {
         trp_durable_answer_send(topic, troupe_sender(topic->self));
     }
@@ -495,9 +513,10 @@ static troupe_err_t topic_resend_page(trp_durable_topic_t *topic, const trp_dura
             err = topic_resend_letter(topic, read->frame.name, &row);
         }
     }
-    err = err == TROUPE_OK ? trp_durable_log_write_trim(topic, &topic->dead) : err;
-    err = err == TROUPE_OK ? topic_finish(topic) : err;
-    return err == TROUPE_OK ? trp_durable_answer(topic, read->asker, topic->dead.expired) : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_durable_log_write_trim(topic, &topic->dead));
+    TROUPE_TRY(topic_finish(topic));
+    return trp_durable_answer(topic, read->asker, topic->dead.expired);
 }
 
 static troupe_err_t topic_resend(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
@@ -580,7 +599,8 @@ static troupe_err_t topic_remove_bad(trp_durable_topic_t *topic)
         err = trp_journal_write(topic->self, &row);
     }
     trp_buf_fini(&topic->bad_cells);
-    return err == TROUPE_OK ? topic_remove(topic, topic->entries.last) : err;
+    TROUPE_TRY(err);
+    return topic_remove(topic, topic->entries.last);
 }
 
 /* Sets the gauges. Retention begins for dead letters that release 0.2 has left uncounted. */
@@ -596,7 +616,8 @@ static troupe_err_t topic_start(troupe_actor_t *self, void *state)
     if (err == TROUPE_OK && topic->dead.counted < topic->dead.last) {
         err = trp_durable_log_trim(topic, &topic->dead);
     }
-    return err == TROUPE_OK ? trp_durable_cursors_serve(topic) : err;
+    TROUPE_TRY(err);
+    return trp_durable_cursors_serve(topic);
 }
 
 static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)

@@ -263,8 +263,9 @@ static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t
     trp_buf_clear(&topic->cell);
     troupe_err_t err =
         trp_durable_put_numbers(&topic->out, head, is_stopping ? 0 : TRP_ARRAY_LEN(head));
-    err = err == TROUPE_OK ? window_put_records(topic, window, is_update, is_stopping, &topic->out)
-                           : err;
+    if (err == TROUPE_OK) {
+        err = window_put_records(topic, window, is_update, is_stopping, &topic->out);
+    }
     if (err == TROUPE_OK && !is_stopping && topic->out.size > WINDOW_RECENT_SIZE_MAX) {
         TRP_WINDOW_FOREACH (slot, window) {
             slot->is_archived = true;
@@ -272,13 +273,15 @@ static troupe_err_t window_save_records(trp_durable_topic_t *topic, trp_window_t
         head[2] = true;
         trp_buf_clear(&topic->out);
         err = trp_durable_put_numbers(&topic->out, head, TRP_ARRAY_LEN(head));
-        err =
-            err == TROUPE_OK ? window_put_records(topic, window, false, false, &topic->cell) : err;
+        if (err == TROUPE_OK) {
+            err = window_put_records(topic, window, false, false, &topic->cell);
+        }
     } else if (is_update || !window->has_archive) {
         return err;
     }
     window->has_archive = topic->cell.size > 0;
-    return err == TROUPE_OK ? window_put_archive(topic, name) : err;
+    TROUPE_TRY(err);
+    return window_put_archive(topic, name);
 }
 
 /* A step of the wall clock can shorten a delay, but cannot extend it beyond the time that was left at the save. */
@@ -333,9 +336,9 @@ troupe_err_t trp_window_restore_records(const trp_durable_topic_t *topic, trp_wi
     troupe_err_t err = has_crashed && is_update != 0
                            ? window_take_records(topic, window, archive, timeout_ms)
                            : TROUPE_OK;
-    err = err == TROUPE_OK
-              ? window_take_records(topic, window, has_crashed ? rest : recent, timeout_ms)
-              : err;
+    if (err == TROUPE_OK) {
+        err = window_take_records(topic, window, has_crashed ? rest : recent, timeout_ms);
+    }
     TRP_WINDOW_FOREACH (slot, window) {
         if (slot->worker == 0) {
             continue;
@@ -441,10 +444,8 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
         (void)!trp_buf_append(&stated, window->options.description, text_size);
     }
     trp_buf_clear(&topic->cell);
-    err = window_encode_second(window, !is_whole, &topic->cell);
-    return err == TROUPE_OK
-               ? window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, trp_buf_view(&stated))
-               : err;
+    TROUPE_TRY(window_encode_second(window, !is_whole, &topic->cell));
+    return window_put_cell(topic, TRP_DURABLE_CELL_CONSUMER, name, trp_buf_view(&stated));
 }
 
 troupe_err_t trp_window_remove(trp_durable_topic_t *topic, trp_view_t name)

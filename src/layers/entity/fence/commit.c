@@ -78,11 +78,17 @@ static troupe_err_t commit_form(trp_writer_t *writer)
         TRP_ASSERT(writer->backlog_at + batch->size <= writer->backlog.size);
         batch->position++;
         err = commit_add_rows(batch, trp_view_make(append + sizeof(head), head.size), &counted);
-        err = err == TROUPE_OK ? trp_rejects_judge(writer, &head, len) : err;
+        if (err == TROUPE_OK) {
+            err = trp_rejects_judge(writer, &head, len);
+        }
         len = batch->rows.size / sizeof(troupe_store_row_t);
     }
-    err = err == TROUPE_OK ? trp_outbox_join(writer) : err;
-    err = err == TROUPE_OK ? trp_trims_replace_long(writer) : err;
+    if (err == TROUPE_OK) {
+        err = trp_outbox_join(writer);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_trims_replace_long(writer);
+    }
     len = batch->rows.size / sizeof(troupe_store_row_t);
     if (err == TROUPE_OK) {
         err = trp_rows_merge((void *)batch->rows.data, len, &batch->slots, &len);
@@ -91,7 +97,9 @@ static troupe_err_t commit_form(trp_writer_t *writer)
     if (err == TROUPE_OK && appends_max == UINT32_MAX &&
         trp_clock_now() >= writer->rejects.extras_at) {
         err = trp_records_add(writer);
-        err = err == TROUPE_OK ? trp_trims_add_step(writer) : err;
+        if (err == TROUPE_OK) {
+            err = trp_trims_add_step(writer);
+        }
     }
     batch->len = batch->rows.size / sizeof(troupe_store_row_t);
     batch->is_open = err == TROUPE_OK;
@@ -109,7 +117,9 @@ static void commit_tell_dispatchers(trp_writer_t *writer)
         pthread_mutex_unlock(&writer->mutex);
         if (appended != 0 && trp_writer_post(writer, i, writer->options.on_confirmed)) {
             pthread_mutex_lock(&writer->mutex);
-            writer->appended[i] = writer->appended[i] > confirmed ? writer->appended[i] : 0;
+            if (writer->appended[i] <= confirmed) {
+                writer->appended[i] = 0;
+            }
             pthread_mutex_unlock(&writer->mutex);
         }
     }
@@ -347,9 +357,8 @@ static troupe_err_t commit_failed(trp_writer_t *writer, troupe_err_t err)
 static troupe_err_t commit_try(trp_writer_t *writer)
 {
     trp_commit_batch_t *batch = &writer->batch;
-    troupe_err_t err = batch->is_open ? TROUPE_OK : commit_form(writer);
-    if (err != TROUPE_OK) {
-        return err;
+    if (!batch->is_open) {
+        TROUPE_TRY(commit_form(writer));
     }
     TRP_ASSERT(writer->id != 0 && writer->turn > 0);
     if (batch->first_sent_ns == 0) {
@@ -359,7 +368,7 @@ static troupe_err_t commit_try(trp_writer_t *writer)
                                          batch->len};
     uint64_t turn = 0;
     const bool is_denied = atomic_load(&writer->options.status->denied_id) == writer->id;
-    err = writer->store->commit(writer->store, &fenced, &turn);
+    troupe_err_t err = writer->store->commit(writer->store, &fenced, &turn);
     if (err == TROUPE_OK && is_denied) {
         commit_diverged(writer);
     } else if (err == TROUPE_OK) {
@@ -427,10 +436,10 @@ troupe_err_t trp_commit_open(trp_writer_t *writer)
         return err;
     }
     err = trp_records_check(writer, &verdict);
-    err = err == TROUPE_OK && !writer->records.is_checked ? trp_losses_read(writer) : err;
-    if (err != TROUPE_OK) {
-        return err;
+    if (err == TROUPE_OK && !writer->records.is_checked) {
+        err = trp_losses_read(writer);
     }
+    TROUPE_TRY(err);
     if (verdict == TRP_RECORDS_GOOD) {
         TRP_LOG(writer->records.was_ended ? writer->options.runtime->log : NULL, TROUPE_LOG_ENTITY,
                 TROUPE_LOG_WARN, "store.taken_over", "text=%s",

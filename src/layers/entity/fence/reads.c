@@ -208,7 +208,9 @@ static troupe_err_t reads_answer(reads_group_t *group, troupe_err_t error)
     for (uint32_t i = 0; i < group->len; i++) {
         trp_read_t *read = group->reads[i];
         const trp_task_t task = {reads_on_done, reads_on_abandon, &read, sizeof(trp_read_t *)};
-        read->error = error != TROUPE_OK ? error : read->error;
+        if (error != TROUPE_OK) {
+            read->error = error;
+        }
         read->is_full = read->len >= read->query.len_max || read->size >= read->query.size_max;
         read->generation = trp_writer_generation(writer->options.status);
         if (!read->is_full && read->after > trp_writer_confirmed(writer->options.status)) {

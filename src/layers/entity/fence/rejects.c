@@ -34,7 +34,8 @@ troupe_err_t trp_rejects_add_trial(trp_writer_t *writer)
         {TROUPE_STORE_APPEND, TRP_STORE_OWN_SHARD, key, .seq = writer->turn, .body = body},
         {TROUPE_STORE_TRIM, TRP_STORE_OWN_SHARD, key, .seq = writer->turn}};
     writer->batch.is_trial = true;
-    return err == TROUPE_OK ? trp_buf_append(&writer->batch.rows, rows, sizeof(rows)) : err;
+    TROUPE_TRY(err);
+    return trp_buf_append(&writer->batch.rows, rows, sizeof(rows));
 }
 
 uint32_t trp_rejects_limit(const trp_writer_rejects_t *rejects, const trp_commit_batch_t *batch)
@@ -54,7 +55,9 @@ static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *h
     troupe_err_t err = trp_map_reserve(&writer->rejects.rejected);
     pthread_mutex_lock(&writer->mutex);
     const bool is_first = rejections->len == 0;
-    err = err == TROUPE_OK ? trp_map_put(rejections, head->owner, rejection) : err;
+    if (err == TROUPE_OK) {
+        err = trp_map_put(rejections, head->owner, rejection);
+    }
     atomic_fetch_add(&writer->options.status->rejecting, err == TROUPE_OK && is_first);
     pthread_mutex_unlock(&writer->mutex);
     TRP_LOG_LIMITED(writer->options.runtime->log, &writer->rejects.log_limit, trp_clock_now(),
@@ -63,7 +66,8 @@ static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *h
                     trp_text_escape(key, sizeof(key), row->key.data, row->key.size),
                     (unsigned long long)row->shard, troupe_err_name(reason),
                     writer->rejects.suspicion_text);
-    return err == TROUPE_OK ? trp_map_put(&writer->rejects.rejected, head->owner, rejection) : err;
+    TROUPE_TRY(err);
+    return trp_map_put(&writer->rejects.rejected, head->owner, rejection);
 }
 
 troupe_err_t trp_rejects_judge(trp_writer_t *writer, const trp_append_head_t *head, size_t first)

@@ -89,7 +89,9 @@ troupe_err_t trp_rows_merge(troupe_store_row_t *rows, size_t len, trp_buf_t *slo
         uint32_t place = kept + 1;
         if (rows[i].op == TROUPE_STORE_PUT || rows[i].op == TROUPE_STORE_DELETE) {
             uint32_t *slot = rows_find_cell(rows, &rows[i], (void *)slots->data, capacity - 1);
-            *slot = *slot != 0 ? *slot : place;
+            if (*slot == 0) {
+                *slot = place;
+            }
             place = *slot;
         }
         rows[place - 1] = rows[i];

@@ -93,7 +93,9 @@ troupe_err_t trp_takeover_look(trp_writer_t *writer)
     const troupe_store_visitor_t visitor = {takeover_on_writer, trp_writer_skip_shard, &look};
     trp_buf_init(&look.others, writer->others.limit);
     troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
-    err = err == TROUPE_OK ? look.err : err;
+    if (err == TROUPE_OK) {
+        err = look.err;
+    }
     uint64_t now = trp_clock_now();
     takeover_other_t *others = (void *)look.others.data;
     writer->look_at = now + TRP_LEASE_RENEW_NS;

@@ -193,7 +193,9 @@ static void trims_on_row(void *context, size_t index, const troupe_store_row_t *
 {
     trims_page_t *page = context;
     (void)index;
-    page->first = page->first != 0 ? page->first : row->seq;
+    if (page->first == 0) {
+        page->first = row->seq;
+    }
     page->last = row->seq;
 }
 

@@ -75,7 +75,8 @@ static troupe_err_t writer_look(trp_writer_t *writer)
                                 trp_writer_generation(writer->options.status), trp_buf_view(&rows),
                                 &position);
     }
-    return err == TROUPE_OK ? trp_takeover_look(writer) : err;
+    TROUPE_TRY(err);
+    return trp_takeover_look(writer);
 }
 
 /* A writer that has failed watches for a resume on another node. Its reads also lead the lease to the next primary. */
@@ -129,7 +130,9 @@ static troupe_err_t writer_work(trp_writer_t *writer)
         if (err == TROUPE_EAGAIN) {
             return err;
         }
-        err = err == TROUPE_OK ? writer_use_store(writer) : err;
+        if (err == TROUPE_OK) {
+            err = writer_use_store(writer);
+        }
     }
     if (err != TROUPE_OK) {
         if (atomic_load(&status->store_id) != 0) {
@@ -147,7 +150,9 @@ static bool writer_goes_on(trp_writer_t *writer)
 {
     trp_latch_shut(&writer->wake);
     pthread_mutex_lock(&writer->mutex);
-    writer->look_at = writer->must_look ? 0 : writer->look_at;
+    if (writer->must_look) {
+        writer->look_at = 0;
+    }
     writer->must_look = false;
     bool is_stopping = writer->is_stopping;
     bool must_resume = writer->must_resume;

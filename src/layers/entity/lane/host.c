@@ -169,7 +169,9 @@ troupe_err_t trp_host_offer(troupe_actor_t *front, const trp_kind_config_t *conf
     troupe_err_t err =
         host_choose_lanes(front->dispatcher, config, &first, &args.len, &spawn.place);
     pthread_mutex_lock(&kind->entities->mutex);
-    err = err == TROUPE_OK ? host_enter(kind, config) : err;
+    if (err == TROUPE_OK) {
+        err = host_enter(kind, config);
+    }
     if (err == TROUPE_OK) {
         kind->front = front->id;
         kind->lane_first = first;
@@ -239,9 +241,15 @@ static void host_fill_config(trp_kind_config_t *config, const troupe_kind_option
     troupe_kind_options_t *own = &config->options;
     *own = *options;
     own->name = config->kind->name;
-    own->idle_ms = own->idle_ms == 0 ? HOST_IDLE_MS : own->idle_ms;
-    own->idle_ms = own->idle_ms < HOST_IDLE_MAX_MS ? own->idle_ms : HOST_IDLE_MAX_MS;
-    own->entities_max = own->entities_max == 0 ? HOST_ENTITIES_MAX : own->entities_max;
+    if (own->idle_ms == 0) {
+        own->idle_ms = HOST_IDLE_MS;
+    }
+    if (own->idle_ms >= HOST_IDLE_MAX_MS) {
+        own->idle_ms = HOST_IDLE_MAX_MS;
+    }
+    if (own->entities_max == 0) {
+        own->entities_max = HOST_ENTITIES_MAX;
+    }
     own->spawn = &config->spawn;
     config->is_stateful =
         own->is_durable || own->restore != NULL || own->apply != NULL || own->start != NULL;
@@ -277,10 +285,13 @@ troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_opti
     trp_kind_config_t *config =
         err == TROUPE_OK ? trp_calloc(1, sizeof(*config) + args_size) : NULL;
     if (config == NULL) {
-        return err != TROUPE_OK ? err : TROUPE_ENOMEM;
+        TROUPE_TRY(err);
+        return TROUPE_ENOMEM;
     }
     config->kind = kind;
-    config->extension = extension != NULL ? *extension : config->extension;
+    if (extension != NULL) {
+        config->extension = *extension;
+    }
     host_fill_config(config, options);
     pthread_mutex_lock(&entities->mutex);
     config->next = entities->configs;

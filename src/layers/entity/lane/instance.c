@@ -188,7 +188,9 @@ static void instance_pass_mail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe
     for (uint32_t left = cell->mail_len; left > 0; left--) {
         trp_message_t *message = trp_mailbox_pop(d, cell);
         bool passes = instance_passes_on(message);
-        message->target = passes ? successor->id : message->target;
+        if (passes) {
+            message->target = successor->id;
+        }
         trp_mailbox_push(d, passes ? successor : cell, message);
     }
 }

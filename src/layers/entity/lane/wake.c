@@ -18,7 +18,9 @@
 
 static void wake_at(trp_dispatcher_t *d, trp_shard_t *shard, uint64_t due_ms)
 {
-    shard->due_ms = shard->due_ms != 0 && shard->due_ms < due_ms ? shard->due_ms : due_ms;
+    if (shard->due_ms == 0 || shard->due_ms >= due_ms) {
+        shard->due_ms = due_ms;
+    }
     trp_shard_wake(d, shard, trp_wall_deadline(d, shard->due_ms));
 }
 

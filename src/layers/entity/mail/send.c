@@ -136,18 +136,14 @@ troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_
                                troupe_reply_fn on_reply, void *context)
 {
     uint64_t ask = 0;
-    troupe_err_t err = trp_is_here(self)
-                           ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask)
-                           : trp_here_error(self);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask)
+                                 : trp_here_error(self));
     trp_view_t headers = {0};
     if (TRP_UNLIKELY(self->dispatcher->runtime->tracer != NULL) && to.kind != NULL) {
         const trp_traced_question_t question = {.type = type.id, .kind = to.kind->name};
         headers = trp_ask_trace_begin(self->dispatcher, ask, &question);
     }
-    err = send_as(self, ask, &to, &(trp_typed_body_t){type, body, size}, headers);
+    troupe_err_t err = send_as(self, ask, &to, &(trp_typed_body_t){type, body, size}, headers);
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, ask);
     } else {
@@ -253,10 +249,8 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     if (err == TROUPE_OK && trp_runtime_is_closed(runtime, TRP_CLOSED_NODES | TRP_CLOSED_SERVERS)) {
         return TROUPE_ESTOPPED;
     }
-    err = err == TROUPE_OK ? trp_typed_body_encode(&runtime->types, body, out, &bytes) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_typed_body_encode(&runtime->types, body, out, &bytes));
     const trp_entities_t *entities = to->kind->entities;
     const trp_trailer_t trailer = send_trailer(to, body->type);
     const size_t end_size = to->key.size + TRP_TRAILER_SIZE;
@@ -265,10 +259,8 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     } else if ((err = trp_buf_reserve(out, bytes.size + end_size)) == TROUPE_OK) {
         err = trp_buf_append(out, bytes.data, bytes.size);
     }
-    err = err == TROUPE_OK ? trp_buf_reserve(out, end_size) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_buf_reserve(out, end_size));
     trp_envelope_write(out->data + out->size, trp_view_make("", 0), to->key, &trailer);
     *ret_letter = (trp_letter_spec_t){
         .type = entities->local_type, .body = out->data, .size = out->size + end_size};

@@ -62,7 +62,9 @@ static troupe_err_t claim_append(troupe_kind_t *kind, troupe_store_op_t op,
             .key = troupe_text_from(op == TROUPE_STORE_CLAIM ? kind->name : ""),
             .seq = op == TROUPE_STORE_CLAIM ? epochs[shard] : 0,
             .time_ms = op == TROUPE_STORE_CLAIM ? floor : 0};
-        err = err == TROUPE_OK ? trp_rows_add(&rows, &row) : err;
+        if (err == TROUPE_OK) {
+            err = trp_rows_add(&rows, &row);
+        }
     }
     if (err == TROUPE_OK && rows.size > 0) {
         err = trp_writer_append(atomic_load(&entities->writer),
@@ -276,8 +278,7 @@ void trp_claim_on_claim(trp_entities_t *entities, const trp_entity_peer_t *peer,
                            .id = kind->id,
                            .epoch = claim->epoch,
                            .floor = kind->claim.epoch_floor};
-    kind->claim.epoch_seen =
-        claim->epoch > kind->claim.epoch_seen ? claim->epoch : kind->claim.epoch_seen;
+    kind->claim.epoch_seen = trp_max(kind->claim.epoch_seen, claim->epoch);
     memset(&grant.free, 0xff, sizeof(grant.free));
     pthread_mutex_lock(&entities->mutex);
     grant.free = trp_shard_set_minus(&grant.free, &kind->held);
@@ -295,7 +296,7 @@ void trp_claim_on_grant(trp_entities_t *entities, const trp_entity_peer_t *peer,
         return;
     }
     if (grant->floor >= claim->epoch) {
-        claim->epoch_seen = grant->floor > claim->epoch_seen ? grant->floor : claim->epoch_seen;
+        claim->epoch_seen = trp_max(claim->epoch_seen, grant->floor);
         claim->epoch = 0;
         return;
     }

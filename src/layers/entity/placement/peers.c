@@ -73,7 +73,9 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
     troupe_kind_t *kind = NULL;
     for (trp_view_t offers = status->offers; trp_control_take_offer(&offers, &wire);) {
         troupe_err_t err = trp_kind_open(entities, wire.name, &kind);
-        first = first == TROUPE_OK ? err : first;
+        if (first == TROUPE_OK) {
+            first = err;
+        }
     }
     pthread_mutex_lock(&entities->mutex);
     peers_remove_offers(entities, peer->uid);
@@ -89,7 +91,9 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
         kind = trp_kind_find(entities, trp_shard_first_id(wire.name.data, wire.name.size));
         troupe_err_t err =
             kind != NULL ? trp_buf_append(&kind->offers, &offer, sizeof(offer)) : first;
-        first = first == TROUPE_OK ? err : first;
+        if (first == TROUPE_OK) {
+            first = err;
+        }
         peer->was_admitted |= (wire.flags & TRP_OFFER_DURABLE) != 0;
         if (kind != NULL && trp_kind_has_topics(kind)) {
             atomic_store(&entities->were_topics_offered, true);
@@ -126,7 +130,9 @@ uint64_t trp_peers_check_links(trp_entities_t *entities, uint64_t now)
             peer->is_unlinked = false;
             continue;
         }
-        peer->unlinked_at = peer->unlinked_at != 0 ? peer->unlinked_at : now + PEERS_UNLINKED_NS;
+        if (peer->unlinked_at == 0) {
+            peer->unlinked_at = now + PEERS_UNLINKED_NS;
+        }
         if (now < peer->unlinked_at) {
             next = trp_min(next, peer->unlinked_at);
         } else if (!peer->is_unlinked) {

@@ -185,8 +185,9 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     uint64_t released = trp_writer_generation(&entities->store);
     TRP_KINDS_FOREACH (kind, entities) {
         is_done = placement_release(entities, kind) && is_done;
-        released =
-            (kind->mode & TRP_OFFER_DURABLE) != 0 ? trp_min(released, kind->generation) : released;
+        if ((kind->mode & TRP_OFFER_DURABLE) != 0) {
+            released = trp_min(released, kind->generation);
+        }
     }
     atomic_store(&entities->store.released, released);
     placement_note_peers(entities);
@@ -200,7 +201,9 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     TRP_KINDS_FOREACH (kind, entities) {
         next = trp_min(next, placement_step_kind(entities, kind, now));
     }
-    next = is_done ? next : trp_min(next, now + PLACEMENT_RETRY_NS);
+    if (!is_done) {
+        next = trp_min(next, now + PLACEMENT_RETRY_NS);
+    }
     entities->alarm.fn = placement_on_alarm;
     if (next != TRP_CLOCK_NEVER) {
         trp_alarm_set(d, &entities->alarm, next);

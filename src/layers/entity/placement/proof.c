@@ -115,7 +115,9 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     proof->is_admitted =
         proof->is_admitted || (witness == NULL && proof_has_members_writes(entities, writer));
     atomic_store(&entities->is_store_verified, proof->is_admitted);
-    witness = witness != NULL ? witness : proof_find_successor(entities);
+    if (witness == NULL) {
+        witness = proof_find_successor(entities);
+    }
     if (witness == NULL || !witness->is_heard || challenge.id == 0) {
         return TRP_CLOCK_NEVER;
     }

@@ -4,6 +4,7 @@
 #include "entity/placement/status.h"
 
 #include "base/memory.h"
+#include "base/number.h"
 #include "entity/kind.h"
 #include "entity/placement/peers.h"
 #include "net/link/link.h"
@@ -69,7 +70,7 @@ static troupe_err_t status_write_head(trp_buf_t *out, const trp_control_t *statu
     size_t size = out->size;
     trp_buf_clear(out);
     troupe_err_t err = trp_control_write(out, status);
-    out->size = size > out->size ? size : out->size;
+    out->size = trp_max(out->size, size);
     return err;
 }
 
@@ -86,9 +87,12 @@ static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
     status.flags |= atomic_load(&entities->store.has_failed) ? TRP_STATUS_STOPPED : 0;
     troupe_err_t err = status_write_head(out, &status);
     TRP_KINDS_FOREACH (kind, entities) {
-        err = err == TROUPE_OK ? status_write_offer(entities, kind, out, &status.flags) : err;
+        if (err == TROUPE_OK) {
+            err = status_write_offer(entities, kind, out, &status.flags);
+        }
     }
-    return err == TROUPE_OK ? status_write_head(out, &status) : err;
+    TROUPE_TRY(err);
+    return status_write_head(out, &status);
 }
 
 static troupe_err_t status_update(trp_entities_t *entities)
@@ -106,7 +110,9 @@ static troupe_err_t status_update(trp_entities_t *entities)
     entities->status_went_back = went_back;
     err = trp_control_read(trp_buf_view(&out), &status);
     status.serial = ++entities->status_serial;
-    err = err == TROUPE_OK ? status_write_head(&out, &status) : err;
+    if (err == TROUPE_OK) {
+        err = status_write_head(&out, &status);
+    }
     TRP_ASSERT(err == TROUPE_OK);
     if ((status.flags & TRP_STATUS_LEASED) == 0 && entities->link != NULL) {
         atomic_store(&entities->lease_until,

@@ -56,9 +56,7 @@ static troupe_err_t erase_take_rows(trp_entity_t *entity, const trp_read_t *read
                 &(troupe_store_row_t){.op = TROUPE_STORE_DELETE, .key = row.key, .name = row.name});
         }
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (read->is_full || !has_cells) { /* The next page of cells lacks those that were deleted. */
         const troupe_store_query_t log = {TROUPE_STORE_LOG, .from.seq = row.seq + 1};
         const troupe_store_query_t cells = {TROUPE_STORE_CELLS, .from.name = {"", has_cells}};

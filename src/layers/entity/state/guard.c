@@ -92,8 +92,9 @@ troupe_err_t trp_guard_check(trp_entity_t *entity, const trp_read_t *read)
     } else {
         return TROUPE_OK;
     }
-    err = err == TROUPE_OK ? guard_write(entity, is_found ? row.seq + 1 : 1) : err;
-    return err == TROUPE_OK ? TROUPE_EAGAIN : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(guard_write(entity, is_found ? row.seq + 1 : 1));
+    return TROUPE_EAGAIN;
 }
 
 /* If the removal is lost, the entity is a suspect once. */

@@ -50,7 +50,8 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
         !trp_entity_of(self)->has_failed) {
         return trp_transaction_write(trp_entity_of(self), row);
     }
-    return err == TROUPE_OK ? trp_transaction_write(entity, row) : err;
+    TROUPE_TRY(err);
+    return trp_transaction_write(entity, row);
 }
 
 bool trp_journal_is_full(const troupe_actor_t *self)
@@ -99,16 +100,11 @@ troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const 
 {
     trp_entity_t *entity = NULL;
     troupe_store_row_t row;
-    troupe_err_t err = trp_transaction_enter(self, false, &entity);
-    if (err == TROUPE_OK) {
-        err = trp_entity_config(entity)->options.restore != NULL
-                  ? trp_transaction_encode(entity, &(trp_typed_body_t){type, body, size}, &row)
-                  : TROUPE_EPERM;
-    }
-    err = err == TROUPE_OK ? trp_stored_keep_unknown(entity, type, &row) : err;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_transaction_enter(self, false, &entity));
+    TROUPE_TRY(trp_entity_config(entity)->options.restore != NULL
+                   ? trp_transaction_encode(entity, &(trp_typed_body_t){type, body, size}, &row)
+                   : TROUPE_EPERM);
+    TROUPE_TRY(trp_stored_keep_unknown(entity, type, &row));
     row.op = TROUPE_STORE_PUT;
     row.seq = entity->seq;
     return trp_transaction_write(entity, &row);
@@ -132,9 +128,7 @@ troupe_err_t troupe_entity_append(troupe_actor_t *self, troupe_type_t type, cons
         row.time_ms = trp_clock_wall_ms();
         err = trp_transaction_write(entity, &row);
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     bool is_object = trp_types_at(self->dispatcher->types, type.id)->encode != NULL;
     const troupe_message_t event = {.body = body, .size = is_object ? 0 : size, .type = type};
     entity->seq++;
@@ -168,8 +162,12 @@ troupe_err_t troupe_entity_delete(troupe_actor_t *self)
                               .key = trp_entity_key(entity),
                               .seq = entity->seq};
     troupe_err_t err = trp_transaction_write(entity, &row);
-    err = err == TROUPE_OK ? journal_trim(entity) : err;
-    err = err == TROUPE_OK ? trp_entity_timers_cancel_all(entity) : err;
+    if (err == TROUPE_OK) {
+        err = journal_trim(entity);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_entity_timers_cancel_all(entity);
+    }
     if (err != TROUPE_OK) { /* Half a deletion must not be stored. */
         trp_fail(self->dispatcher, self, err);
         return err;

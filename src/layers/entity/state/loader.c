@@ -50,10 +50,10 @@ static troupe_err_t loader_take_cell(troupe_actor_t *self, const troupe_store_ro
         if (row->type.size == 0) { /* It was deleted. */
             return TROUPE_OK;
         }
-        troupe_err_t err = config->options.restore != NULL
-                               ? trp_stored_deliver(self, config->options.restore, row)
-                               : TROUPE_ETYPE;
-        return err == TROUPE_OK ? trp_stored_note_unknown(entity, row, true) : err;
+        TROUPE_TRY(config->options.restore != NULL
+                       ? trp_stored_deliver(self, config->options.restore, row)
+                       : TROUPE_ETYPE);
+        return trp_stored_note_unknown(entity, row, true);
     }
     if (trp_cell_is_guard(row)) {
         return TROUPE_OK;
@@ -123,7 +123,8 @@ static troupe_err_t loader_take_rows(troupe_actor_t *self, loader_page_t *page)
         err = read->query.range == TROUPE_STORE_CELLS ? loader_take_cell(self, &row, page)
                                                       : loader_take_event(self, &row, page);
     }
-    return err == TROUPE_OK ? loader_plan(entity, &row, page) : err;
+    TROUPE_TRY(err);
+    return loader_plan(entity, &row, page);
 }
 
 /* Whoever asks gets EBODY, unless only memory was short. */
@@ -185,7 +186,9 @@ static void loader_start(troupe_actor_t *self)
     loader_set_starting(entity, true);
     troupe_err_t err =
         config->options.start != NULL ? config->options.start(self, self->state) : TROUPE_OK;
-    err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;
+    if (err == TROUPE_OK) {
+        err = trp_local_of(self->dispatcher)->aborted;
+    }
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "start", entity->seq, err);
         loader_note_failed_start(entity);
@@ -262,8 +265,10 @@ static bool loader_try_page(trp_local_t *local, trp_read_t *read)
             loader_ask(local, read, read->owner);
             return true;
         }
-        page.what = verdict != TROUPE_OK ? "guard" : page.what;
-        page.error = verdict != TROUPE_OK ? verdict : page.error;
+        if (verdict != TROUPE_OK) {
+            page.what = "guard";
+            page.error = verdict;
+        }
         trp_activation_call(local->d, cell, true, loader_take_page, &page);
     }
     if (page.next != NULL) {

@@ -136,8 +136,9 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
             "the save would erase what a newer contract has stored; upgrade this program, or "
             "reserve the numbers that it has removed");
     }
-    if (err != TROUPE_OK || out->size > trp_or(layout->size_max, TROUPE_ENTITY_BODY_SIZE_MAX)) {
-        return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
+    TROUPE_TRY(err);
+    if (out->size > trp_or(layout->size_max, TROUPE_ENTITY_BODY_SIZE_MAX)) {
+        return TROUPE_ETOOBIG;
     }
     row->body = (troupe_text_t){(const char *)out->data, out->size};
     extra->unknown_type = id;
@@ -177,7 +178,9 @@ void trp_stored_report_handler(const trp_entity_t *entity, troupe_err_t error, c
     trp_dispatcher_t *d = entity->cell->dispatcher;
     trp_local_t *local = trp_local_of(d);
     const troupe_text_t key = trp_entity_key(entity);
-    text = text != NULL ? text : troupe_err_text(error);
+    if (text == NULL) {
+        text = troupe_err_text(error);
+    }
     TRP_LOG_LIMITED(local->entities->log, &local->handler_limit, d->now, TROUPE_LOG_ENTITY,
                     TROUPE_LOG_WARN, "entity.handler_failed", "kind=%s key=%s error=%s text=%s",
                     trp_entity_config(entity)->kind->name,

@@ -374,22 +374,17 @@ static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t de
     char name[TRP_TIMER_NAME_SIZE] = "t";
     trp_entity_t *entity = NULL;
     troupe_store_row_t row;
-    troupe_err_t err = trp_transaction_enter(self, true, &entity);
-    if (err == TROUPE_OK) {
-        err = delay_ms <= TIMERS_DELAY_MAX_MS
-                  ? trp_transaction_encode(entity, body, &row)
-                  : TRP_REFUSAL(TRP_CALLER_AS("troupe_entity_timer_*", NULL),
-                                "the delay exceeds 2^48 ms");
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_transaction_enter(self, true, &entity));
+    TROUPE_TRY(delay_ms <= TIMERS_DELAY_MAX_MS
+                   ? trp_transaction_encode(entity, body, &row)
+                   : TRP_REFUSAL(TRP_CALLER_AS("troupe_entity_timer_*", NULL),
+                                 "the delay exceeds 2^48 ms"));
     trp_store_be64(name + 1, key);
     row.name = (troupe_text_t){name, sizeof(name)};
     row.seq = period_ms;
     row.time_ms = trp_clock_wall_ms() + delay_ms +
                   1; /* The clock is rounded down, and no timer fires early. */
-    err = timers_put(entity, &row);
+    troupe_err_t err = timers_put(entity, &row);
     if (err == TROUPE_OK && timers_find(entity, key)->row.time_ms == row.time_ms) {
         timers_put_trace(entity, key, row.time_ms);
     }
@@ -497,9 +492,13 @@ static void timers_fire(troupe_actor_t *self, void *context)
     const trp_handler_t handler = {.action = "timer",
                                    .trace = timers_begin_span(entity, timer, &trace)};
     self->dispatcher->handler = &handler;
-    err = err == TROUPE_OK ? trp_stored_deliver(self, self->receive, &timer->row) : err;
+    if (err == TROUPE_OK) {
+        err = trp_stored_deliver(self, self->receive, &timer->row);
+    }
     self->dispatcher->handler = NULL;
-    err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;
+    if (err == TROUPE_OK) {
+        err = trp_local_of(self->dispatcher)->aborted;
+    }
     if (err == TROUPE_OK && trp_handler_goes_on(self)) {
         trp_handler_on_end(self, timers_on_handled, timer);
         return;

@@ -5,6 +5,7 @@
 
 #include "actor/api/send.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "entity/fence/rows.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
@@ -58,9 +59,9 @@ troupe_err_t trp_transaction_encode(const trp_entity_t *entity, const trp_typed_
 {
     trp_dispatcher_t *d = entity->cell->dispatcher;
     trp_view_t bytes;
-    troupe_err_t err = trp_typed_body_encode(d->types, body, &trp_local_of(d)->scratch, &bytes);
-    if (err != TROUPE_OK || bytes.size > TROUPE_ENTITY_BODY_SIZE_MAX) {
-        return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
+    TROUPE_TRY(trp_typed_body_encode(d->types, body, &trp_local_of(d)->scratch, &bytes));
+    if (bytes.size > TROUPE_ENTITY_BODY_SIZE_MAX) {
+        return TROUPE_ETOOBIG;
     }
     const trp_type_t *type = trp_types_at(d->types, body->type.id);
     *ret_row = (troupe_store_row_t){.key = trp_entity_key(entity),
@@ -429,7 +430,9 @@ static troupe_err_t transaction_keep(trp_entity_t *entity, trp_view_t rows)
     size_t size = extra->saved.size;
     trp_buf_clear(&extra->saved);
     troupe_err_t err = last.type.size > 0 ? trp_rows_add(&extra->saved, &last) : TROUPE_OK;
-    extra->saved.size = err == TROUPE_OK ? extra->saved.size : size;
+    if (err != TROUPE_OK) {
+        extra->saved.size = size;
+    }
     return err;
 }
 
@@ -442,7 +445,7 @@ static troupe_err_t transaction_commit(trp_local_t *local, trp_entity_t *entity)
     troupe_err_t err =
         trp_writer_append(atomic_load(&local->entities->writer), local->d->index, entity->cell->id,
                           entity->shard->generation, trp_buf_view(&local->rows), &entity->position);
-    local->position = entity->position > local->position ? entity->position : local->position;
+    local->position = trp_max(local->position, entity->position);
     return err;
 }
 

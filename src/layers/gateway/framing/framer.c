@@ -11,6 +11,7 @@
 
 #include "actor/api/runtime.h"
 #include "base/assert.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "base/utf8.h"
 #include "gateway/websocket/websocket_frame.h"
@@ -198,7 +199,7 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
     if (bytes.size == 0) {
         return framer_more(state, bytes, framer->delimiter_size);
     }
-    bytes.size = bytes.size < size_max ? bytes.size : size_max;
+    bytes.size = trp_min(bytes.size, size_max);
     const uint8_t *found = memmem(bytes.data + state->searched, bytes.size - state->searched,
                                   framer->delimiter, framer->delimiter_size);
     if (found != NULL) {

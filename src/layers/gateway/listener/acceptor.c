@@ -306,7 +306,9 @@ static void acceptor_hand_over(trp_dispatcher_t *d, const acceptor_t *acceptor,
     uint64_t id =
         atomic_load_explicit(&acceptor->listener->acceptors[handoff->index], memory_order_acquire);
     if (id == 0 || trp_id_dispatcher(id) == d->index) {
-        handoff->index = id == 0 ? acceptor->index : handoff->index;
+        if (id == 0) {
+            handoff->index = acceptor->index;
+        }
         acceptor_admit(d, handoff);
         return;
     }

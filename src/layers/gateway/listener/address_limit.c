@@ -110,7 +110,9 @@ static bool address_limit_count(trp_address_limit_t *address_limit, const addres
     uint64_t hash = address_limit_hash(address_limit, key);
     address_limit_entry_t *entry =
         trp_peer_table_find(&address_limit->table, hash, address_limit_is, key);
-    entry = entry != NULL ? entry : address_limit_add(address_limit, key, hash);
+    if (entry == NULL) {
+        entry = address_limit_add(address_limit, key, hash);
+    }
     if (entry == NULL || entry->count >= address_limit->max) {
         return false;
     }

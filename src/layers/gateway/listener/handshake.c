@@ -214,9 +214,7 @@ troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
     if (err == TROUPE_OK && source->framer.opcode != 0) {
         err = trp_upgrade_begin(session);
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (session->tls != NULL) {
         session->tls->queue = queue;
     }

@@ -9,6 +9,7 @@
 
 #include "actor/api/send.h"
 #include "base/assert.h"
+#include "base/number.h"
 #include "gateway/limits.h"
 #include "gateway/output/writer.h"
 #include "gateway/session/bytes_readable.h"
@@ -533,7 +534,7 @@ static void session_arm(trp_gateway_session_t *session)
     uint64_t due = trp_session_is_broken(&session->state)
                        ? session_broken_due(session)
                        : trp_timeouts_due(&session->timeouts, &limits);
-    due = session->resume_ns < due ? session->resume_ns : due;
+    due = trp_min(due, session->resume_ns);
     if (due < session->alarm_ns && session->deadline.fn != session_on_poison_due &&
         session->deadline.fn != session_on_lost) {
         session->alarm_ns = due;

@@ -58,7 +58,9 @@ static void heap_sink(trp_top_sessions_row_t *rows, size_t len)
     for (;;) {
         size_t least = at;
         for (size_t child = 2 * at + 1; child <= 2 * at + 2 && child < len; child++) {
-            least = row_frames(&rows[child]) < row_frames(&rows[least]) ? child : least;
+            if (row_frames(&rows[child]) < row_frames(&rows[least])) {
+                least = child;
+            }
         }
         if (least == at) {
             return;

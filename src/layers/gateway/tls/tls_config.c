@@ -188,7 +188,9 @@ troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *pa
     int error = errno;
     path = trp_file_path_given(path);
     /* Do not log a key that was passed as a path. The shortest (Ed25519) has 64 characters in base64. */
-    path = strlen(path) < 64 || trp_text_is_path(path) ? path : TRP_TEXT_HIDDEN_PATH;
+    if (strlen(path) >= 64 && !trp_text_is_path(path)) {
+        path = TRP_TEXT_HIDDEN_PATH;
+    }
     (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s", path, trp_text_of_errno(error));
     return error == ENOENT || error == ENOTDIR ? TROUPE_ENOENT : TROUPE_EPERM;
 }

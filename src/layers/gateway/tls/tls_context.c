@@ -187,7 +187,9 @@ troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tl
     ERR_clear_error();
     for (uint32_t i = 0; i < config->identities_len && err == TROUPE_OK; i++) {
         err = context_make_identity(context, i, ret_text);
-        err = err == TROUPE_OK ? context_merge_identity(context, i, ret_text) : err;
+        if (err == TROUPE_OK) {
+            err = context_merge_identity(context, i, ret_text);
+        }
     }
     if (err == TROUPE_OK && before != NULL) {
         err = trp_tls_peer_check_new_lists(&context->config.verifier, context->identities[0],

@@ -295,7 +295,9 @@ static troupe_err_t lists_check_time(const STACK_OF(X509_OBJECT) * objects, cons
     for (int i = 0; i < sk_X509_OBJECT_num(objects) && err == TROUPE_OK; i++) {
         const X509_CRL *list = X509_OBJECT_get0_X509_CRL(sk_X509_OBJECT_value(objects, i));
         err = list != NULL ? list_check_time(list, path, ret_text) : TROUPE_OK;
-        err = err != TROUPE_OK && before != NULL && list_is_in(list, before) ? TROUPE_OK : err;
+        if (err != TROUPE_OK && before != NULL && list_is_in(list, before)) {
+            err = TROUPE_OK;
+        }
     }
     return err;
 }

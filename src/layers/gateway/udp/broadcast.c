@@ -5,6 +5,7 @@
  * segments them. */
 
 #include "base/assert.h"
+#include "base/number.h"
 #include "gateway/limits.h"
 #include "gateway/output/frame_batch.h"
 #include "gateway/udp/amplification.h"
@@ -47,7 +48,7 @@ static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body,
 static uint32_t span_run_len(const trp_batch_span_t *span)
 {
     size_t len = span->cut == 0 ? TRP_DATAGRAM_RUN_LEN : TRP_DATAGRAM_SIZE_MAX / span->cut;
-    len = len < TRP_DATAGRAM_RUN_LEN ? len : TRP_DATAGRAM_RUN_LEN;
+    len = trp_min(len, TRP_DATAGRAM_RUN_LEN);
     return len < span->frames ? (uint32_t)len : span->frames;
 }
 

@@ -104,10 +104,10 @@ static troupe_err_t peer_make_space(trp_datagram_peer_t *peer, size_t size, size
     if (size <= before || waiting == 0 || waiting - before + size <= rules->send_size_max) {
         return TROUPE_OK;
     }
-    troupe_err_t err = rules->slow_client == TROUPE_SLOW_CLIENT_DROP_OLDEST
-                           ? trp_datagram_join(peer, SIZE_MAX)
-                           : TROUPE_EFULL;
-    return err == TROUPE_OK ? trp_datagram_make_space(peer, size) : err;
+    TROUPE_TRY(rules->slow_client == TROUPE_SLOW_CLIENT_DROP_OLDEST
+                   ? trp_datagram_join(peer, SIZE_MAX)
+                   : TROUPE_EFULL);
+    return trp_datagram_make_space(peer, size);
 }
 
 troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key,
@@ -153,7 +153,8 @@ static troupe_err_t peer_put_latest(trp_datagram_peer_t *peer, uint64_t key, trp
     troupe_err_t err =
         trp_framer_wrap(&peer->session.source->framer, body, head, &head_size, &parts.tail);
     parts.head = trp_view_make(head, head_size);
-    return err == TROUPE_OK ? trp_datagram_put_conflated(peer, key, &parts) : err;
+    TROUPE_TRY(err);
+    return trp_datagram_put_conflated(peer, key, &parts);
 }
 
 /* Empty datagrams are never conflated. */

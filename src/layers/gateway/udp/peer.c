@@ -162,7 +162,9 @@ trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket,
     } else {
         peer = peer_admit(udp_socket, &key, hash);
     }
-    udp_socket->last = peer != NULL ? peer : udp_socket->last;
+    if (peer != NULL) {
+        udp_socket->last = peer;
+    }
     return peer;
 }
 
@@ -286,7 +288,9 @@ static void heartbeat_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_udp_session_state_t *own = &peer->session.peer;
     bool is_heard = peer_heard(peer) != own->last_in;
     bool is_quiet = !is_heard || (uint32_t)peer->session.frames_out == own->last_out;
-    own->asked_ns = is_heard ? 0 : own->asked_ns;
+    if (is_heard) {
+        own->asked_ns = 0;
+    }
     if (peer_has_gone(peer, d->now)) {
         trp_datagram_peer_close(peer);
         trp_gateway_session_end(&peer->session, TROUPE_SESSION_UNANSWERED);
@@ -294,7 +298,9 @@ static void heartbeat_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
     peer->was_asked = is_quiet && !peer->was_asked;
     if (peer->was_asked && peer_send_heartbeat(peer)) {
-        own->asked_ns = !is_heard && own->asked_ns == 0 ? d->now : own->asked_ns;
+        if (!is_heard && own->asked_ns == 0) {
+            own->asked_ns = d->now;
+        }
     }
     own->last_in = peer_heard(peer);
     own->last_out = (uint32_t)peer->session.frames_out;

@@ -262,7 +262,9 @@ static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr 
         if (at->cmsg_level == SOL_UDP && at->cmsg_type == UDP_GRO) {
             int cut = 0;
             memcpy(&cut, CMSG_DATA(at), sizeof(cut));
-            entry->cut = cut > 0 ? (size_t)cut : entry->cut;
+            if (cut > 0) {
+                entry->cut = (size_t)cut;
+            }
         } else if (at->cmsg_level == SOL_SOCKET && at->cmsg_type == SO_RXQ_OVFL) {
             uint32_t total = 0;
             memcpy(&total, CMSG_DATA(at), sizeof(total));

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "base/copy.h"
+#include "base/number.h"
 #include "gateway/limits.h"
 #include "gateway/output/writer.h"
 #include "gateway/udp/amplification.h"
@@ -144,7 +145,8 @@ static TRP_NOINLINE troupe_err_t peer_put_framed(trp_datagram_peer_t *peer, trp_
     troupe_err_t err =
         trp_framer_wrap(&peer->session.source->framer, body, head, &head_size, &parts.tail);
     parts.head = trp_view_make(head, head_size);
-    return err == TROUPE_OK ? peer_put_parts(peer, &parts) : err;
+    TROUPE_TRY(err);
+    return peer_put_parts(peer, &parts);
 }
 
 /* Unframed datagrams are the common case. Inlining lets the compiler drop their empty head and tail. */
@@ -279,7 +281,7 @@ static uint16_t run_space(const trp_datagram_piece_t *piece, size_t size)
         return 1;
     }
     size_t bytes = PIECE_SIZE - piece->end;
-    bytes = bytes < TRP_DATAGRAM_SIZE_MAX ? bytes : TRP_DATAGRAM_SIZE_MAX;
+    bytes = trp_min(bytes, TRP_DATAGRAM_SIZE_MAX);
     size_t len = bytes / size;
     return (uint16_t)(len < TRP_DATAGRAM_RUN_LEN ? len : TRP_DATAGRAM_RUN_LEN);
 }

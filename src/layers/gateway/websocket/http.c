@@ -127,7 +127,9 @@ static bool query_decode(char *text, troupe_text_t *part)
 {
     char *at = text + (part->data - text);
     for (size_t i = 0; i < part->size; i++) {
-        at[i] = at[i] == '+' ? ' ' : at[i];
+        if (at[i] == '+') {
+            at[i] = ' ';
+        }
     }
     return trp_text_percent_decode(at, part->size, at, part->size, &part->size) == TROUPE_OK;
 }

@@ -414,11 +414,8 @@ troupe_err_t troupe_websocket_send(troupe_actor_t *self, troupe_type_t type, con
                                    size_t size)
 {
     trp_gateway_session_t *session = NULL;
-    troupe_err_t err = body != NULL || size == 0 ? session_find(self, &session)
-                                                 : TRP_REFUSAL(self, "body is NULL");
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(body != NULL || size == 0 ? session_find(self, &session)
+                                         : TRP_REFUSAL(self, "body is NULL"));
     if (type.id != TROUPE_TYPE_TEXT.id && type.id != TROUPE_TYPE_BYTES.id) {
         return TROUPE_ETYPE;
     }

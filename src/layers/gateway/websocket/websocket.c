@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/utf8.h"
 #include "gateway/limits.h"
 #include "gateway/output/writer.h"
@@ -89,7 +90,7 @@ static TRP_NOINLINE void ws_on_close(trp_gateway_session_t *session, trp_view_t 
 /* Copies as much as fits, unless it is already in place. Returns the size. */
 static size_t buffer_fill(trp_ws_bytes_t *buffer, trp_view_t bytes)
 {
-    bytes.size = bytes.size < buffer->size ? bytes.size : buffer->size;
+    bytes.size = trp_min(bytes.size, buffer->size);
     buffer->data = bytes.data == buffer->data ? buffer->data + bytes.size
                                               : trp_output_copy(buffer->data, bytes);
     buffer->size -= bytes.size;
@@ -279,9 +280,7 @@ static troupe_err_t frame_mask(trp_ws_buffers_t *buffers, uint8_t *head, trp_par
         trp_buf_clear(&buffers->payload);
         err = trp_buf_append(&buffers->payload, parts->body.data, parts->body.size);
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     (void)trp_ws_mask(buffers->payload.data, buffers->payload.size, mask);
     head[1] |= TRP_WS_MASKED;
     trp_store_le32(head + parts->head.size, mask);

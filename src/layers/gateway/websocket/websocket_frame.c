@@ -4,6 +4,7 @@
 #include "gateway/websocket/websocket_frame.h"
 
 #include "base/copy.h"
+#include "base/number.h"
 #include "base/utf8.h"
 
 #define UTF8_SIZE_MAX 4u
@@ -162,7 +163,7 @@ static void decoder_begin_frame(trp_ws_decoder_t *decoder, const trp_ws_head_t *
 static troupe_err_t decoder_inflate(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules)
 {
     uint64_t size_max = trp_deflate_size_max(decoder->message.size, rules->ratio_max);
-    size_max = size_max < rules->size_max ? size_max : rules->size_max;
+    size_max = trp_min(size_max, rules->size_max);
     return trp_deflate_unpack(rules->deflate, &decoder->message, rules->pool, (size_t)size_max);
 }
 
@@ -203,10 +204,7 @@ static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t
 {
     trp_ws_head_t head;
     const size_t head_size = trp_ws_head_get(bytes->data, bytes->size, &head);
-    troupe_err_t err = head_size > 0 ? head_check(decoder, rules, &head) : TROUPE_EAGAIN;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(head_size > 0 ? head_check(decoder, rules, &head) : TROUPE_EAGAIN);
     if (TRP_LIKELY(head_stands_alone(&head) && head.size <= bytes->size - head_size)) {
         uint8_t *frame = bytes_take(bytes, head_size + (size_t)head.size);
         return decode_whole(&head, frame + head_size, message);

@@ -149,7 +149,7 @@ static bool path_matches(troupe_text_t path, troupe_text_t pattern)
 {
     if (pattern.size > 0 && pattern.data[pattern.size - 1] == '*') {
         pattern.size--;
-        path.size = path.size < pattern.size ? path.size : pattern.size;
+        path.size = trp_min(path.size, pattern.size);
     }
     return pattern.data == NULL || troupe_text_equal(path, pattern);
 }
@@ -390,7 +390,8 @@ troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, con
     if (err == TROUPE_OK && options->subprotocols != NULL) {
         err = trp_buf_append_format(out, "Sec-WebSocket-Protocol: %s\r\n", options->subprotocols);
     }
-    return err == TROUPE_OK ? trp_buf_append_string(out, "\r\n") : err;
+    TROUPE_TRY(err);
+    return trp_buf_append_string(out, "\r\n");
 }
 
 static bool response_proves(const trp_http_head_t *response, const uint8_t nonce[TRP_WS_NONCE_SIZE])
@@ -554,7 +555,11 @@ troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_option
 #endif
     TRP_DEFAULT(options.deflate.size_min, OPTIONS_DEFLATE_SIZE_MIN);
     TRP_DEFAULT(options.deflate.ratio_max, TRP_DEFLATE_RATIO_MAX);
-    options.health_path = options.health_path != NULL ? options.health_path : "/healthz";
-    options.target = options.target != NULL ? options.target : "/";
+    if (options.health_path == NULL) {
+        options.health_path = "/healthz";
+    }
+    if (options.target == NULL) {
+        options.target = "/";
+    }
     return options;
 }

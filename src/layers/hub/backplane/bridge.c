@@ -35,7 +35,8 @@ static troupe_err_t bridge_init(trp_bridge_t *bridge, troupe_hub_t *hub)
     bridge->head = trp_bridge_head_of(origin);
     trp_latch_init(&bridge->tried);
     trp_bridge_in_init(bridge);
-    return err == TROUPE_OK ? trp_bridge_queue_init(&bridge->queue, hub, &bridge->policy) : err;
+    TROUPE_TRY(err);
+    return trp_bridge_queue_init(&bridge->queue, hub, &bridge->policy);
 }
 
 troupe_err_t trp_bridge_create(troupe_hub_t *hub)

@@ -159,7 +159,9 @@ static bool options_are_good(const troupe_redis_options_t *options)
 
 static void options_fill(troupe_redis_options_t *options)
 {
-    options->address = options->address != NULL ? options->address : REDIS_ADDRESS;
+    if (options->address == NULL) {
+        options->address = REDIS_ADDRESS;
+    }
     options->timeout_ms = trp_or(options->timeout_ms, REDIS_TIMEOUT_MS);
     options->outbox_size_max = trp_or(options->outbox_size_max, REDIS_OUTBOX_SIZE_MAX);
     options->backoff_min_ms = trp_or(options->backoff_min_ms, REDIS_BACKOFF_MIN_MS);

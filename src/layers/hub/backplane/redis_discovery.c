@@ -27,7 +27,9 @@ static troupe_err_t discovery_parse_sentinels(trp_redis_discovery_t *discovery, 
         }
         trp_redis_server_t *sentinel = &discovery->sentinels[discovery->sentinels_len++];
         err = trp_redis_server_parse(sentinel, strsep(&list, ","), DISCOVERY_SENTINEL_PORT);
-        err = err == TROUPE_OK ? trp_redis_server_set_login(sentinel, NULL, NULL) : err;
+        if (err == TROUPE_OK) {
+            err = trp_redis_server_set_login(sentinel, NULL, NULL);
+        }
         discovery->server.wants_tls = discovery->server.wants_tls || sentinel->wants_tls;
     }
     return err;
@@ -66,13 +68,14 @@ troupe_err_t trp_redis_discovery_init(trp_redis_discovery_t *discovery,
         err = trp_redis_server_parse(&discovery->server, address, DISCOVERY_REDIS_PORT);
     } else if (address != NULL) {
         discovery->master = trp_strdup(options->sentinel_master);
-        err = discovery->master != NULL ? discovery_parse_sentinels(discovery, address) : err;
+        if (discovery->master != NULL) {
+            err = discovery_parse_sentinels(discovery, address);
+        }
     }
     trp_free(address);
-    if (err == TROUPE_OK) {
-        err = trp_redis_server_set_login(&discovery->server, options->user, options->password);
-    }
-    return err == TROUPE_OK ? discovery_init_tls(discovery, options->tls) : err;
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_redis_server_set_login(&discovery->server, options->user, options->password));
+    return discovery_init_tls(discovery, options->tls);
 }
 
 void trp_redis_discovery_fini(trp_redis_discovery_t *discovery)

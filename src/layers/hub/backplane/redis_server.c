@@ -73,7 +73,9 @@ static troupe_err_t url_parse(trp_redis_server_t *server, char *rest, uint16_t d
     char *database = strchr(host, '/');
     if (database != NULL) {
         *database++ = '\0';
-        err = database[strspn(database, "0123456789")] == '\0' ? err : TROUPE_EINVAL;
+        if (database[strspn(database, "0123456789")] != '\0') {
+            err = TROUPE_EINVAL;
+        }
     }
     const char *colon = strrchr(host, ':');
     if (colon != NULL && strchr(colon, ']') == NULL) {
@@ -99,7 +101,8 @@ troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint
     } else {
         (void)trp_text_copy(server->name, sizeof(server->name), text);
     }
-    return err == TROUPE_OK ? trp_resolve_parse(server->name, &server->target) : err;
+    TROUPE_TRY(err);
+    return trp_resolve_parse(server->name, &server->target);
 }
 
 /* ---- TLS ------------------------------------------------------------------------------------- */

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/latch.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/thread.h"
 
@@ -240,7 +241,9 @@ static void session_close(redis_session_t *session)
     client->unconfirmed += trp_redis_outbox_close(&client->outbox);
     watch_stop(&session->watch);
     for (size_t i = 0; i < session->connection_len; i++) {
-        why = session->connections[i].why[0] != '\0' ? session->connections[i].why : why;
+        if (session->connections[i].why[0] != '\0') {
+            why = session->connections[i].why;
+        }
         trp_redis_connection_close(&session->connections[i]);
     }
     (void)trp_text_copy(client->why, sizeof(client->why), why);
@@ -273,7 +276,7 @@ static void session_wait(const redis_session_t *session,
     for (size_t i = 0; i < session->connection_len; i++) {
         const uint64_t own_ns = trp_redis_connection_due(&session->connections[i]);
         fds[i] = trp_redis_connection_interest(&session->connections[i]);
-        due_ns = own_ns < due_ns ? own_ns : due_ns;
+        due_ns = trp_min(due_ns, own_ns);
     }
     fds[session->connection_len] = (struct pollfd){.fd = outbox->wake_fd, .events = POLLIN};
     (void)poll(fds, session->connection_len + 1, (int)trp_clock_left_ms(due_ns));

@@ -114,7 +114,8 @@ troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
         identity != NULL ? memberships_claim_session(connection, &identity->session) : TROUPE_OK;
     memberships_sweep(connection);
     trp_hub_identity_unref(&before);
-    return err == TROUPE_OK ? memberships_announce(connection) : err;
+    TROUPE_TRY(err);
+    return memberships_announce(connection);
 }
 
 /* The hook may join and leave groups, which moves the memberships. */

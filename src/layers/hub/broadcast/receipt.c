@@ -49,9 +49,9 @@ troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uin
         hub->root_actor, atomic_fetch_add_explicit(&hub->tokens, 1, memory_order_relaxed) + 1};
     /* Nodes before release 0.8 know a guest that has reconnected only by its new uid. */
     ret_receipt_to->collector.node = trp_runtime_member_uid(hub->runtime);
-    return err == TROUPE_OK ? note_tell(self, ret_receipt_to, hub->types[TRP_HUB_MAIL_EXPECT],
-                                        info.nodes * NODE_SHARES, tag)
-                            : err;
+    TROUPE_TRY(err);
+    return note_tell(self, ret_receipt_to, hub->types[TRP_HUB_MAIL_EXPECT],
+                     info.nodes * NODE_SHARES, tag);
 }
 
 /* If a cancel or a report cannot be sent, the receipt has ETIMEOUT. */

@@ -95,14 +95,12 @@ troupe_err_t trp_hub_post(troupe_hub_t *hub, const trp_hub_cast_t *cast, uint32_
 {
     const size_t size_max = hub->options.limits.message_size_max;
     TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = size_max + TRP_HUB_CAST_OVERHEAD};
-    troupe_err_t err = hub->bridge != NULL ? trp_bridge_check(hub->bridge, cast) : TROUPE_OK;
-    if (err == TROUPE_OK) {
-        err = trp_hub_cast_pack(cast, &packed);
+    if (hub->bridge != NULL) {
+        TROUPE_TRY(trp_bridge_check(hub->bridge, cast));
     }
-    return err == TROUPE_OK ? troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(),
-                                               hub->types[TRP_HUB_MAIL_CAST], packed.data,
-                                               packed.size, timeout_ms)
-                            : err;
+    TROUPE_TRY(trp_hub_cast_pack(cast, &packed));
+    return troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(),
+                            hub->types[TRP_HUB_MAIL_CAST], packed.data, packed.size, timeout_ms);
 }
 
 troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,

@@ -113,11 +113,7 @@ static troupe_err_t pending_write_for_group(trp_hubc_call_t *call)
 troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
 {
     TRP_ASSERT(call->phase == TROUPE_HUB_PHASE_WAIT);
-    troupe_err_t err =
-        pending_changes_group(call) ? pending_write_for_group(call) : pending_write(call);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(pending_changes_group(call) ? pending_write_for_group(call) : pending_write(call));
     pending_leave(call);
     pending_enter(call, TROUPE_HUB_PHASE_ANSWER, call->answer_ms);
     call->number = call->client->socket.sent_len;

@@ -38,7 +38,9 @@ static troupe_text_t string_name(const trp_json_string_t *string, char buffer[TR
     if (TRP_UNLIKELY(string->has_escapes && name.size <= TRP_HUB_QUOTED_SIZE)) {
         name = (troupe_text_t){buffer, trp_json_unescape(string, buffer)};
     }
-    name.size = name.size <= TROUPE_HUB_NAME_SIZE_MAX ? name.size : 0;
+    if (name.size > TROUPE_HUB_NAME_SIZE_MAX) {
+        name.size = 0;
+    }
     return name;
 }
 

@@ -28,7 +28,9 @@ static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth);
 /* Advances to `next`, unless the reader failed and returned NULL. */
 static bool unpack_took(transcoder_t *from, const uint8_t *next)
 {
-    from->at = next != NULL ? next : from->at;
+    if (next != NULL) {
+        from->at = next;
+    }
     return next != NULL;
 }
 
@@ -50,7 +52,8 @@ static troupe_err_t write_base64(trp_buf_t *out, const uint8_t *data, size_t siz
         trp_base64_encode(data + i, size - i, digits);
         err = trp_buf_append(out, digits, sizeof(digits));
     }
-    return err == TROUPE_OK ? trp_buf_append_u8(out, '"') : err;
+    TROUPE_TRY(err);
+    return trp_buf_append_u8(out, '"');
 }
 
 static troupe_err_t write_real(trp_buf_t *out, double real)
@@ -104,7 +107,8 @@ static troupe_err_t unpack_members(transcoder_t *from, uint32_t depth, uint32_t 
             err = unpack_value(from, depth);
         }
     }
-    return err == TROUPE_OK ? trp_buf_append_u8(from->out, is_map ? '}' : ']') : err;
+    TROUPE_TRY(err);
+    return trp_buf_append_u8(from->out, is_map ? '}' : ']');
 }
 
 static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth)
@@ -147,12 +151,8 @@ static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
 static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)
 {
     trp_json_string_t string;
-    troupe_err_t err = trp_json_take_string(json, &string)
-                           ? trp_buf_reserve(out, string.raw.size + 1)
-                           : TROUPE_EBODY;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(trp_json_take_string(json, &string) ? trp_buf_reserve(out, string.raw.size + 1)
+                                                   : TROUPE_EBODY);
     const size_t size = trp_json_unescape(&string, (char *)out->data + out->size);
     out->size += size;
     return pack_head(out, out->size - size, trp_msgpack_text, size);
@@ -210,13 +210,10 @@ static troupe_err_t pack_members(trp_json_reader_t *json, uint32_t depth, bool i
     size_t len = 0;
     for (bool has_more = trp_json_peek(json) != close; has_more;
          has_more = trp_json_take(json, ',')) {
-        troupe_err_t err = is_map ? pack_key(json, out) : TROUPE_OK;
-        if (err == TROUPE_OK) {
-            err = pack_value(json, depth, out);
+        if (is_map) {
+            TROUPE_TRY(pack_key(json, out));
         }
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(pack_value(json, depth, out));
         len++;
     }
     return trp_json_take(json, close)

@@ -44,9 +44,10 @@ static troupe_err_t builtin_join(troupe_hub_request_t *request)
     if (!may_join && !trp_hub_membership_has(connection, group)) {
         return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
     }
-    troupe_err_t err =
-        may_join ? trp_hub_membership_join(connection, group, TRP_HUB_BY_CLIENT) : TROUPE_OK;
-    return err == TROUPE_OK ? trp_hub_resume_begin(request, &resume) : err;
+    if (may_join) {
+        TROUPE_TRY(trp_hub_membership_join(connection, group, TRP_HUB_BY_CLIENT));
+    }
+    return trp_hub_resume_begin(request, &resume);
 }
 
 static troupe_err_t builtin_leave(troupe_hub_request_t *request)

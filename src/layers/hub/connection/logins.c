@@ -66,7 +66,9 @@ troupe_err_t trp_hub_logins_review(trp_hub_shard_t *shard, trp_hub_login_entry_t
          err == TROUPE_OK && shard->changes_len > 0 && at != &login->link; at = at->prev) {
         const trp_hub_login_entry_t *entry = ENTRY_OF(at);
         if (entry->change != NULL && troupe_text_equal(entry->change->session.id, admitted->id)) {
-            latest = latest != NULL ? latest : entry->change;
+            if (latest == NULL) {
+                latest = entry->change;
+            }
             err = entry->is_ban ? TROUPE_EPERM : TROUPE_OK;
         }
     }

@@ -262,8 +262,12 @@ troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub, const troupe_service_t
     (void)trp_text_copy(exposed->key_member, sizeof(exposed->key_member),
                         options->key_member != NULL ? options->key_member : "");
     troupe_err_t err = service_build_routes(exposed, &rules);
-    err = err == TROUPE_OK ? service_discover(hub->runtime->node, service) : err;
-    err = err == TROUPE_OK ? service_publish_routes(hub, &exposed->more) : err;
+    if (err == TROUPE_OK) {
+        err = service_discover(hub->runtime->node, service);
+    }
+    if (err == TROUPE_OK) {
+        err = service_publish_routes(hub, &exposed->more);
+    }
     if (err != TROUPE_OK) {
         service_destroy(&exposed->cleanup);
         return err;

@@ -46,7 +46,9 @@ static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub,
     trp_hub_cast_t cast;
     troupe_err_t err =
         trp_hub_cast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &cast);
-    err = err == TROUPE_OK ? trp_hub_cast_pack(&cast, packed) : err;
+    if (err == TROUPE_OK) {
+        err = trp_hub_cast_pack(&cast, packed);
+    }
     for (uint32_t i = 0; err == TROUPE_OK && i < hub->shards_len; i++) {
         if (!troupe_ref_is_none(hub->shards[i].shard_actor)) {
             err = troupe_tell(self, hub->shards[i].shard_actor, hub->types[TRP_HUB_MAIL_CAST],
@@ -81,7 +83,9 @@ static troupe_err_t topic_relay(troupe_actor_t *self, const exposed_topic_t *exp
         broadcast.to =
             (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};
     }
-    err = err == TROUPE_OK ? topic_deliver(self, exposed->hub, &broadcast) : err;
+    if (err == TROUPE_OK) {
+        err = topic_deliver(self, exposed->hub, &broadcast);
+    }
     troupe_layout_free(copy);
     return err;
 }

@@ -112,9 +112,8 @@ static troupe_err_t notify_tell_watchers(const trp_presence_notify_t *notify, bo
         watcher_t *watcher = watcher_of(entry);
         const bool is_due =
             watcher->last_sent != notify->number && watcher_wants(watcher, record->group);
-        troupe_err_t err = is_due ? event_tell(notify, watcher->ref, &event) : TROUPE_OK;
-        if (err != TROUPE_OK) {
-            return err;
+        if (is_due) {
+            TROUPE_TRY(event_tell(notify, watcher->ref, &event));
         }
         watcher->last_sent = notify->number;
     }
@@ -129,7 +128,8 @@ static troupe_err_t event_pack(trp_hub_shard_t *shard, bool is_join,
     const trp_hub_cast_t cast = {.to = {.kind = TROUPE_HUB_GROUP, .id = record->group},
                                  .action = TROUPE_TEXT(TRP_PRESENCE_ACTION),
                                  .data = trp_hub_text(trp_buf_view(data))};
-    return err == TROUPE_OK ? trp_hub_cast_pack(&cast, packed) : err;
+    TROUPE_TRY(err);
+    return trp_hub_cast_pack(&cast, packed);
 }
 
 /* Sends to each shard actor directly, because the hub's topic would also reach other nodes. */
@@ -208,14 +208,10 @@ static troupe_err_t others_write(trp_buf_t *out, const trp_presence_entry_t *ask
 troupe_err_t trp_presence_write_list(trp_buf_t *out, const trp_presence_entry_t *asker,
                                      size_t size_max)
 {
-    troupe_err_t err = trp_buf_append_format(out, "{\"count\":%zu", asker->key.presence_group->len);
-    if (err == TROUPE_OK) {
-        err = member_write(out, ",\"members\":[{", trp_presence_entry_record(asker));
-    }
-    if (err == TROUPE_OK) {
-        err = others_write(out, asker, size_max);
-    }
-    return err == TROUPE_OK ? trp_buf_append_string(out, "]}") : err;
+    TROUPE_TRY(trp_buf_append_format(out, "{\"count\":%zu", asker->key.presence_group->len));
+    TROUPE_TRY(member_write(out, ",\"members\":[{", trp_presence_entry_record(asker)));
+    TROUPE_TRY(others_write(out, asker, size_max));
+    return trp_buf_append_string(out, "]}");
 }
 
 static troupe_hub_name_t presence_name(troupe_text_t text)

@@ -137,7 +137,8 @@ troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group)
     trp_presence_unlock(hub);
     trp_hub_pace_client(call->connection, list.size * PRESENCE_BYTE_NS);
     troupe_hub_result_t result = {.data = troupe_hub_json(trp_hub_text(trp_buf_view(&list)))};
-    return err == TROUPE_OK ? trp_hub_call_end(call, &result) : err;
+    TROUPE_TRY(err);
+    return trp_hub_call_end(call, &result);
 }
 
 /* ---- other nodes ----------------------------------------------------------------------------- */

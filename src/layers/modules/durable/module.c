@@ -136,12 +136,16 @@ static troupe_err_t admin_durable_pub(trp_admin_session_t *session,
         return trp_admin_refuse(session, TROUPE_ETYPE, "the type's bodies are objects, not bytes");
     }
     troupe_err_t err = durable_name(request->topic, topic);
-    err = err == TROUPE_OK ? trp_producer_open(node, topic, 1, true, &producer) : err;
+    if (err == TROUPE_OK) {
+        err = trp_producer_open(node, topic, 1, true, &producer);
+    }
     if (err == TROUPE_OK) {
         err = troupe_producer_send_with(producer, &options, type, body.data, body.size,
                                         request->timeout_ms);
     }
-    err = err == TROUPE_OK ? durable_flush(session, producer, request->timeout_ms, &seq) : err;
+    if (err == TROUPE_OK) {
+        err = durable_flush(session, producer, request->timeout_ms, &seq);
+    }
     troupe_producer_close(&producer);
     if (err != TROUPE_OK) {
         return durable_refuse_write(session, err);
@@ -436,7 +440,9 @@ static troupe_err_t admin_durable(trp_admin_session_t *session, const trp_admin_
         return durable_list(&sub);
     }
     troupe_err_t err = durable_name(request->topic, topic);
-    err = err == TROUPE_OK && request->action != NULL ? durable_act(&sub, topic) : err;
+    if (err == TROUPE_OK && request->action != NULL) {
+        err = durable_act(&sub, topic);
+    }
     if (sub.error != TROUPE_OK) {
         return sub.error;
     }

@@ -361,8 +361,9 @@ static troupe_err_t admin_stored(trp_admin_session_t *session, const trp_admin_r
     }
     if (request->op == TRP_ADMIN_ENTITY_DELETE) {
         err = troupe_inbox_open(&session->node->base, NULL, &inbox);
-        err =
-            err == TROUPE_OK ? troupe_inbox_entity_delete(inbox, entity, request->timeout_ms) : err;
+        if (err == TROUPE_OK) {
+            err = troupe_inbox_entity_delete(inbox, entity, request->timeout_ms);
+        }
         troupe_inbox_close(&inbox);
         trp_admin_reply_begin(session);
         return err == TROUPE_OK ? trp_admin_reply_send(session, false)

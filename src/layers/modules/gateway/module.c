@@ -240,7 +240,9 @@ static troupe_err_t gateway_write_stats(trp_admin_session_t *session,
         err = gateways_look(session, request->timeout_ms, &gateways.before);
         gateways.between_ns = err == TROUPE_OK ? gateway_pause(session, request->wait_ms) : 0;
     }
-    err = err == TROUPE_OK ? gateways_look(session, request->timeout_ms, &gateways.now) : err;
+    if (err == TROUPE_OK) {
+        err = gateways_look(session, request->timeout_ms, &gateways.now);
+    }
     if (err == TROUPE_OK) {
         write_rows(&session->json, &gateways, false);
         write_rows(&session->json, &gateways, true);
@@ -372,7 +374,9 @@ static troupe_err_t gateway_sessions(trp_admin_session_t *session,
 {
     rolls_t rolls = {.between_ns = 0};
     uint32_t limit = request->limit > 0 ? request->limit : GATEWAY_SESSIONS_LIMIT;
-    limit = limit < TRP_TOP_SESSIONS_LEN_MAX ? limit : TRP_TOP_SESSIONS_LEN_MAX;
+    if (limit >= TRP_TOP_SESSIONS_LEN_MAX) {
+        limit = TRP_TOP_SESSIONS_LEN_MAX;
+    }
     troupe_err_t err = rolls_take(session, request, limit, &rolls);
     if (err != TROUPE_OK) {
         rolls_fini(&rolls);
@@ -386,7 +390,8 @@ static troupe_err_t gateway_sessions(trp_admin_session_t *session,
     }
     bool is_cut = rolls.now.total > rolls.now.len;
     rolls_fini(&rolls);
-    return err == TROUPE_OK ? trp_admin_rows_end(session, is_cut) : err;
+    TROUPE_TRY(err);
+    return trp_admin_rows_end(session, is_cut);
 }
 
 /* ---- options and life ------------------------------------------------------------------------ */
@@ -396,8 +401,9 @@ const troupe_tls_options_t *trp_listener_tls_finish(trp_listener_tls_t *tls)
     tls->options.size = sizeof(tls->options);
     tls->options.identities = &tls->identity;
     tls->options.identities_len = 1;
-    tls->options.verify =
-        tls->options.ca_file != NULL ? tls->options.verify : TROUPE_TLS_VERIFY_NONE;
+    if (tls->options.ca_file == NULL) {
+        tls->options.verify = TROUPE_TLS_VERIFY_NONE;
+    }
     return tls->identity.certificate_file != NULL ? &tls->options : NULL;
 }
 

@@ -123,12 +123,15 @@ troupe_err_t trp_metrics_write(trp_monitor_t *monitor, trp_buf_t *out)
     }
     pthread_mutex_unlock(&monitor->collecting);
     troupe_err_t err = node->cluster != NULL ? metrics_members(writer, node) : TROUPE_OK;
-    err = err == TROUPE_OK ? metrics_links(writer, node) : err;
+    if (err == TROUPE_OK) {
+        err = metrics_links(writer, node);
+    }
     writer->is_dispatcher_late = record.totals.late > 0;
     TRP_MODULES_FOREACH (module, node->settings.modules, write_metrics) {
         module->write_metrics(node, writer);
     }
     trp_prometheus_finish(writer);
     metrics_program(writer, monitor);
-    return err == TROUPE_OK ? writer->error : err;
+    TROUPE_TRY(err);
+    return writer->error;
 }

@@ -491,7 +491,9 @@ static troupe_err_t http_listen(trp_node_t *node)
     options.tls = http_tls(own, &tls);
     options.handshakes_per_second_max = options.tls != NULL ? HTTP_HANDSHAKES_PER_S : 0;
     troupe_err_t err = trp_gateway_listen_system(node->base.runtime, &options, gate, &listener);
-    err = err == TROUPE_OK ? troupe_listener_get(&node->base, listener, &info) : err;
+    if (err == TROUPE_OK) {
+        err = troupe_listener_get(&node->base, listener, &info);
+    }
     if (err != TROUPE_OK) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "monitor.listen_failed",
                 "address=%s error=%s", own->monitor_address, troupe_err_name(err));

@@ -154,7 +154,8 @@ static troupe_err_t service_send_rows(trp_admin_session_t *session, const trp_bu
         trp_json_object_end(json);
         err = trp_admin_rows_next(session, "services");
     }
-    return err == TROUPE_OK ? trp_admin_rows_end(session, false) : err;
+    TROUPE_TRY(err);
+    return trp_admin_rows_end(session, false);
 }
 
 static troupe_err_t admin_services(trp_admin_session_t *session, const trp_admin_request_t *request)

@@ -329,8 +329,12 @@ static troupe_err_t export_post(troupe_actor_t *self, exporter_t *exporter)
         err = trp_buf_append_format(&request, "%sContent-Length: %zu\r\n\r\n",
                                     tracing->collector->head, body.size);
     }
-    err = err == TROUPE_OK ? trp_buf_append(&request, body.data, body.size) : err;
-    err = err == TROUPE_OK ? troupe_session_send(self, request.data, request.size) : err;
+    if (err == TROUPE_OK) {
+        err = trp_buf_append(&request, body.data, body.size);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_session_send(self, request.data, request.size);
+    }
     trp_buf_fini(&body);
     trp_buf_fini(&request);
     exporter->deadline_ns = trp_clock_add(trp_clock_now(), tracing->collector->timeout_ns);

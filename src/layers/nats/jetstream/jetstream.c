@@ -538,7 +538,9 @@ static void jetstream_run_pulls(jetstream_consumer_t *consumer)
         frame.len = trp_min(frame.len + pull->wanted, TRP_DURABLE_BATCH_LEN);
         frame.window++;
         frame.seq += !pull->is_admitted;
-        frame.wait_ms = pull->ends_if_empty ? 0 : frame.wait_ms;
+        if (pull->ends_if_empty) {
+            frame.wait_ms = 0;
+        }
         jetstream_wake_at(consumer, trp_min(pull->until_ns, pull->heartbeat_ns != 0
                                                                 ? pull->sent_ns + pull->heartbeat_ns
                                                                 : UINT64_MAX));
@@ -806,9 +808,7 @@ static troupe_err_t jetstream_run(trp_nats_client_t *client, const trp_js_reques
     jetstream_consumer_t *consumer = NULL;
     const troupe_err_t err = jetstream_open(client, &request->names, &consumer);
     bool is_taken = false;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (request->call == TRP_JS_NEXT) {
         is_taken = jetstream_add_pull(consumer, request, reply);
     } else if (request->call == TRP_JS_ACK) {

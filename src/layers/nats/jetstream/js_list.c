@@ -42,7 +42,9 @@ static troupe_err_t list_describe(list_job_t *job, const char *topic, trp_js_str
                                       &(trp_durable_frame_t){.op = TRP_DURABLE_INFO},
                                       job->deadline_ns, &answer);
     }
-    err = err == TROUPE_OK ? trp_js_read_stream(&answer.frame, ret_stream) : err;
+    if (err == TROUPE_OK) {
+        err = trp_js_read_stream(&answer.frame, ret_stream);
+    }
     troupe_letter_free(&answer.letter);
     return err;
 }
@@ -102,7 +104,8 @@ static troupe_err_t list_run(void *context)
     trp_json_array_end(&job->json);
     trp_js_write_page(&job->json, job->total, job->request.offset, job->page_len);
     trp_json_object_end(&job->json);
-    return err == TROUPE_OK ? trp_json_finish(&job->json) : err;
+    TROUPE_TRY(err);
+    return trp_json_finish(&job->json);
 }
 
 static troupe_err_t list_on_done(troupe_actor_t *self, void *state, troupe_err_t result,

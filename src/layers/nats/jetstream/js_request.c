@@ -403,7 +403,9 @@ static bool request_create(request_parser_t *parser, trp_view_t filter, trp_view
         return request_refuse(request, "", TRP_NATS_TEXT("opt_start_seq"),
                               " and the deliver_policy by_start_sequence need each other");
     }
-    request->start_seq = parser->starts_at_end ? TROUPE_DURABLE_END : request->start_seq;
+    if (parser->starts_at_end) {
+        request->start_seq = TROUPE_DURABLE_END;
+    }
     return parser->has_name ||
            request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), "");
 }

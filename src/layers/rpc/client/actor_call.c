@@ -354,7 +354,9 @@ static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *requ
     }
     if (err == TROUPE_OK) {
         err = call_send(self, call, trp_view_make(outgoing.data, outgoing.size));
-        err = err == TROUPE_OK || call_retry(self, call, err) ? TROUPE_OK : err;
+        if (err == TROUPE_OK || call_retry(self, call, err)) {
+            err = TROUPE_OK;
+        }
     }
     trp_rpc_request_end(&outgoing);
     return err;

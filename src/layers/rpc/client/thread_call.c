@@ -81,7 +81,9 @@ static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
         uint64_t id = slot->id;
         err = trp_rpc_request_is_late(&outgoing) ? TROUPE_ENOACTOR
                                                  : slot_send(slot, &outgoing, blocks);
-        err = err == TROUPE_OK ? err : slot_resend(slot, id, err);
+        if (err != TROUPE_OK) {
+            err = slot_resend(slot, id, err);
+        }
     }
     trp_rpc_request_end(&outgoing);
     if (err == TROUPE_OK) {

@@ -4,6 +4,7 @@
 /* Connecting, and losing a socket. Only the leader connects, but any thread may detect a loss. */
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "rpc/connection/state.h"
 
@@ -159,9 +160,12 @@ static troupe_err_t connect_negotiate(trp_rpc_connection_t *connection, uint64_t
         trp_buf_consume(&connection->in.buf, end);
         is_other =
             err == TROUPE_EVERSION && trp_rpc_connection_ask_next(connection, ret_terms->contract);
-        err = is_other ? TROUPE_OK : err;
+        if (is_other) {
+            err = TROUPE_OK;
+        }
     } while (is_other);
-    return err == TROUPE_OK ? connect_read_rest(connection, ret_text) : err;
+    TROUPE_TRY(err);
+    return connect_read_rest(connection, ret_text);
 }
 
 /* ---- connecting ------------------------------------------------------------------------------ */
@@ -285,11 +289,9 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
     char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
     trp_rpc_connection_terms_t terms = {0};
     troupe_err_t err = connect_await_turn(connection, latch, deadline_ns);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     uint64_t end = trp_clock_add(trp_clock_now(), connection->connect_ns);
-    end = end < deadline_ns ? end : deadline_ns;
+    end = trp_min(end, deadline_ns);
     bool is_there = atomic_load(&connection->is_suspended);
     if (is_there) {
         err = connect_negotiate(connection, end, &terms, text);
@@ -304,7 +306,9 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
     if (err == TROUPE_OK) {
         connect_publish(connection, &terms);
     } else {
-        err = err == TROUPE_ETIMEOUT ? TROUPE_EUNREACHABLE : err; /* Not the call's own deadline. */
+        if (err == TROUPE_ETIMEOUT) {
+            err = TROUPE_EUNREACHABLE; /* Not the call's own deadline. */
+        }
         connect_fail(connection, err, text);
     }
     return err;

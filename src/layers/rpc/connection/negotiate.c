@@ -59,7 +59,9 @@ bool trp_rpc_connection_ask_next(trp_rpc_connection_t *connection, uint64_t refu
     if (refused == connection->refused || ++connection->refused_len >= NEGOTIATE_VERSIONS_MAX) {
         return false;
     }
-    connection->refused = connection->refused_len == 1 ? refused : connection->refused;
+    if (connection->refused_len == 1) {
+        connection->refused = refused;
+    }
     return negotiate_ask(connection, refused, TRP_REQUEST_NEXT) == TROUPE_OK;
 }
 

@@ -50,11 +50,8 @@ static troupe_err_t connection_set_tls(trp_rpc_connection_t *connection,
     trp_tls_client_config_t config;
     const char *text = NULL;
     char reason[TRP_TLS_TEXT_SIZE];
-    troupe_err_t err =
-        trp_tls_client_configure(options != NULL ? options : &defaults, &config, &text);
-    return err == TROUPE_OK
-               ? trp_tls_client_create(&config, connection->target.host, reason, &connection->tls)
-               : err;
+    TROUPE_TRY(trp_tls_client_configure(options != NULL ? options : &defaults, &config, &text));
+    return trp_tls_client_create(&config, connection->target.host, reason, &connection->tls);
 }
 
 static size_t layout_size(const troupe_layout_t *layout)
@@ -68,11 +65,11 @@ static size_t service_answer_size(const troupe_service_t *service)
     size_t size = TROUPE_BODY_SIZE_MAX;
     for (uint32_t i = 0; i < service->method_len; i++) {
         const troupe_method_t *method = &service->methods[i];
-        size = method->reply != NULL && layout_size(method->reply) > size
-                   ? layout_size(method->reply)
-                   : size;
+        if (method->reply != NULL && layout_size(method->reply) > size) {
+            size = layout_size(method->reply);
+        }
         for (uint32_t j = 0; j < method->error_len; j++) {
-            size = layout_size(method->errors[j]) > size ? layout_size(method->errors[j]) : size;
+            size = trp_max(size, layout_size(method->errors[j]));
         }
     }
     return size + CONNECTION_ANSWER_SIZE;
@@ -211,7 +208,9 @@ uint64_t trp_rpc_connection_linger(trp_rpc_connection_t *connection, const _Atom
         is_open = trp_rpc_connection_flush(connection) == TROUPE_OK;
         const uint64_t size = connection->out.size + trp_bytes_unsent(connection->sock.fd);
         (void)pthread_mutex_unlock(&connection->mutex);
-        stall_ns = size != left ? now + CONNECTION_STALL_NS : stall_ns;
+        if (size != left) {
+            stall_ns = now + CONNECTION_STALL_NS;
+        }
         left = size;
         if (!is_open || left == 0 || now >= stall_ns || now >= atomic_load(end_ns)) {
             break;

@@ -107,7 +107,9 @@ static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_
     if (err == TROUPE_OK && sent < head.size + rest.size) {
         err = trp_rpc_connection_queue(connection, head, rest, sent);
         /* Half a frame can't be taken back. */
-        err = err != TROUPE_OK && sent > 0 ? TROUPE_EUNREACHABLE : err;
+        if (err != TROUPE_OK && sent > 0) {
+            err = TROUPE_EUNREACHABLE;
+        }
     }
     return err;
 }
@@ -214,7 +216,8 @@ static troupe_err_t connection_epoch(trp_rpc_connection_t *connection, uint64_t 
         atomic_store(&connection->must_connect, true);
         if (deadline_ns == 0) { /* On a dispatcher, which must not wait. */
             err = trp_lazy_thread_wake(&connection->lazy_thread);
-            return err == TROUPE_OK ? TROUPE_EUNREACHABLE : err;
+            TROUPE_TRY(err);
+            return TROUPE_EUNREACHABLE;
         }
         if (atomic_load(&connection->is_closed)) {
             err = TROUPE_ESTOPPED;
@@ -228,7 +231,9 @@ static troupe_err_t connection_epoch(trp_rpc_connection_t *connection, uint64_t 
         }
         /* Transient errors are retried until the deadline. */
         if (err != TROUPE_OK && !trp_rpc_connection_is_refusal(err) && err != TROUPE_ESTOPPED) {
-            err = trp_clock_now() < deadline_ns ? TROUPE_OK : err;
+            if (trp_clock_now() < deadline_ns) {
+                err = TROUPE_OK;
+            }
         }
     }
     return err;
@@ -268,9 +273,7 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
         }
         return TROUPE_OK;
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (id != 0 && !trp_pending_table_mark(connection->pending, id, epoch)) {
         return TROUPE_OK; /* The call has completed meanwhile. */
     }
@@ -354,7 +357,9 @@ troupe_err_t trp_rpc_connection_wait(trp_rpc_connection_t *connection, uint64_t 
         troupe_err_t last = trp_rpc_connection_reach(connection, deadline_ns);
         uint64_t now = trp_clock_now();
         /* If the deadline cut off the last request, the previous error stands. */
-        err = last == TROUPE_EUNREACHABLE && now >= deadline_ns ? err : last;
+        if (last != TROUPE_EUNREACHABLE || now < deadline_ns) {
+            err = last;
+        }
         next = now + CONNECTION_ASK_NS;
     }
     if (trp_rpc_connection_is_unserved(err)) { /* There is no time to ask once more. */

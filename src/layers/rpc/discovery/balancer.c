@@ -41,7 +41,9 @@ static void balancer_reserve(trp_balancer_t *choices, uint32_t len)
         return;
     }
     uint32_t capacity = choices->capacity < CAPACITY_MIN ? CAPACITY_MIN : len * 2;
-    capacity = capacity < len ? len : capacity;
+    if (capacity < len) {
+        capacity = len;
+    }
     trp_balancer_choice_row_t *row = trp_calloc(1, sizeof(*row) + capacity * sizeof(row->cells[0]));
     if (row == NULL) {
         return;

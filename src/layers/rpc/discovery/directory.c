@@ -11,6 +11,7 @@
 #include "base/cond.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 
 #define VERDICTS_SPARED 64u
@@ -438,7 +439,9 @@ troupe_err_t trp_service_directory_wait(trp_service_directory_t *directory, trp_
     }
     if (trp_balancer_are_none(&entry->choices)) {
         err = entry_explain(directory, entry, text);
-        err = err == TROUPE_EVERSION ? err : TROUPE_ETIMEOUT;
+        if (err != TROUPE_EVERSION) {
+            err = TROUPE_ETIMEOUT;
+        }
     }
     (void)pthread_mutex_unlock(&directory->mutex);
     return err;
@@ -548,7 +551,7 @@ bool trp_service_directory_find(trp_service_directory_t *directory, const trp_se
     {
         uint64_t rank = directory_rank(info, seek, is_sharded);
         equals = rank > best ? 1 : equals + (rank == best);
-        best = rank > best ? rank : best;
+        best = trp_max(best, rank);
     }
     uint64_t left = best > 0 ? turn % equals + 1 : 0;
     SERVANTS_FOREACH(info, by, hash)

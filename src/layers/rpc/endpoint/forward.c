@@ -444,7 +444,8 @@ static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_guest_t 
     if (guest->on_progress != NULL) {
         guest->on_progress(self, state);
     }
-    return err == TROUPE_OK ? guest_confirm(self, state, guest) : err;
+    TROUPE_TRY(err);
+    return guest_confirm(self, state, guest);
 }
 
 troupe_err_t trp_guest_resume(trp_guest_t *guest, troupe_actor_t *self, void *state)
@@ -452,7 +453,9 @@ troupe_err_t trp_guest_resume(trp_guest_t *guest, troupe_actor_t *self, void *st
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &guest->routes) {
         trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
-        err = err == TROUPE_OK ? route_resume(self, state, guest, route) : err;
+        if (err == TROUPE_OK) {
+            err = route_resume(self, state, guest, route);
+        }
     }
     return err;
 }

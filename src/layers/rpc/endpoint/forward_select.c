@@ -95,12 +95,11 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     const bool is_describe = parts->head.method == TRP_METHOD_DESCRIBE;
     trp_seek_t seek = {.near = troupe_self(self), .contract = parts->head.contract};
     trp_balancer_choice_t choice;
-    parts->key = is_describe ? parts->key : trp_headers_find(parts->headers, TRP_HEADER_KEY);
-    const troupe_err_t err = guest->exposed != NULL ? trp_exposed_admit(self, guest, &parts->head,
-                                                                        parts->body, &parts->key)
-                                                    : TROUPE_OK;
-    if (err != TROUPE_OK) {
-        return err;
+    if (!is_describe) {
+        parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
+    }
+    if (guest->exposed != NULL) {
+        TROUPE_TRY(trp_exposed_admit(self, guest, &parts->head, parts->body, &parts->key));
     }
     if (is_describe) {
         guest->unserved = 0; /* The client is renegotiating. */

@@ -136,12 +136,8 @@ troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
     trp_payload_t payload = {reply->layout, reply->message, call->is_local && reply->layout != NULL,
                              &shard->problem, true};
     trp_buf_clear(&shard->out);
-    troupe_err_t err = reply->layout != NULL
-                           ? answer_write_body(&shard->out, headers_end, &payload)
-                           : answer_write_text(&shard->out, headers_end, reply->text);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(reply->layout != NULL ? answer_write_body(&shard->out, headers_end, &payload)
+                                     : answer_write_text(&shard->out, headers_end, reply->text));
     trp_answer_put(shard->out.data, &head);
     if (call->out.size > 0) {
         memcpy(shard->out.data + TRP_ANSWER_SIZE, call->out.data, call->out.size);
@@ -243,9 +239,7 @@ troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply)
 troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply)
 {
     troupe_err_t err = call_check(&call);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     TRP_REFUSE_IF(NULL, (call->method->reply != NULL) != (reply != NULL),
                   "reply must be set if the method has one, and NULL otherwise");
     const trp_reply_t answer = {.layout = call->method->reply, .message = reply};

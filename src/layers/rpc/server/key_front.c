@@ -66,9 +66,13 @@ static uint64_t key_front_deferred_since(troupe_actor_t *self)
 troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_options_t *options)
 {
     troupe_kind_options_t kind = *TRP_SIZED_READ_OPTIONAL(options->kind);
-    kind.name = kind.name != NULL ? kind.name : front->service->name;
+    if (kind.name == NULL) {
+        kind.name = front->service->name;
+    }
     kind.behavior = &front->worker->behavior;
-    kind.idle_ms = kind.idle_ms != 0 ? kind.idle_ms : options->idle_ms;
+    if (kind.idle_ms == 0) {
+        kind.idle_ms = options->idle_ms;
+    }
     const trp_kind_extension_t extension = {
         .is_busy = key_front_is_busy,
         .deferred_since = key_front_deferred_since,
@@ -77,7 +81,9 @@ troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_opt
         .service_id = trp_shard_first_id(front->service->name, strlen(front->service->name)),
         .linger_ns = KEY_FRONT_LINGER_NS,
     };
-    kind.entities_max = kind.entities_max != 0 ? kind.entities_max : front->instances_max;
+    if (kind.entities_max == 0) {
+        kind.entities_max = front->instances_max;
+    }
     kind.spawn = &front->spawn;
     TROUPE_TRY(
         trp_service_directory_open(&front->rpc->directory, front->service, &front->versions));
@@ -131,9 +137,7 @@ static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *f
     } else {
         err = trp_rpc_buffer_set(&shard->frame, frame.data, frame.size) ? TROUPE_OK : TROUPE_ENOMEM;
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (head.kind == TRP_REQUEST_CALL && head.method != TRP_METHOD_DESCRIBE) {
         (void)!key_front_version(front, owner, &head.contract); /* Otherwise the owner judges. */
     }

@@ -219,9 +219,7 @@ troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply)
     }
     troupe_err_t err = items_write(items, &payload, &end);
     stream->wants_space = stream->wants_space || err == TROUPE_EFULL;
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     uint32_t size = (uint32_t)(end - items->size - TRP_REPLY_STREAM_ITEM_HEAD);
     trp_store_le32(items->data + items->size,
                    size | (payload.is_object ? TRP_REPLY_STREAM_OBJECT : 0));
@@ -244,9 +242,7 @@ troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply)
             !trp_rpc_buffer_set(&stream->end, shard->out.data, shard->out.size)) {
             err = TROUPE_ENOMEM;
         }
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
     }
     stream->has_ended = true;
     stream->error = reply->status;

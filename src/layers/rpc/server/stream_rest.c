@@ -143,10 +143,8 @@ troupe_err_t trp_stream_rest_keep(const trp_due_t *due, trp_stream_answer_t repl
     const stream_rest_commit_t commit = {{stream_rest_on_commit, sizeof(commit), 0},
                                          trp_due_id(due)};
     const bool awaits_commit = trp_cell_is_stateful(due->call.self);
-    troupe_err_t err =
-        awaits_commit ? d->runtime->entities.defer_effect(d, &commit.effect) : TROUPE_OK;
-    if (err != TROUPE_OK) {
-        return err;
+    if (awaits_commit) {
+        TROUPE_TRY(d->runtime->entities.defer_effect(d, &commit.effect));
     }
     stream_rest_t *rest = trp_alloc(sizeof(*rest));
     if (rest == NULL) {
@@ -160,7 +158,8 @@ troupe_err_t trp_stream_rest_keep(const trp_due_t *due, trp_stream_answer_t repl
                             .last = has_replies ? end : replies,
                             .awaits_commit = awaits_commit,
                             .is_remote = due->is_remote};
-    err = trp_table_add(&shard->stream_rests, &rest->entry, &rest->stream, sizeof(rest->stream));
+    troupe_err_t err =
+        trp_table_add(&shard->stream_rests, &rest->entry, &rest->stream, sizeof(rest->stream));
     if (err != TROUPE_OK) {
         trp_free(rest);
         return err;

@@ -312,7 +312,9 @@ static void pg_fail_to_connect(trp_pg_t *pg)
     for (const char *at = message;
          (at = strchr(at, '\n')) != NULL && (state == NULL || at < state);) {
         at++;
-        line = *at != '\t' && *at != '\0' ? at : line;
+        if (*at != '\t' && *at != '\0') {
+            line = at;
+        }
     }
     const bool is_denied = has_state ? strstr(line, "authentication failed") != NULL
                                      : PQconnectionNeedsPassword(pg->conn);
@@ -325,7 +327,9 @@ static bool pg_look_up(trp_pg_t *pg)
 {
     const size_t slot = 2 * pg->server.host + pg->server.is_exact;
     trp_pg_start_t **start = &pg->starts[slot % TRP_PG_STARTS_LEN];
-    *start = *start != NULL ? *start : trp_pg_start_create(pg->url, &pg->server);
+    if (*start == NULL) {
+        *start = trp_pg_start_create(pg->url, &pg->server);
+    }
     if (*start == NULL) {
         trp_pg_abort(pg, TROUPE_ENOMEM, "no thread can be started to connect");
         return false;
@@ -503,7 +507,9 @@ void trp_pg_prepare(trp_pg_t *pg, const char *name, const char *sql)
 
 void trp_pg_execute(trp_pg_t *pg, const char *name, const char *sql, const trp_pg_params_t *params)
 {
-    params = params != NULL ? params : &pg_no_params;
+    if (params == NULL) {
+        params = &pg_no_params;
+    }
     if (pg->is_pooled && !pg->has_begun) {
         pg->has_begun = true;
         pg_send(pg, "BEGIN ISOLATION LEVEL READ COMMITTED", &pg_no_params);

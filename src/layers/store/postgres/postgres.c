@@ -234,12 +234,8 @@ static troupe_err_t postgres_connect(postgres_store_t *self)
                      &params);
         err = trp_pg_sync(pg, postgres_take_leftovers, pg);
     }
-    if (err == TROUPE_OK) {
-        err = trp_pg_schema_open(pg, pg->is_writer, &self->id);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
+    TROUPE_TRY(trp_pg_schema_open(pg, pg->is_writer, &self->id));
     postgres_prepare(pg, postgres_changes, TRP_ARRAY_LEN(postgres_changes));
     postgres_prepare(pg, postgres_reads, TRP_ARRAY_LEN(postgres_reads));
     postgres_prepare(pg, postgres_others, TRP_ARRAY_LEN(postgres_others));
@@ -522,7 +518,9 @@ static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_ba
         postgres_raise_floors(self, batch);
     } else if (err == TROUPE_EREFUSED) {
         err = postgres_sync_turn(pg, batch->writer, ret_turn);
-        err = err == TROUPE_OK ? trp_engine_refuse(store) : err;
+        if (err == TROUPE_OK) {
+            err = trp_engine_refuse(store);
+        }
     }
     return postgres_finish(self, err);
 }

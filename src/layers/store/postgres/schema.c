@@ -81,9 +81,7 @@ troupe_err_t trp_pg_schema_open(trp_pg_t *pg, bool may_create, uint64_t *id)
     for (unsigned tries = 1;; tries++) {
         trp_engine_meta_t meta;
         troupe_err_t err = schema_read_meta(pg, *id, &meta);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
         if (meta.version == 0 && !may_create) {
             return trp_engine_fail(pg->store, TROUPE_ENOENT, "it has no tables of Troupe");
         }

@@ -112,7 +112,9 @@ static size_t start_list(const PQconninfoOption *effective, const PQconninfoOpti
             memcpy(server->options, options, sizeof(options));
         }
     }
-    server->host = server->host < hosts_len ? server->host : 0;
+    if (server->host >= hosts_len) {
+        server->host = 0;
+    }
     return hosts_len;
 }
 

@@ -178,8 +178,12 @@ static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint
     trp_text_format(text, sizeof(text),
                     "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
                     (unsigned long long)writer, (unsigned long long)turn);
-    code = code == SQLITE_OK ? sqlite3_prepare_v2(db, text, -1, &statement, NULL) : code;
-    code = code == SQLITE_OK ? sqlite3_step(statement) : code;
+    if (code == SQLITE_OK) {
+        code = sqlite3_prepare_v2(db, text, -1, &statement, NULL);
+    }
+    if (code == SQLITE_OK) {
+        code = sqlite3_step(statement);
+    }
     (void)sqlite3_finalize(statement);
     (void)sqlite3_close(db);
     return code == SQLITE_DONE || code == SQLITE_ERROR || code == SQLITE_CORRUPT ||

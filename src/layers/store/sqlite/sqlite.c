@@ -248,9 +248,8 @@ static troupe_err_t sqlite_read_meta(sqlite_store_t *self, trp_engine_meta_t *me
         err = sqlite_select_pair(self, "SELECT id, version FROM troupe_meta", &meta->id,
                                  &meta->version);
     }
-    return err != TROUPE_OK
-               ? err
-               : trp_engine_check_meta(&self->base, meta, 0, TRP_ARRAY_LEN(sqlite_migrations));
+    TROUPE_TRY(err);
+    return trp_engine_check_meta(&self->base, meta, 0, TRP_ARRAY_LEN(sqlite_migrations));
 }
 
 /* After an error, closing the connection rolls the transaction back. */
@@ -265,7 +264,8 @@ static troupe_err_t sqlite_migrate(sqlite_store_t *self, const trp_engine_meta_t
     trp_text_format(sql, sizeof(sql),
                     "DELETE FROM troupe_meta; INSERT INTO troupe_meta VALUES (%lld, %zu); COMMIT",
                     (long long)meta->id, latest);
-    return err == TROUPE_OK ? sqlite_exec(self, sql) : err;
+    TROUPE_TRY(err);
+    return sqlite_exec(self, sql);
 }
 
 /* `path` holds a slash. */
@@ -299,7 +299,8 @@ static troupe_err_t sqlite_inspect(sqlite_store_t *self, trp_engine_meta_t *meta
     if (err == TROUPE_OK) { /* Even a read needs room, for the WAL's index. */
         (void)trp_sqlite_file_release(&self->file, self->path);
     }
-    return err == TROUPE_OK ? sqlite_read_meta(self, meta) : err;
+    TROUPE_TRY(err);
+    return sqlite_read_meta(self, meta);
 }
 
 static void sqlite_disconnect(sqlite_store_t *self)
@@ -344,7 +345,9 @@ static troupe_err_t sqlite_connect_to_read(sqlite_store_t *self)
         (void)sqlite3_close(self->db);
         err = sqlite_check(self, sqlite3_open_v2(uri, &self->db, flags, NULL));
     }
-    err = err == TROUPE_OK ? sqlite_read_meta(self, &meta) : err;
+    if (err == TROUPE_OK) {
+        err = sqlite_read_meta(self, &meta);
+    }
     if (err == TROUPE_OK) {
         err = meta.version > 0
                   ? sqlite_prepare(self)
@@ -385,7 +388,9 @@ static troupe_err_t sqlite_connect(sqlite_store_t *self)
     if (err == TROUPE_OK && meta.version < TRP_ARRAY_LEN(sqlite_migrations)) {
         err = sqlite_migrate(self, &meta);
     }
-    err = err == TROUPE_OK ? sqlite_prepare(self) : err;
+    if (err == TROUPE_OK) {
+        err = sqlite_prepare(self);
+    }
     if (err == TROUPE_OK) {
         err = sqlite_select_pair(self, "SELECT * FROM pragma_page_size, pragma_page_count",
                                  &self->page_size, &self->pages);
@@ -510,7 +515,9 @@ static troupe_err_t sqlite_try(sqlite_store_t *self, const troupe_store_batch_t 
     }
     if (err == TROUPE_OK && sqlite3_changes(self->db) == 0) {
         err = sqlite_read_turn(self, batch->writer, ret_turn);
-        err = err == TROUPE_OK ? trp_engine_refuse(store) : err;
+        if (err == TROUPE_OK) {
+            err = trp_engine_refuse(store);
+        }
     }
     if (err == TROUPE_OK && !sqlite_has_room(self, batch)) {
         err = trp_engine_fail(store, TROUPE_EFULL, "the disk is full");
@@ -620,7 +627,9 @@ static troupe_err_t sqlite_read_some(troupe_store_t *store, const troupe_store_q
     for (size_t i = 0; i < *len && err == TROUPE_OK; i++) {
         err = (queries[i].range == TROUPE_STORE_KEYS ? sqlite_read_keys : sqlite_read_page)(
             self, &queries[i], i, trp_store_meter_row, &meter);
-        *len = meter.size >= size ? i + 1 : *len;
+        if (meter.size >= size) {
+            *len = i + 1;
+        }
     }
     return sqlite_finish(self, err);
 }
@@ -665,8 +674,10 @@ static troupe_err_t sqlite_end(troupe_store_t *store, uint64_t writer, uint64_t 
     if (err == TROUPE_OK) {
         err = sqlite_read_turn(self, writer, &turn_left);
     }
-    self->file_turn = writer == self->writer ? 0 : self->file_turn;
-    self->turn = writer == self->writer ? 0 : self->turn;
+    if (writer == self->writer) {
+        self->file_turn = 0;
+        self->turn = 0;
+    }
     return sqlite_finish(self, turn_left != 0 ? trp_engine_refuse(store) : err);
 }
 

@@ -27,8 +27,10 @@ trp_dial_t *trp_dial_queue_next(trp_dial_queue_t *queue, trp_random_t *random)
     TRP_LIST_FOREACH (at, &queue->fresh) {
         const trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
         uint64_t rank = (uint64_t)dial->is_urgent << 32 | (uint32_t)trp_random_next(random);
-        next = rank >= best ? at : next;
-        best = rank >= best ? rank : best;
+        if (rank >= best) {
+            next = at;
+            best = rank;
+        }
     }
     TRP_ASSERT(next != NULL);
     return TRP_CONTAINER_OF(next, trp_dial_t, link);

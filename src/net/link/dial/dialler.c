@@ -102,7 +102,9 @@ void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint
 
 void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, trp_view_t text)
 {
-    dial->failing_ns = dial->failing_ns != 0 ? dial->failing_ns : link->now;
+    if (dial->failing_ns == 0) {
+        dial->failing_ns = link->now;
+    }
     /* An unknown name is logged where it is looked up. */
     if (!dial->is_logged && reason != TROUPE_ENOENT &&
         link->now - dial->failing_ns >= trp_clock_from_ms(TRP_LINK_UNREACHABLE_LOG_MS)) {

@@ -67,13 +67,16 @@ trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         silence_measure(&silence->lanes[lane], lane, &samples[lane],
                         silence_counted(silence, lane, elapsed));
-        worst = silence->lanes[lane].silent_ns > silence->lanes[worst].silent_ns ? lane : worst;
+        if (silence->lanes[lane].silent_ns > silence->lanes[worst].silent_ns) {
+            worst = lane;
+        }
     }
     const uint64_t silent_ns = silence->lanes[worst].silent_ns;
     if (silent_ns <= limit_ns) {
         silence->calm_ns += elapsed;
-        silence->strikes =
-            silence->calm_ns < trp_clock_from_ms(SILENCE_CALM_MS) ? silence->strikes : 0;
+        if (silence->calm_ns >= trp_clock_from_ms(SILENCE_CALM_MS)) {
+            silence->strikes = 0;
+        }
         bool has_resumed = silence->is_blocked && (has_moved || silence->strikes == 0);
         silence->is_blocked = silence->is_blocked && !has_resumed;
         return has_resumed ? TRP_SILENCE_RESUMED : TRP_SILENCE_NONE;

@@ -180,7 +180,9 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
 {
     bool is_standin = (held->envelope.flags & TRP_ENVELOPE_STANDIN) != 0;
     held->uid = hold->uid;
-    held->arrival = held->arrival != 0 ? held->arrival : ++holds->arrivals;
+    if (held->arrival == 0) {
+        held->arrival = ++holds->arrivals;
+    }
     trp_node_link_t *next = &hold->held.head;
     while (next->prev != &hold->held.head &&
            TRP_CONTAINER_OF(next->prev, trp_held_t, link)->arrival > held->arrival) {

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/fair_share.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -41,7 +42,9 @@ static trp_bulk_out_t *bulk_queue_turn(trp_bulk_queue_t *queue)
     while (open != NULL && (open->offset == 0 || open->offset == trp_bulk_out_size(open))) {
         open = open->next;
     }
-    queue->extra_size = open != NULL ? queue->extra_size : 0;
+    if (open == NULL) {
+        queue->extra_size = 0;
+    }
     const uint64_t extra_max =
         open != NULL ? BULK_EXTRA_SIZE + trp_bulk_out_size(open) / 4 : UINT64_MAX;
     trp_bulk_out_t *found = NULL;
@@ -52,7 +55,9 @@ static trp_bulk_out_t *bulk_queue_turn(trp_bulk_queue_t *queue)
         const bool may_send = out->offset > 0
                                   ? out->offset < trp_bulk_out_size(out)
                                   : queue->extra_size + trp_bulk_out_size(out) <= extra_max;
-        found = may_send && (is_after || found == NULL) ? out : found;
+        if (may_send && (is_after || found == NULL)) {
+            found = out;
+        }
         if (may_send && is_after) {
             break;
         }
@@ -72,7 +77,7 @@ static uint64_t bulk_queue_floor(const trp_bulk_queue_t *queue)
 {
     uint64_t floor = UINT64_MAX;
     for (const trp_bulk_out_t *out = queue->first; out != NULL; out = out->next) {
-        floor = out->id < floor ? out->id : floor;
+        floor = trp_min(floor, out->id);
     }
     return floor;
 }
@@ -306,9 +311,7 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
     bulk_set_forget(set, budget, chunk->floor < chunk->bulk_id ? chunk->floor : chunk->bulk_id);
     trp_bulk_in_t *bulk = NULL;
     troupe_err_t err = bulk_set_get(set, chunk->bulk_id, chunk->size, &bulk);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     if (bulk->state == TRP_BULK_OPEN && bulk->body == NULL) {
         bulk_open(set, budget, bulk, whole);
     }

@@ -75,9 +75,7 @@ troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
         (void)pthread_mutex_unlock(&external->mutex);
         troupe_err_t err = trp_outbox_wait(link, peer, deadline_ns);
         trp_peer_unref(&peer);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+        TROUPE_TRY(err);
         (void)pthread_mutex_lock(&external->mutex);
         peer = external_short(link, external, what->to.node);
     }

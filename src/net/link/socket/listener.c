@@ -123,9 +123,7 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
     troupe_err_t err = listener_listen_any(infos, &fd, &info);
     (void)getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), NULL, 0, NI_NUMERICHOST);
     freeaddrinfo(infos);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(err);
     err = listener_port(fd, &number);
     if (err == TROUPE_OK) {
         err = listener_keep(listener, fd);

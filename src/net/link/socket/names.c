@@ -105,7 +105,9 @@ static void names_take(trp_link_names_t *names, names_entry_t *name,
     /* DNS may reorder its answers, so find the preferred address again. */
     uint32_t turn = 0;
     for (uint32_t i = 0; i < result->len && i < NAMES_TARGETS_MAX; i++) {
-        turn = strcmp(result->items[i], name->cached.items[name->turn]) == 0 ? i : turn;
+        if (strcmp(result->items[i], name->cached.items[name->turn]) == 0) {
+            turn = i;
+        }
     }
     name->cached = *result;
     name->turn = turn;
@@ -195,7 +197,9 @@ static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, 
             return TROUPE_EFULL;
         }
         name->begun_ns = names->now;
-        name->failing_ns = name->failing_ns != 0 ? name->failing_ns : names->now;
+        if (name->failing_ns == 0) {
+            name->failing_ns = names->now;
+        }
     }
     return names_poll(names, name, deadline_ns);
 }
@@ -205,7 +209,9 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
 {
     names->now = now;
     names_entry_t *name = names_find(names, address);
-    name = name != NULL ? name : names_add(names, address);
+    if (name == NULL) {
+        name = names_add(names, address);
+    }
     troupe_err_t err = name != NULL ? names_refresh(names, name, is_trusted, 0) : TROUPE_ENOMEM;
     if (name == NULL || (err != TROUPE_OK && name->cached.len == 0)) {
         answer->problem = err == TROUPE_EFULL ? "too many name lookups are waiting for an answer"
@@ -228,7 +234,9 @@ troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, u
 {
     names->now = trp_clock_now();
     names_entry_t *name = names_find(names, address);
-    name = name != NULL ? name : names_add(names, address);
+    if (name == NULL) {
+        name = names_add(names, address);
+    }
     if (name == NULL) {
         *list = (trp_address_list_t){.len = 0};
         return TROUPE_ENOMEM;

@@ -342,7 +342,9 @@ static troupe_err_t topics_request(trp_admin_session_t *session, const trp_admin
     uint32_t len = 0;
     topics_begin_trace(runtime, request->topic, what);
     troupe_err_t err = troupe_inbox_open(&session->node->base, NULL, &inbox);
-    err = err == TROUPE_OK ? topics_ask(session, request, what, inbox, deadline_ns) : err;
+    if (err == TROUPE_OK) {
+        err = topics_ask(session, request, what, inbox, deadline_ns);
+    }
     while (err == TROUPE_OK && *ret_failure == TROUPE_OK &&
            (len < request->limit || request->limit == 0)) {
         troupe_letter_t *letter = NULL;
@@ -386,7 +388,9 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
     troupe_publish_report_t report = {0};
     troupe_node_t *node = &session->node->base;
     troupe_err_t err = topics_read(session, request, &what);
-    err = err == TROUPE_OK ? topics_gather(session, request, what.type) : err;
+    if (err == TROUPE_OK) {
+        err = topics_gather(session, request, what.type);
+    }
     if (err == TROUPE_OK && request->has_parts) {
         trp_admin_reply_begin(session);
         return trp_admin_reply_send(session, false);
@@ -404,7 +408,9 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
         trp_buf_fini(&session->parts);
         return err;
     }
-    err = err == TROUPE_OK && session->port == NULL ? troupe_port_open(node, &session->port) : err;
+    if (err == TROUPE_OK && session->port == NULL) {
+        err = troupe_port_open(node, &session->port);
+    }
     if (err == TROUPE_OK) {
         err = request->op == TRP_ADMIN_PUB ? topics_pub(session, request, &what, &report)
                                            : topics_request(session, request, &what, &failure);
@@ -452,9 +458,9 @@ static void topics_answer(const trp_admin_request_t *request, const topics_answe
             err = trp_publish_headers_body_new(runtime, reply->type.id, bytes, answer->what.headers,
                                                answer->what.options.headers_len, &body);
         }
-        err = err == TROUPE_OK
-                  ? trp_inbox_send_shared(inbox, asked->sender, body, true, request->timeout_ms)
-                  : err;
+        if (err == TROUPE_OK) {
+            err = trp_inbox_send_shared(inbox, asked->sender, body, true, request->timeout_ms);
+        }
         trp_body_unref(body);
     }
     if (err != TROUPE_OK) {
@@ -538,21 +544,25 @@ static troupe_err_t topics_stream(trp_admin_session_t *session, const trp_admin_
         }
         troupe_letter_t *letter = NULL;
         err = trp_admin_wait(session->fd, POLLOUT, session->stop_fd, TRP_CLOCK_NEVER);
-        err = err == TROUPE_OK ? topics_receive(session, inbox, TRP_CLOCK_NEVER, &letter) : err;
+        if (err == TROUPE_OK) {
+            err = topics_receive(session, inbox, TRP_CLOCK_NEVER, &letter);
+        }
         if (err == TROUPE_OK && answer != NULL) {
             topics_answer(request, answer, inbox, troupe_letter_message(letter));
         }
         if (err == TROUPE_OK) {
             uint64_t dropped = troupe_inbox_dropped(inbox);
             err = topics_send(session, letter, request->has_parts, dropped - told);
-            err = is_acked ? topics_await_ack(session, troupe_letter_message(letter)->type.id, err)
-                           : err;
+            if (is_acked) {
+                err = topics_await_ack(session, troupe_letter_message(letter)->type.id, err);
+            }
             told = dropped;
         }
         troupe_letter_free(&letter);
     }
     trp_admin_reply_begin(session);
-    return err == TROUPE_OK ? trp_admin_reply_send(session, false) : err;
+    TROUPE_TRY(err);
+    return trp_admin_reply_send(session, false);
 }
 
 static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_request_t *request,
@@ -605,7 +615,9 @@ troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request
         topics_message_fini(&answer.what);
         return trp_admin_refuse(session, TROUPE_EINVAL, answer.what.body.problem);
     }
-    err = err == TROUPE_OK ? troupe_inbox_open(&session->node->base, NULL, &inbox) : err;
+    if (err == TROUPE_OK) {
+        err = troupe_inbox_open(&session->node->base, NULL, &inbox);
+    }
     if (err == TROUPE_OK) {
         err = topics_subscribe(&session->node->base, request, inbox);
     }

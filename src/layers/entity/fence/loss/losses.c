@@ -109,10 +109,7 @@ troupe_err_t trp_losses_store(trp_writer_t *writer, bool *ret_is_lost)
     const troupe_store_row_t rows[] = {losses_row(losses_names[LOSSES_WENT_BACK], number),
                                        losses_row(losses_names[LOSSES_STOPPED], number)};
     const bool stops = losses->unstored == TRP_LOSS_STOP && !losses_is_late(writer);
-    troupe_err_t err = losses_commit(writer, rows, stops ? 2 : 1);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(losses_commit(writer, rows, stops ? 2 : 1));
     *ret_is_lost = losses->unstored != TRP_LOSS_NONE;
     if (!*ret_is_lost) {
         return TROUPE_OK;

@@ -90,7 +90,8 @@ static troupe_err_t recheck_look(trp_writer_t *writer, recheck_look_t *look)
         err = recheck_find_marks(writer, look);
     }
     trp_buf_fini(&look->writes);
-    return err == TROUPE_OK ? trp_losses_read(writer) : err;
+    TROUPE_TRY(err);
+    return trp_losses_read(writer);
 }
 
 troupe_err_t trp_recheck_step(trp_writer_t *writer)
@@ -106,18 +107,14 @@ troupe_err_t trp_recheck_step(trp_writer_t *writer)
     if (recheck->state == TRP_RECHECK_DUE && trp_clock_now() < recheck->at) {
         return TROUPE_EAGAIN;
     }
-    troupe_err_t err = recheck->state == TRP_RECHECK_DUE ? recheck_ask(writer) : TROUPE_OK;
-    if (err != TROUPE_OK) {
-        return err;
+    if (recheck->state == TRP_RECHECK_DUE) {
+        TROUPE_TRY(recheck_ask(writer));
     }
     if (!recheck_take_answers(writer, &look.writes)) {
         recheck->at = trp_clock_now() + RECHECK_AGAIN_NS;
         return TROUPE_EAGAIN;
     }
-    err = recheck_look(writer, &look);
-    if (err != TROUPE_OK) {
-        return err;
-    }
+    TROUPE_TRY(recheck_look(writer, &look));
     const uint64_t now = trp_clock_now();
     recheck->at = now;
     const bool is_stored = atomic_load(&writer->options.status->went_back) != recheck->went_back;
