@@ -122,8 +122,8 @@ static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
     trp_balance_sum(trp_balance_of(d, TRP_USER), &stats->user);
     trp_balance_sum(trp_balance_of(d, TRP_SYSTEM), &stats->system);
     count_channels(stats, d);
-    stats->user.in_flight += d->kept + core->flow.relay.kept[TRP_USER];
-    stats->system.in_flight += core->flow.relay.kept[TRP_SYSTEM];
+    stats->user.in_flight += d->kept + core->flow.expander.kept[TRP_USER];
+    stats->system.in_flight += core->flow.expander.kept[TRP_SYSTEM];
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
     stats->spawned += core->spawned;
     stats->asks += core->asks.len;

@@ -10,6 +10,7 @@
 
 #include <stdint.h>
 
+#include "base/number.h"
 #include "base/random.h"
 
 typedef struct trp_backoff {
@@ -23,6 +24,13 @@ void trp_backoff_init(trp_backoff_t *backoff, uint64_t min_ns, uint64_t max_ns, 
 
 /* The next delay: min, 2 min, 4 min ... max, each with jitter. */
 uint64_t trp_backoff_next(trp_backoff_t *backoff, trp_random_t *random);
+
+/* A delay without jitter, for a caller that counts its own failures: `first`, doubled for each of them. */
+static inline uint64_t trp_backoff_doubled(uint64_t first, uint64_t failures,
+                                           uint32_t doublings_max)
+{
+    return first << trp_min(failures, doublings_max);
+}
 
 /* After a success: the next delay is the first again. */
 static inline void trp_backoff_reset(trp_backoff_t *backoff)

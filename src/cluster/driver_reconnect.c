@@ -75,6 +75,7 @@ bool trp_driver_give_up(trp_cluster_t *cluster, trp_dispatcher_t *d, trp_stop_re
     trp_driver_check_away(cluster); /* Another thread's input may have stopped the core. */
     reconnect_remove_members(cluster, d);
     core->uid = trp_uid_next(core->uid);
+    TRP_ASSERT(trp_uid_is_same_process(core->uid, cluster->runtime->uid));
     atomic_store(&cluster->runtime->member_uid, core->uid);
     cluster->options.hooks.on_away(cluster->options.hooks.context, d, reason, silence_ns, core);
     return trp_link_renew(cluster->link, core->uid) == TROUPE_OK;
@@ -87,6 +88,7 @@ static troupe_err_t reconnect_replace_core(trp_cluster_t *cluster)
     trp_cluster_options_t options = cluster->options.core;
     trp_cluster_core_t *core = NULL;
     trp_cluster_seed_t seed;
+    TRP_ASSERT(options.reconnects && options.uid == atomic_load(&cluster->runtime->member_uid));
     options.seeds = seeds;
     options.seeds_len = 0;
     for (size_t at = 0; trp_cluster_core_next_seed(cluster->core, &at, &seed);) {

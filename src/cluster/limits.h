@@ -20,9 +20,9 @@
 #define TRP_RUMORS_MAX 8192     /* Queued rumors. */
 #define TRP_PAIRED_MAX 5        /* Up to this many members, probes are paired. */
 #define TRP_REST_PROBES 3 /* Probe intervals for which a guest rests; its watcher pings sooner. */
-#define TRP_CONTACTS_MAX 128  /* Seeds and known peers that a seeker dials. */
-#define TRP_OUTPUTS_MAX 65536 /* Undrained outputs; sends are dropped at half of it. */
-#define TRP_RELAYS_MAX 128    /* Indirect probes done for others at one time. */
+#define TRP_CONTACTS_MAX 128        /* Seeds and known peers that a seeker dials. */
+#define TRP_OUTPUTS_MAX 65536       /* Undrained outputs; sends are dropped at half of it. */
+#define TRP_INDIRECT_PROBES_MAX 128 /* Made for others at one time. */
 
 #define TRP_MESSAGE_SIZE_MAX 4096 /* One encoded message. */
 #define TRP_ITEMS_SIZE_MAX 3968   /* Its items; the rest is the head. */

@@ -3,6 +3,7 @@
 
 #include "node/outage.h"
 
+#include "base/assert.h"
 #include "base/clock.h"
 
 /* Guests dial their seeds again at this interval, so one that is alive returns at most so long after another. */
@@ -19,6 +20,7 @@ static void outage_end(trp_outage_t *outage)
         return;
     }
     const uint64_t lost = atomic_load(&runtime->lost_tells);
+    TRP_ASSERT(lost >= outage->lost_logged);
     atomic_fetch_add(&outage->node->reconnects, 1);
     TRP_LOG(&outage->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.back",
             "uid=%016llx away_ms=%llu dropped=%llu",

@@ -23,7 +23,7 @@ typedef struct jobs_backlog {
 static bool jobs_are_many(const jobs_backlog_t *backlog)
 {
     const trp_runtime_t *runtime = backlog->limits.runtime;
-    const bool is_short = trp_budget_is_above(runtime, TRP_MARK_RELAY);
+    const bool is_short = trp_budget_is_above(runtime, TRP_MARK_DEFERRAL);
     return backlog->size >=
            runtime->options.ceiling / (is_short ? JOBS_SHORT_SHARE : JOBS_CEILING_SHARE);
 }

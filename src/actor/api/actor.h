@@ -48,14 +48,14 @@ enum {
     TRP_CELL_INDEXED = 1 << 30,    /* Must report each message that leaves its mailbox. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
     TRP_CELL_CLIENT = 1 << 27,     /* See trp_cell_set_client. */
-    TRP_CELL_RELAYED = 1 << 28,    /* Publishes for it may wait in the relay (send.h). */
+    TRP_CELL_DEFERRED = 1 << 28,   /* Publishes for it may wait in the expander (send.h). */
 
     /* The actor takes no mail while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
                        TRP_CELL_STOPPING | TRP_CELL_PAUSED | TRP_CELL_LOADING,
     /* Appending to the mailbox takes the slow path when one of these is set. */
     TRP_CELL_SPECIAL = TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED |
-                       TRP_CELL_CONGESTED | TRP_CELL_RELAYED,
+                       TRP_CELL_CONGESTED | TRP_CELL_DEFERRED,
     /* The beginning of an activation takes the slow path when one of these is set. */
     TRP_CELL_SLOW_BEGIN = TRP_CELL_PENDING | TRP_CELL_TIMED | TRP_CELL_ENTITY,
     /* The end of an activation takes the slow path when one of these is set. */

@@ -23,7 +23,7 @@
 /* clang-format off */
 #define TRP_MARKS(X) \
     X(CACHES,      1, 16, "The node keeps no large scratch buffers, and copies received bodies into its pools.") \
-    X(RELAY,       1,  4, "A publish to many subscribers waits as one message in an actor `/relay-N`. Senders to a blocked dispatcher wait sooner.") \
+    X(DEFERRAL,    1,  4, "A publish to many subscribers waits as one message in an actor `/relay-N`. Senders to a blocked dispatcher wait sooner.") \
     X(LOSSY,      29, 64, "A subscriber that allows drops, and is 250 ms behind, drops early. Large backlogs go first. Hung subscribers get no loan. Mail for a blocked dispatcher is dropped, or holds up its link.") \
     X(PRODUCERS,   1,  2, "Threads wait to send over 512 bytes. Actors that send more than they take are parked.") \
     X(BACKLOGS,    5,  8, "Receivers have no space for backlogs. Below, each may take as much as is left.") \
@@ -46,7 +46,8 @@ typedef enum trp_mark { TRP_MARKS(TRP_MARK_VALUE) } trp_mark_t;
 #define TRP_MARK_BETWEEN(name, parts, whole, effect)                                               \
     TRP_MARK_##name &&TRP_MARK_SCALE % (whole) == 0 && TRP_MARK_##name <
 _Static_assert(0 < TRP_MARKS(TRP_MARK_BETWEEN) 2 * TRP_MARK_SCALE, "the marks are exact, and rise");
-_Static_assert(TRP_MARK_RELAY < TRP_MARK_PRODUCERS, "a fan-out waits before unrelated senders do");
+_Static_assert(TRP_MARK_DEFERRAL < TRP_MARK_PRODUCERS,
+               "a fan-out waits before unrelated senders do");
 _Static_assert(TRP_MARK_LOSSY < TRP_MARK_PRODUCERS, "a subscriber that allows drops slows nobody");
 _Static_assert(TRP_MARK_PRODUCERS < TRP_MARK_BACKLOGS,
                "a thread that fills inboxes before it reads them waits only for memory");

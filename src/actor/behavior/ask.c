@@ -76,14 +76,6 @@ static void ask_timed_out(trp_dispatcher_t *d, trp_alarm_t *alarm)
 /* The body of ASK_FAILED holds either an error in its low half, or the number of copies in its high half. */
 #define COPIES_SHIFT 32u
 
-/* Older releases do not count copies, so the first refusal ends their asks. */
-static bool asker_counts_copies(trp_dispatcher_t *d, troupe_ref_t asker)
-{
-    const trp_remote_port_t *port = &d->runtime->remote;
-    return asker.node == d->uid ||
-           (port->counts_copies != NULL && port->counts_copies(port->context, d, asker.node));
-}
-
 void trp_ask_reply_count_copies(trp_dispatcher_t *d, trp_message_t *message, size_t copies)
 {
     uint64_t id = message->sender;
@@ -92,9 +84,6 @@ void trp_ask_reply_count_copies(trp_dispatcher_t *d, trp_message_t *message, siz
     }
     if ((id & TRP_ASK_COPY) != 0) {
         message->sender = id | TRP_ASK_AGAIN;
-        return;
-    }
-    if (!asker_counts_copies(d, trp_message_sender(d, message))) {
         return;
     }
     uint64_t body = (uint64_t)copies << COPIES_SHIFT;

@@ -37,7 +37,7 @@ typedef struct trp_actor_timer {
 
 static trp_actor_timer_t *timer_of(trp_table_entry_t *entry)
 {
-    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, trp_actor_timer_t, entry);
+    return TRP_CONTAINER_OR_NULL(entry, trp_actor_timer_t, entry);
 }
 
 static trp_actor_timer_t *timer_find(const troupe_actor_t *cell, uint64_t key)

@@ -44,12 +44,12 @@ troupe_err_t trp_early_mail_init(trp_dispatcher_t *d)
 
 static early_mail_queue_t *queue_of(trp_table_entry_t *entry)
 {
-    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, early_mail_queue_t, entry);
+    return TRP_CONTAINER_OR_NULL(entry, early_mail_queue_t, entry);
 }
 
 static early_mail_source_t *source_of(trp_table_entry_t *entry)
 {
-    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, early_mail_source_t, entry);
+    return TRP_CONTAINER_OR_NULL(entry, early_mail_source_t, entry);
 }
 
 /* Frees the queue, and its source if that has no other. Returns the queue's messages. */

@@ -277,7 +277,7 @@ static void run_queue_clear(trp_dispatcher_t *d)
 void trp_lifecycle_end_all(trp_dispatcher_t *d)
 {
     troupe_actor_t *cell = NULL;
-    trp_relay_fini(d);
+    trp_expander_fini(d);
     run_queue_clear(d);
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         if (cell->extra != NULL) {

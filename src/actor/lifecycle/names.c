@@ -171,7 +171,7 @@ bool trp_names_child_text(trp_names_t *names, uint64_t parent_id, uint64_t id, c
 {
     pthread_mutex_lock(&names->mutex);
     trp_table_entry_t *entry = trp_table_find(&names->by_id, &id, sizeof(id));
-    const name_entry_t *named = entry == NULL ? NULL : TRP_CONTAINER_OF(entry, name_entry_t, by_id);
+    const name_entry_t *named = TRP_CONTAINER_OR_NULL(entry, name_entry_t, by_id);
     bool is_found = named != NULL && named->parent_id == parent_id;
     if (is_found) {
         memcpy(ret_text, named->text, (size_t)named->name.size + 1);

@@ -26,14 +26,14 @@ trp_remote_watch_pair_t *trp_remote_watch_pair_find(const trp_remote_watch_watch
                                                     const trp_remote_watch_key_t *key)
 {
     trp_table_entry_t *entry = trp_table_find(&watches->pairs, key, sizeof(*key));
-    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, trp_remote_watch_pair_t, entry);
+    return TRP_CONTAINER_OR_NULL(entry, trp_remote_watch_pair_t, entry);
 }
 
 trp_remote_watch_node_t *trp_remote_watch_node_find(const trp_remote_watch_watches_t *watches,
                                                     uint64_t uid)
 {
     trp_table_entry_t *entry = trp_table_find(&watches->nodes, &uid, sizeof(uid));
-    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, trp_remote_watch_node_t, entry);
+    return TRP_CONTAINER_OR_NULL(entry, trp_remote_watch_node_t, entry);
 }
 
 /* Finds or creates the node. NULL without memory. */
@@ -90,8 +90,7 @@ bool trp_remote_watch_pair_add(trp_remote_watch_watches_t *watches,
 
 trp_remote_watch_pair_t *trp_remote_watch_node_first(trp_remote_watch_node_t *node)
 {
-    trp_node_link_t *link = trp_list_first(&node->pairs);
-    return link == NULL ? NULL : TRP_CONTAINER_OF(link, trp_remote_watch_pair_t, link);
+    return TRP_CONTAINER_OR_NULL(trp_list_first(&node->pairs), trp_remote_watch_pair_t, link);
 }
 
 void trp_remote_watch_pair_remove(trp_remote_watch_watches_t *watches,

@@ -20,9 +20,10 @@
 #define DETECTOR_DEAF_FACTOR 10 /* Probe intervals without any message. */
 #define DETECTOR_RECOVERY_NS_MAX TRP_NS_PER_S /* Limits how long a gap blocks recovery. */
 
-static void detector_expire_relays(trp_cluster_core_t *core);
-static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
-static uint64_t detector_relay_wakeup(const trp_cluster_core_t *core);
+static void detector_expire_indirect_probes(trp_cluster_core_t *core);
+static void detector_indirect_answer(trp_cluster_core_t *core, uint64_t from,
+                                     const trp_wire_t *wire);
+static uint64_t detector_indirect_wakeup(const trp_cluster_core_t *core);
 
 void trp_detector_init(trp_cluster_core_t *core)
 {
@@ -432,7 +433,7 @@ static void detector_watch(trp_cluster_core_t *core)
 void trp_detector_tick(trp_cluster_core_t *core)
 {
     trp_detector_t *detector = &core->detector;
-    detector_expire_relays(core);
+    detector_expire_indirect_probes(core);
     if (detector->probe.active) {
         detector_watch(core);
     }
@@ -444,7 +445,7 @@ void trp_detector_tick(trp_cluster_core_t *core)
 uint64_t trp_detector_wakeup(const trp_cluster_core_t *core)
 {
     const trp_detector_t *detector = &core->detector;
-    uint64_t next = detector_relay_wakeup(core);
+    uint64_t next = detector_indirect_wakeup(core);
     next = trp_min(next, detector->suspicion_at);
     if (detector_members_len(core) < 2) {
         return next;
@@ -528,7 +529,7 @@ void trp_detector_on_ack(trp_cluster_core_t *core, uint64_t from, const trp_wire
         detector_succeed(core, true);
         return;
     }
-    detector_relay_answer(core, from, wire);
+    detector_indirect_answer(core, from, wire);
 }
 
 void trp_detector_on_relayed(trp_cluster_core_t *core, const trp_wire_t *wire)
@@ -583,91 +584,92 @@ void trp_detector_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
 
 /* ---- indirect probes ------------------------------------------------------------------------- */
 
-static void relay_reply(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type, uint64_t seq,
-                        uint32_t incarnation)
+static void indirect_reply(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type,
+                           uint64_t seq, uint32_t incarnation)
 {
     trp_wire_t wire = {.type = type, .seq = seq, .incarnation = incarnation};
     (void)trp_gossip_send(core, to, &wire, NULL);
 }
 
-static trp_relay_t *relay_take(trp_cluster_core_t *core)
+static trp_indirect_probe_t *indirect_take(trp_cluster_core_t *core)
 {
-    for (size_t i = 0; i < TRP_RELAYS_MAX; i++) {
-        if (!core->detector.relays[i].active) {
-            core->detector.relays_len++;
-            core->detector.relays[i].active = true;
-            return &core->detector.relays[i];
+    for (size_t i = 0; i < TRP_INDIRECT_PROBES_MAX; i++) {
+        if (!core->detector.indirect_probes[i].active) {
+            core->detector.indirect_probes_len++;
+            core->detector.indirect_probes[i].active = true;
+            return &core->detector.indirect_probes[i];
         }
     }
     return NULL;
 }
 
-static void relay_end(trp_cluster_core_t *core, trp_relay_t *relay)
+static void indirect_end(trp_cluster_core_t *core, trp_indirect_probe_t *probe)
 {
-    TRP_ASSERT(core->detector.relays_len > 0);
-    relay->active = false;
-    core->detector.relays_len--;
+    TRP_ASSERT(core->detector.indirect_probes_len > 0);
+    probe->active = false;
+    core->detector.indirect_probes_len--;
 }
 
 void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
     const trp_member_t *member = trp_members_find(&core->members, wire->uid);
     if (member == NULL || member == core->self || !trp_member_is_live(member)) {
-        relay_reply(core, from, TRP_WIRE_NACK, wire->seq, 0);
+        indirect_reply(core, from, TRP_WIRE_NACK, wire->seq, 0);
         return;
     }
-    trp_relay_t *relay = relay_take(core);
-    if (relay == NULL) {
-        relay_reply(core, from, TRP_WIRE_NACK, wire->seq, 0);
+    trp_indirect_probe_t *probe = indirect_take(core);
+    if (probe == NULL) {
+        indirect_reply(core, from, TRP_WIRE_NACK, wire->seq, 0);
         return;
     }
-    relay->origin = from;
-    relay->origin_seq = wire->seq;
-    relay->target = wire->uid;
-    relay->seq = core->detector.next_seq;
+    probe->origin = from;
+    probe->origin_seq = wire->seq;
+    probe->target = wire->uid;
+    probe->seq = core->detector.next_seq;
     core->detector.next_seq++;
     /* Early enough for the NACK to arrive before the requester gives up. */
-    relay->until = core->time.now + core->timings.probe_timeout * 3 / 4;
+    probe->until = core->time.now + core->timings.probe_timeout * 3 / 4;
     trp_wire_t ping = {.type = TRP_WIRE_PING,
-                       .seq = relay->seq,
+                       .seq = probe->seq,
                        .uid = wire->uid,
                        .incarnation = wire->incarnation};
     (void)trp_gossip_send_rumors(core, wire->uid, &ping, detector_piggyback_size(member));
 }
 
 /* Forwards the ACK of an indirect probe to its requester. */
-static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
+static void detector_indirect_answer(trp_cluster_core_t *core, uint64_t from,
+                                     const trp_wire_t *wire)
 {
-    for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {
-        trp_relay_t *relay = &core->detector.relays[i];
-        if (relay->active && relay->target == from && relay->seq == wire->seq) {
-            relay_reply(core, relay->origin, TRP_WIRE_RELAYED, relay->origin_seq,
-                        wire->incarnation);
-            relay_end(core, relay);
+    for (size_t i = 0; core->detector.indirect_probes_len > 0 && i < TRP_INDIRECT_PROBES_MAX; i++) {
+        trp_indirect_probe_t *probe = &core->detector.indirect_probes[i];
+        if (probe->active && probe->target == from && probe->seq == wire->seq) {
+            indirect_reply(core, probe->origin, TRP_WIRE_RELAYED, probe->origin_seq,
+                           wire->incarnation);
+            indirect_end(core, probe);
             return;
         }
     }
 }
 
 /* Sends a NACK for each indirect probe that has timed out. It shows the requester that its own network works. */
-static void detector_expire_relays(trp_cluster_core_t *core)
+static void detector_expire_indirect_probes(trp_cluster_core_t *core)
 {
-    for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {
-        trp_relay_t *relay = &core->detector.relays[i];
-        if (relay->active && core->time.now >= relay->until) {
-            relay_reply(core, relay->origin, TRP_WIRE_NACK, relay->origin_seq, 0);
-            relay_end(core, relay);
+    for (size_t i = 0; core->detector.indirect_probes_len > 0 && i < TRP_INDIRECT_PROBES_MAX; i++) {
+        trp_indirect_probe_t *probe = &core->detector.indirect_probes[i];
+        if (probe->active && core->time.now >= probe->until) {
+            indirect_reply(core, probe->origin, TRP_WIRE_NACK, probe->origin_seq, 0);
+            indirect_end(core, probe);
         }
     }
 }
 
-static uint64_t detector_relay_wakeup(const trp_cluster_core_t *core)
+static uint64_t detector_indirect_wakeup(const trp_cluster_core_t *core)
 {
     uint64_t next = TRP_CLOCK_NEVER;
-    for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {
-        const trp_relay_t *relay = &core->detector.relays[i];
-        if (relay->active && relay->until < next) {
-            next = relay->until;
+    for (size_t i = 0; core->detector.indirect_probes_len > 0 && i < TRP_INDIRECT_PROBES_MAX; i++) {
+        const trp_indirect_probe_t *probe = &core->detector.indirect_probes[i];
+        if (probe->active && probe->until < next) {
+            next = probe->until;
         }
     }
     return next;

@@ -8,6 +8,7 @@
 #include <troupe/timer.h>
 
 #include "actor/api/threads.h"
+#include "base/backoff.h"
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -63,12 +64,13 @@ static uint32_t client_timeout_ms(const trp_durable_client_t *client,
                                   const trp_durable_frame_t *frame)
 {
     return (uint32_t)frame->wait_ms +
-           (CLIENT_TIMEOUT_MS << trp_min(client->misses, CLIENT_DOUBLINGS_MAX));
+           (uint32_t)trp_backoff_doubled(CLIENT_TIMEOUT_MS, client->misses, CLIENT_DOUBLINGS_MAX);
 }
 
 uint32_t trp_durable_client_miss(trp_durable_client_t *client)
 {
-    return TRP_DURABLE_PAUSE_MS << trp_min(client->misses++, CLIENT_PAUSE_DOUBLINGS_MAX);
+    return (uint32_t)trp_backoff_doubled(TRP_DURABLE_PAUSE_MS, client->misses++,
+                                         CLIENT_PAUSE_DOUBLINGS_MAX);
 }
 
 /* ---- from actors ----------------------------------------------------------------------------- */

@@ -9,17 +9,17 @@
 #include "base/sized.h"
 #include "base/text.h"
 #include "entity/kind.h"
-#include "entity/lane/host.h"
-#include "entity/lane/instance.h"
-#include "entity/lane/move.h"
-#include "entity/lane/replace.h"
-#include "entity/lane/shard.h"
 #include "entity/mail/router.h"
 #include "entity/placement/peers.h"
 #include "entity/placement/placement.h"
 #include "entity/state/lease.h"
 #include "entity/state/loader.h"
 #include "entity/state/transaction.h"
+#include "entity/stripe/host.h"
+#include "entity/stripe/instance.h"
+#include "entity/stripe/move.h"
+#include "entity/stripe/replace.h"
+#include "entity/stripe/shard.h"
 #include "net/link/link.h"
 
 #define ENTITIES_WIRE_TYPE "troupe.entity"
@@ -173,13 +173,13 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
     entities->strategy = (trp_quorum_strategy_t)options->split_policy;
     entities->self.is_guest = options->guest;
     entities->step_fn = trp_placement_on_poke;
-    entities->lanes_fn = trp_shards_follow;
+    entities->stripes_fn = trp_shards_follow;
     entities->routes_fn = trp_router_on_offers;
     entities->self.uid = runtime->uid;
     entities->self.state = link == NULL ? TROUPE_MEMBER_UP : 0;
     atomic_init(&entities->lease_until, link == NULL ? TRP_CLOCK_NEVER : 0);
     (void)pthread_mutex_init(&entities->mutex, NULL);
-    (void)pthread_mutex_init(&entities->relay_mutex, NULL);
+    (void)pthread_mutex_init(&entities->delegate_mutex, NULL);
     trp_table_init(&entities->peers, runtime->uid, ENTITIES_PEERS_MAX);
     troupe_err_t err = entities_register(entities);
     if (err != TROUPE_OK) {
@@ -226,7 +226,7 @@ void trp_entities_destroy(trp_entities_t **entities_p)
     }
     trp_table_fini(&entities->peers);
     trp_buf_fini(&entities->status);
-    (void)pthread_mutex_destroy(&entities->relay_mutex);
+    (void)pthread_mutex_destroy(&entities->delegate_mutex);
     (void)pthread_mutex_destroy(&entities->mutex);
     trp_free(entities);
 }

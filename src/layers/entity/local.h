@@ -4,7 +4,7 @@
 /* The entity module's state on each dispatcher.
  *
  *     local --+-- routes of a kind: by shard, a ticket, or mail that waits for one
- *             `-- lane of a kind: its shards on this dispatcher --> entities, also found by key
+ *             `-- stripe of a kind: its shards on this dispatcher --> entities, also found by key
  *
  *     an entity's cell: head | the program's state | its args | key | trp_entity_t
  *
@@ -22,7 +22,7 @@
 #define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
 #define TRP_TRANSACTION_KEEP_MAX ((size_t)1024 * 1024) /* A larger buffer is freed after use. */
 
-typedef struct trp_kind_lane trp_kind_lane_t;
+typedef struct trp_kind_stripe trp_kind_stripe_t;
 typedef struct trp_routes trp_routes_t;
 
 /* Messages that are linked by `next`. All zero is an empty queue. */
@@ -58,7 +58,7 @@ typedef enum trp_shard_state {
 } trp_shard_state_t;
 
 typedef struct trp_shard {
-    trp_kind_lane_t *lane;
+    trp_kind_stripe_t *stripe;
     uint32_t tenure; /* Valid tickets have this number; 0: none is valid. */
     uint16_t number;
     uint8_t state;
@@ -71,7 +71,7 @@ typedef struct trp_shard {
     uint64_t due_ms;     /* When a timer of an entity that does not run may be due; 0: never. */
     uint64_t rescan_at_ns;
     uint64_t opened_ms; /* By the wall clock. */
-    /* A move that waits for a slow handler opens the shard again for a while (lane/move.h). */
+    /* A move that waits for a slow handler opens the shard again for a while (stripe/move.h). */
     uint64_t reopened_ns; /* 0: it is not reopened. */
     uint64_t closes_ns;   /* That handler has ended, and the shard closes at this time; or 0. */
     uint32_t reopenings_left;
@@ -79,13 +79,13 @@ typedef struct trp_shard {
     trp_alarm_t alarm;
 } trp_shard_t;
 
-struct trp_kind_lane {
+struct trp_kind_stripe {
     const trp_kind_config_t *config;
     troupe_actor_t *host; /* The entities' parent; NULL: it has ended. */
     uint64_t front;
     uint64_t seed;
     trp_hash_table_t table; /* Holds trp_entity_slot_t. */
-    trp_table_t failures;   /* The keys whose entities have failed lately (lane/replace.h). */
+    trp_table_t failures;   /* The keys whose entities have failed lately (stripe/replace.h). */
     uint32_t number;        /* It has the shards s with s % len == number. */
     uint32_t len;
     uint16_t places
@@ -93,15 +93,15 @@ struct trp_kind_lane {
     trp_shard_t shards[];
 };
 
-static inline bool trp_lane_is_running(const trp_kind_lane_t *lane)
+static inline bool trp_stripe_is_running(const trp_kind_stripe_t *stripe)
 {
-    return lane->host != NULL &&
-           (lane->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
+    return stripe->host != NULL &&
+           (stripe->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
 }
 
-static inline trp_shard_t *trp_lane_shard(trp_kind_lane_t *lane, uint32_t number)
+static inline trp_shard_t *trp_stripe_shard(trp_kind_stripe_t *stripe, uint32_t number)
 {
-    return lane->places[number] != 0 ? &lane->shards[lane->places[number] - 1] : NULL;
+    return stripe->places[number] != 0 ? &stripe->shards[stripe->places[number] - 1] : NULL;
 }
 
 /* State that only some entities need. It is allocated on first use. */
@@ -119,7 +119,7 @@ typedef struct trp_entity_extra {
     /* The entity does not start without mail. It exists to keep `saved` after a failure. */
     bool awaits_mail;
     bool keeps_idle_time; /* It has replaced a failed entity without mail. */
-    bool holds_up_move;   /* It begins no more work of its own (lane/move.h). */
+    bool holds_up_move;   /* It begins no more work of its own (stripe/move.h). */
     bool is_consumer;     /* It has spawned a worker of a durable topic. */
     bool is_starting; /* The handler of `start` is open. Set only if timers may have been loaded. */
     uint8_t guard;    /* trp_guard_state_t */
@@ -191,7 +191,7 @@ static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity,
 
 static inline const trp_kind_config_t *trp_entity_config(const trp_entity_t *entity)
 {
-    return entity->shard->lane->config;
+    return entity->shard->stripe->config;
 }
 
 /* The clock of `used_ms`, which is never 0. */
@@ -275,7 +275,7 @@ typedef struct trp_local {
 
     struct {
         trp_routes_t *routes;
-        trp_kind_lane_t *lane;
+        trp_kind_stripe_t *stripe;
     } kinds[TRP_KINDS_MAX];
 } trp_local_t;
 

@@ -3,10 +3,10 @@
 
 /* The state that all threads of the entity module share: the kinds, who offers them, and which shards this node holds.
  *
- * Placement and lanes communicate through a kind's sets of shards. Each changes a set, and wakes the other:
+ * Placement and stripes communicate through a kind's sets of shards. Each changes a set, and wakes the other:
  *
  *     placement: held ------------------> closing ----------------------> (removed from all three)
- *     lanes:          opens the shard              stops entities: closed
+ *     stripes:          opens the shard              stops entities: closed
  *
  * Thread rule: each group of fields says. */
 
@@ -60,8 +60,8 @@ typedef struct trp_offer {
     uint64_t up_number;
     uint16_t index; /* These four as in trp_wire_offer_t. */
     uint8_t flags;
-    uint8_t lane_first;
-    uint8_t lane_len;
+    uint8_t stripe_first;
+    uint8_t stripe_len;
     bool counts;     /* Its node is a member. */
     bool is_leaving; /* From its node's last status. A missing link also sets the flag. */
 } trp_offer_t;
@@ -95,9 +95,9 @@ struct troupe_kind {
     /* TRP_OFFER_MODE of every config that it has had. Any thread may read it. */
     _Atomic uint8_t mode;
     uint64_t front; /* The actor that made the offer. */
-    uint32_t lane_first;
-    uint32_t lane_len;
-    uint32_t lanes_running;
+    uint32_t stripe_first;
+    uint32_t stripe_len;
+    uint32_t stripes_running;
     trp_shard_set_t wanted;
     trp_shard_set_t held;
     trp_shard_set_t closing;
@@ -114,12 +114,12 @@ struct troupe_kind {
     _Atomic uint64_t started;
     _Atomic uint64_t failed;
     _Atomic uint64_t fields_dropped;
-    _Atomic uint64_t relays[TRP_DISPATCHERS_MAX]; /* Ids; see send.c. */
+    _Atomic uint64_t delegates[TRP_DISPATCHERS_MAX]; /* Ids; see send.c. */
 
     /* The system dispatcher. */
     uint64_t digest; /* A hash of the members' offers. */
     bool is_conflicting;
-    bool must_poke_lanes;
+    bool must_poke_stripes;
     trp_claim_t claim;
 };
 
@@ -211,7 +211,7 @@ struct trp_entities {
     troupe_type_t wire_type;
     troupe_type_t delete_type; /* The type of a request to delete (state/erase.h). */
     trp_task_fn step_fn;       /* Placement's. */
-    trp_task_fn lanes_fn;      /* Takes a kind's index: its sets have changed. */
+    trp_task_fn stripes_fn;    /* Takes a kind's index: its sets have changed. */
     trp_task_fn routes_fn;     /* Takes a trp_routes_change_t. */
     trp_task_fn outbox_fn;     /* These two are set by the module of durable topics. */
     trp_durable_t *durable;
@@ -242,7 +242,7 @@ struct trp_entities {
         left[TRP_ENTITIES_GONE_LEN]; /* The same, with 0 for each that did not leave in order. */
     troupe_kind_t *kinds[TRP_KINDS_MAX];
     _Atomic uint16_t kinds_by_id[4 * TRP_KINDS_MAX]; /* Indexes + 1, with linear probing. */
-    pthread_mutex_t relay_mutex;
+    pthread_mutex_t delegate_mutex;
 
     pthread_mutex_t mutex;
     trp_kind_config_t *configs;

@@ -142,8 +142,8 @@ typedef struct trp_wire_offer {
     trp_view_t name;
     uint16_t index;
     uint8_t flags;
-    uint8_t lane_first; /* Shard s is on the dispatcher lane_first + s % lane_len. */
-    uint8_t lane_len;
+    uint8_t stripe_first; /* Shard s is on the dispatcher stripe_first + s % stripe_len. */
+    uint8_t stripe_len;
 } trp_wire_offer_t;
 
 typedef struct trp_control {

@@ -93,7 +93,7 @@ trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests)
 {
     trp_node_link_t *link =
         trp_list_first(requests->kept_len > 0 ? &requests->kept : &requests->by_age);
-    return link != NULL ? TRP_CONTAINER_OF(link, trp_nats_request_t, link) : NULL;
+    return TRP_CONTAINER_OR_NULL(link, trp_nats_request_t, link);
 }
 
 bool trp_nats_requests_has_open(const trp_nats_requests_t *requests, uint64_t now, uint64_t age_ns)

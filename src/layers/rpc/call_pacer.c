@@ -14,7 +14,7 @@
 static trp_call_queue_t *key_find(const trp_call_pacer_t *pacer, uint64_t key)
 {
     trp_multimap_link_t *link = trp_multimap_find(&pacer->by_key, key).first;
-    return link != NULL ? TRP_CONTAINER_OF(link, trp_call_queue_t, by_key) : NULL;
+    return TRP_CONTAINER_OR_NULL(link, trp_call_queue_t, by_key);
 }
 
 /* If the sampled keys have been quick, the window begins as large as they have allowed. NULL without memory. */
@@ -111,8 +111,7 @@ void trp_call_pacer_push(trp_call_pacer_t *pacer, trp_paced_call_t *call)
 
 static trp_paced_call_t *queue_pop(trp_call_queue_t *queue)
 {
-    trp_node_link_t *link = trp_list_pop_front(&queue->calls);
-    return link != NULL ? TRP_CONTAINER_OF(link, trp_paced_call_t, link) : NULL;
+    return TRP_CONTAINER_OR_NULL(trp_list_pop_front(&queue->calls), trp_paced_call_t, link);
 }
 
 /* The calls in the queues of keys are older than those in the servant's, and go first. */

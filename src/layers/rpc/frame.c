@@ -33,11 +33,11 @@ troupe_err_t trp_request_get(trp_view_t frame, trp_request_t *ret_request, trp_v
     }
     const trp_request_t request = {
         .kind = head[0],
-        .flags = head[1],
-        .method = trp_load_le16(head + 2),
-        .headers_size = trp_load_le32(head + 4),
+        .flags = head[TRP_REQUEST_FLAGS_OFFSET],
+        .method = trp_load_le16(head + TRP_REQUEST_METHOD_OFFSET),
+        .headers_size = trp_load_le32(head + TRP_REQUEST_HEADERS_OFFSET),
         .left_ns = trp_load_le64(head + TRP_REQUEST_LEFT_OFFSET),
-        .contract = trp_load_le64(head + 16),
+        .contract = trp_load_le64(head + TRP_REQUEST_CONTRACT_OFFSET),
         .id = trp_load_le64(head + TRP_REQUEST_ID_OFFSET),
     };
     TROUPE_TRY(frame_split(frame, request.headers_size, ret_headers, ret_body));
@@ -53,11 +53,11 @@ troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view
         return TROUPE_EPROTOCOL;
     }
     const trp_answer_t answer = {
-        .flags = head[1],
-        .status = trp_load_le16(head + 2),
-        .headers_size = trp_load_le32(head + 4),
+        .flags = head[TRP_ANSWER_FLAGS_OFFSET],
+        .status = trp_load_le16(head + TRP_ANSWER_STATUS_OFFSET),
+        .headers_size = trp_load_le32(head + TRP_ANSWER_HEADERS_OFFSET),
         .id = trp_load_le64(head + TRP_ANSWER_ID_OFFSET),
-        .detail = trp_load_le64(head + 16),
+        .detail = trp_load_le64(head + TRP_ANSWER_DETAIL_OFFSET),
     };
     TROUPE_TRY(frame_split(frame, answer.headers_size, ret_headers, ret_body));
     *ret_answer = answer;

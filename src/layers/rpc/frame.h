@@ -25,10 +25,12 @@
 #define TRP_REQUEST_SIZE 32u /* The fixed head. */
 #define TRP_ANSWER_SIZE 24u
 #define TRP_REQUEST_FLAGS_OFFSET 1u
+#define TRP_REQUEST_METHOD_OFFSET 2u
 #define TRP_REQUEST_HEADERS_OFFSET 4u /* The "headers size" field. */
 #define TRP_REQUEST_LEFT_OFFSET 8u
 #define TRP_REQUEST_CONTRACT_OFFSET 16u
 #define TRP_REQUEST_ID_OFFSET 24u
+#define TRP_ANSWER_FLAGS_OFFSET 1u
 #define TRP_ANSWER_STATUS_OFFSET 2u
 #define TRP_ANSWER_HEADERS_OFFSET 4u /* The "headers size" field. */
 #define TRP_ANSWER_ID_OFFSET 8u
@@ -99,10 +101,10 @@ static inline void trp_request_put(uint8_t out[TRP_REQUEST_SIZE], const trp_requ
 {
     out[0] = request->kind;
     out[1] = request->flags;
-    trp_store_le16(out + 2, request->method);
-    trp_store_le32(out + 4, request->headers_size);
+    trp_store_le16(out + TRP_REQUEST_METHOD_OFFSET, request->method);
+    trp_store_le32(out + TRP_REQUEST_HEADERS_OFFSET, request->headers_size);
     trp_store_le64(out + TRP_REQUEST_LEFT_OFFSET, request->left_ns);
-    trp_store_le64(out + 16, request->contract);
+    trp_store_le64(out + TRP_REQUEST_CONTRACT_OFFSET, request->contract);
     trp_store_le64(out + TRP_REQUEST_ID_OFFSET, request->id);
 }
 
@@ -115,10 +117,10 @@ static inline void trp_answer_put(uint8_t out[TRP_ANSWER_SIZE], const trp_answer
 {
     out[0] = 1;
     out[1] = answer->flags;
-    trp_store_le16(out + 2, answer->status);
-    trp_store_le32(out + 4, answer->headers_size);
+    trp_store_le16(out + TRP_ANSWER_STATUS_OFFSET, answer->status);
+    trp_store_le32(out + TRP_ANSWER_HEADERS_OFFSET, answer->headers_size);
     trp_store_le64(out + TRP_ANSWER_ID_OFFSET, answer->id);
-    trp_store_le64(out + 16, answer->detail);
+    trp_store_le64(out + TRP_ANSWER_DETAIL_OFFSET, answer->detail);
 }
 
 /* Whether the servant ended without answering, so that an idempotent call may be retried. */

@@ -17,6 +17,12 @@
 #define TRP_CONFIRM_REPLY_MARK 0xc1u
 #define TRP_CONFIRM_REPLY_SIZE 17u
 #define TRP_CONFIRM_DECLINE_SIZE 25u
+enum {
+    TRP_CONFIRM_AT_KEY = 1,
+    TRP_CONFIRM_AT_TAKEN = 5,
+    TRP_CONFIRM_AT_MISSED = 9,
+    TRP_CONFIRM_AT_PARTS = 13
+};
 
 #define TRP_WAITING_MAX 1000u /* Confirmed publishes that wait, or are held, at one topic here. */
 

@@ -126,7 +126,7 @@ static void store_touch(trp_history_store_t *store, trp_history_t *history, uint
 
 static trp_history_t *history_at(trp_table_entry_t *entry)
 {
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_history_t, by_topic) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_history_t, by_topic);
 }
 
 static void store_free(trp_history_store_t *store, trp_history_t *history)

@@ -130,7 +130,7 @@ static bool slow_subscriber_drop_oldest(trp_dispatcher_t *d, const trp_route_cac
 static void slow_subscriber_recover(trp_pubsub_shard_t *shard, trp_subscription_t *subscription,
                                     const troupe_actor_t *cell)
 {
-    if (!subscription->is_slow_told || !trp_budget_is_above(shard->d->runtime, TRP_MARK_RELAY) ||
+    if (!subscription->is_slow_told || !trp_budget_is_above(shard->d->runtime, TRP_MARK_DEFERRAL) ||
         trp_mailbox_backlog(cell).len == 0) {
         trp_slow_subscriber_over(shard, subscription);
     }

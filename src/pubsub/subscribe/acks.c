@@ -28,7 +28,7 @@ void trp_acks_init(trp_acks_t *acks, const trp_acks_sink_t *sink)
 
 static acks_entry_t *acks_entry(trp_node_link_t *link)
 {
-    return link != NULL ? TRP_CONTAINER_OF(link, acks_entry_t, link) : NULL;
+    return TRP_CONTAINER_OR_NULL(link, acks_entry_t, link);
 }
 
 static void acks_free_all(trp_list_t *list)

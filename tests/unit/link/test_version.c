@@ -306,12 +306,12 @@ static void a_type_is_defined_once_it_can_be_described(void)
     for (; size == 0 && failures < 1000; failures++) {
         CHECK_FALSE(trp_ids_out_knows_type(&out, type.id));
         trp_memory_fail_once(failures);
-        size = trp_ids_out_type(&outbox, &out, out.types, frame, type.id);
+        size = trp_ids_out_type(&outbox, out.types, frame, type.id);
         (void)trp_memory_fail_off();
     }
     CHECK(failures > 1);
     CHECK_EQ_U64(size, trp_wire_envelope_size(0, definition.size));
-    CHECK_EQ_U64(trp_ids_out_type(&outbox, &out, out.types, frame, type.id), 0);
+    CHECK_EQ_U64(trp_ids_out_type(&outbox, out.types, frame, type.id), 0);
     bench_close(&bench);
 }
 

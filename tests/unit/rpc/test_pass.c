@@ -86,7 +86,7 @@ typedef struct wire {
 } wire_t;
 
 typedef struct session {
-    trp_guest_t guest;
+    trp_endpoint_client_t guest;
     wire_t *wire; /* Of the call that was passed last. */
 } session_t;
 
@@ -117,7 +117,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
 {
     (void)self;
     (void)args;
-    trp_guest_init(&((session_t *)state)->guest, session_on_answer, 2);
+    trp_endpoint_client_init(&((session_t *)state)->guest, session_on_answer, 2);
     return TROUPE_OK;
 }
 
@@ -136,7 +136,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
 static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)reason;
-    trp_guest_fini(&((session_t *)state)->guest, self);
+    trp_endpoint_client_fini(&((session_t *)state)->guest, self);
 }
 
 static const troupe_behavior_t session_behavior = {

@@ -71,7 +71,7 @@ void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_
 {
     const troupe_ref_t receiver = {node, notice->receiver};
     trp_table_entry_t *entry = trp_table_find(&credits->receivers, &receiver, sizeof(receiver));
-    credit_t *credit = entry != NULL ? TRP_CONTAINER_OF(entry, credit_t, entry) : NULL;
+    credit_t *credit = TRP_CONTAINER_OR_NULL(entry, credit_t, entry);
     if (notice->kind == TRP_NOTICE_LIFT) {
         if (credit != NULL) {
             credit_remove(credits, credit);

@@ -7,6 +7,7 @@
 
 #include <troupe/timer.h>
 
+#include "base/backoff.h"
 #include "base/clock.h"
 #include "base/copy.h"
 #include "base/memory.h"
@@ -32,7 +33,7 @@
 trp_cursor_t *trp_cursor_find(const trp_durable_topic_t *topic, trp_view_t name)
 {
     trp_table_entry_t *entry = trp_table_find(&topic->cursors_by_name, name.data, name.size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_cursor_t, by_name) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_cursor_t, by_name);
 }
 
 bool trp_durable_cursor_exists(const trp_durable_topic_t *topic, trp_view_t name)
@@ -376,7 +377,8 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
                      trp_window_slot_t *slot, trp_window_cause_t cause, bool is_blamed)
 {
     trp_window_t *window = &cursor->window;
-    const uint64_t doublings = trp_min(slot->failures, CURSOR_DOUBLINGS_MAX);
+    const uint64_t backoff_ms =
+        trp_backoff_doubled(window->options.backoff_ms, slot->failures, CURSOR_DOUBLINGS_MAX);
     slot->failures += slot->failures < UINT32_MAX - 1;
     slot->cause = (uint8_t)cause;
     slot->is_doomed |=
@@ -384,10 +386,9 @@ void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
         ((is_blamed || slot->is_alone) && slot->failures >= window->options.tries_max);
     slot->is_archived = false;
     slot->worker = 0;
-    slot->due_ns =
-        slot->is_doomed || slot->node == 0
-            ? 0
-            : troupe_now(topic->self) + trp_clock_from_ms(window->options.backoff_ms << doublings);
+    slot->due_ns = slot->is_doomed || slot->node == 0
+                       ? 0
+                       : troupe_now(topic->self) + trp_clock_from_ms(backoff_ms);
     window->is_changed = true;
     if (!slot->is_doomed && window->loaded_size > CURSOR_LOADED_SIZE_MAX / 2) {
         trp_window_unload(window, slot);

@@ -27,7 +27,7 @@ typedef struct reads_group {
 static trp_read_t *reads_first_ready(trp_writer_t *writer)
 {
     trp_node_link_t *link = trp_list_first(&writer->reads);
-    trp_read_t *read = link != NULL ? TRP_CONTAINER_OF(link, trp_read_t, link) : NULL;
+    trp_read_t *read = TRP_CONTAINER_OR_NULL(link, trp_read_t, link);
     const uint64_t confirmed = trp_writer_confirmed(writer->options.status);
     return read != NULL && (read->after <= confirmed || trp_read_is_eager(read)) ? read : NULL;
 }

@@ -242,7 +242,7 @@ static void router_end_search(trp_local_t *local, router_search_t *search, troup
 static void router_probe(trp_local_t *local, const router_search_t *search)
 {
     const router_search_t copy =
-        *search; /* A lane of this dispatcher may end the search at once. */
+        *search; /* A stripe of this dispatcher may end the search at once. */
     troupe_ref_t targets[ROUTER_PROBES_MAX];
     uint8_t body[TRP_MARKER_SIZE] = {0};
     char key[sizeof(uint64_t)];
@@ -276,7 +276,7 @@ static bool router_is_hopeless(const trp_local_t *local, const router_search_t *
             !router_has_tell(local, routes, &search->waiting));
 }
 
-/* Markers leave only from the alarm, because a lane of this dispatcher answers inside the call. */
+/* Markers leave only from the alarm, because a stripe of this dispatcher answers inside the call. */
 static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_local_t *local = trp_local_of(d);

@@ -8,8 +8,8 @@
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"
 #include "entity/kind.h"
-#include "entity/lane/shard.h"
 #include "entity/state/transaction.h"
+#include "entity/stripe/shard.h"
 
 static TRP_ALWAYS_INLINE troupe_err_t send_check(const trp_runtime_t *runtime,
                                                  const troupe_entity_t *to)
@@ -194,10 +194,10 @@ void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_ty
 
 /* ---- from threads ---------------------------------------------------------------------------- */
 
-/* A thread cannot be parked, so its mail passes a *relay*: an actor beside its inbox, one for each kind. If the relay is
+/* A thread cannot be parked, so its mail passes a *delegate*: an actor beside its inbox, one for each kind. If the delegate is
  * parked, its mailbox fills, and that makes the thread wait. */
-static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t delegate_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_local_t *local = trp_local_of(d);
@@ -211,33 +211,34 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static const troupe_behavior_t relay_behavior = {
-    .size = sizeof(troupe_behavior_t), .name = "troupe.relay", .receive = relay_receive};
+static const troupe_behavior_t delegate_behavior = {
+    .size = sizeof(troupe_behavior_t), .name = "troupe.relay", .receive = delegate_receive};
 
-static troupe_err_t relay_find(troupe_kind_t *kind, uint32_t dispatcher, troupe_ref_t *ret_relay)
+static troupe_err_t delegate_find(troupe_kind_t *kind, uint32_t dispatcher,
+                                  troupe_ref_t *ret_delegate)
 {
     trp_entities_t *entities = kind->entities;
     trp_runtime_t *runtime = entities->runtime;
-    troupe_ref_t relay = {runtime->uid, atomic_load(&kind->relays[dispatcher])};
+    troupe_ref_t delegate = {runtime->uid, atomic_load(&kind->delegates[dispatcher])};
     troupe_err_t err = TROUPE_OK;
-    if (relay.id == 0) {
+    if (delegate.id == 0) {
         troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
         spawn.place =
             TROUPE_PLACE(dispatcher); /* Inboxes are in the default group, which comes first. */
-        pthread_mutex_lock(&entities->relay_mutex);
-        relay.id = atomic_load(&kind->relays[dispatcher]);
-        if (relay.id == 0) {
-            err = trp_runtime_spawn(runtime, runtime->guardian_system, &relay_behavior, &spawn,
-                                    &relay);
-            atomic_store(&kind->relays[dispatcher], err == TROUPE_OK ? relay.id : 0);
+        pthread_mutex_lock(&entities->delegate_mutex);
+        delegate.id = atomic_load(&kind->delegates[dispatcher]);
+        if (delegate.id == 0) {
+            err = trp_runtime_spawn(runtime, runtime->guardian_system, &delegate_behavior, &spawn,
+                                    &delegate);
+            atomic_store(&kind->delegates[dispatcher], err == TROUPE_OK ? delegate.id : 0);
         }
-        pthread_mutex_unlock(&entities->relay_mutex);
+        pthread_mutex_unlock(&entities->delegate_mutex);
     }
-    *ret_relay = relay;
+    *ret_delegate = delegate;
     return err;
 }
 
-/* Writes the envelope into `out`, and the message for the relay into `ret_letter`. */
+/* Writes the envelope into `out`, and the message for the delegate into `ret_letter`. */
 static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *to,
                                  const trp_typed_body_t *body, trp_buf_t *out,
                                  trp_letter_spec_t *ret_letter)
@@ -245,7 +246,7 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     trp_runtime_t *runtime = inbox != NULL ? trp_inbox_runtime(inbox) : NULL;
     trp_view_t bytes;
     troupe_err_t err = send_check(runtime, to);
-    /* The relay is on this node, and would take mail that can no longer leave it. */
+    /* The delegate is on this node, and would take mail that can no longer leave it. */
     if (err == TROUPE_OK && trp_runtime_is_closed(runtime, TRP_CLOSED_NODES | TRP_CLOSED_SERVERS)) {
         return TROUPE_ESTOPPED;
     }
@@ -264,7 +265,7 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     trp_envelope_write(out->data + out->size, trp_view_make("", 0), to->key, &trailer);
     *ret_letter = (trp_letter_spec_t){
         .type = entities->local_type, .body = out->data, .size = out->size + end_size};
-    return relay_find(to->kind, trp_id_dispatcher(troupe_inbox_ref(inbox).id), &ret_letter->to);
+    return delegate_find(to->kind, trp_id_dispatcher(troupe_inbox_ref(inbox).id), &ret_letter->to);
 }
 
 static troupe_err_t send_with_headers(troupe_inbox_t *inbox, const trp_letter_spec_t *letter,
@@ -293,7 +294,7 @@ troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err = send_prepare(inbox, &to, body, &out, &letter);
-    /* The relay would keep the tell only for a while. A durable topic's worker must not wait for its notices. */
+    /* The delegate would keep the tell only for a while. A durable topic's worker must not wait for its notices. */
     if (err == TROUPE_OK && trp_runtime_is_away(trp_inbox_runtime(inbox)) &&
         !trp_kind_has_topics(to.kind)) {
         const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);

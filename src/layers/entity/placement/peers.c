@@ -19,7 +19,7 @@ trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid)
         return &entities->self;
     }
     trp_table_entry_t *entry = trp_table_find(&entities->peers, &uid, sizeof(uid));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_entity_peer_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_entity_peer_t, entry);
 }
 
 /* A new peer may hold a lease from the time before it knew this node, until its status says otherwise. */
@@ -84,8 +84,8 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
                                    peer->up_number,
                                    wire.index,
                                    wire.flags,
-                                   wire.lane_first,
-                                   wire.lane_len,
+                                   wire.stripe_first,
+                                   wire.stripe_len,
                                    trp_peer_counts(entities, peer),
                                    (wire.flags & TRP_OFFER_LEAVING) != 0};
         kind = trp_kind_find(entities, trp_shard_first_id(wire.name.data, wire.name.size));

@@ -93,14 +93,14 @@ static uint64_t placement_close(trp_entities_t *entities, troupe_kind_t *kind, u
     if (trp_shard_set_len(&unwanted) == 0) {
         return TRP_CLOCK_NEVER;
     }
-    bool is_forced = is_lost || kind->config == NULL || kind->lanes_running < kind->lane_len ||
+    bool is_forced = is_lost || kind->config == NULL || kind->stripes_running < kind->stripe_len ||
                      trp_kind_is_withdrawn(kind);
     uint64_t at = is_forced ? 0 : kind->claim.since_ns + kind->config->extension.linger_ns;
     if (now < at || (!is_forced && !placement_may_move(entities, kind))) {
         return now < at ? at : TRP_CLOCK_NEVER;
     }
     trp_shard_set_add_all(&kind->closing, &unwanted);
-    kind->must_poke_lanes = true;
+    kind->must_poke_stripes = true;
     return TRP_CLOCK_NEVER;
 }
 
@@ -133,21 +133,21 @@ static bool placement_release(trp_entities_t *entities, troupe_kind_t *kind)
 
 /* ---- steps ----------------------------------------------------------------------------------- */
 
-static bool placement_poke_lanes(trp_entities_t *entities, troupe_kind_t *kind)
+static bool placement_poke_stripes(trp_entities_t *entities, troupe_kind_t *kind)
 {
-    if (!kind->must_poke_lanes) {
+    if (!kind->must_poke_stripes) {
         return true;
     }
     pthread_mutex_lock(&entities->mutex);
-    uint32_t first = kind->lane_first;
-    uint32_t len = kind->lane_len;
+    uint32_t first = kind->stripe_first;
+    uint32_t len = kind->stripe_len;
     pthread_mutex_unlock(&entities->mutex);
-    kind->must_poke_lanes = false;
+    kind->must_poke_stripes = false;
     for (uint32_t i = first; i < first + len; i++) {
-        kind->must_poke_lanes |= trp_runtime_post(entities->runtime, i, entities->lanes_fn,
-                                                  &kind->index, sizeof(kind->index)) != TROUPE_OK;
+        kind->must_poke_stripes |= trp_runtime_post(entities->runtime, i, entities->stripes_fn,
+                                                    &kind->index, sizeof(kind->index)) != TROUPE_OK;
     }
-    return !kind->must_poke_lanes;
+    return !kind->must_poke_stripes;
 }
 
 static uint64_t placement_step_kind(trp_entities_t *entities, troupe_kind_t *kind, uint64_t now)
@@ -158,7 +158,7 @@ static uint64_t placement_step_kind(trp_entities_t *entities, troupe_kind_t *kin
     uint64_t next = placement_close(entities, kind, now);
     pthread_mutex_unlock(&entities->mutex);
     next = trp_min(next, trp_claim_step(kind, now));
-    if (!placement_poke_lanes(entities, kind)) {
+    if (!placement_poke_stripes(entities, kind)) {
         next = trp_min(next, now + PLACEMENT_RETRY_NS);
     }
     return is_ours ? trp_min(next, now + PLACEMENT_STEP_NS) : next;

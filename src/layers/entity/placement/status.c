@@ -49,8 +49,8 @@ static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *
         trp_view_from_string(kind->name), (uint16_t)kind->index,
         kind->mode |
             (phase != TRP_ENTITIES_RUNNING || entities->self.is_unlinked ? TRP_OFFER_LEAVING : 0),
-        (uint8_t)kind->lane_first, (uint8_t)kind->lane_len};
-    bool runs = kind->config != NULL && kind->lanes_running == kind->lane_len;
+        (uint8_t)kind->stripe_first, (uint8_t)kind->stripe_len};
+    bool runs = kind->config != NULL && kind->stripes_running == kind->stripe_len;
     bool holds = trp_shard_set_len(&kind->held) > 0;
     pthread_mutex_unlock(&entities->mutex);
     bool is_durable = (offer.flags & TRP_OFFER_DURABLE) != 0;

@@ -23,7 +23,7 @@ trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard,
 {
     char key[KEY_SIZE_MAX];
     trp_table_entry_t *entry = trp_table_find(&shard->target_sets, key, key_write(key, kind, name));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_hub_target_set_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_hub_target_set_t, entry);
 }
 
 static trp_hub_target_set_t *target_set_create(trp_hub_shard_t *shard,

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* An exposed topic. On each node, a relay actor subscribes to it, and passes its messages to that node's shard actors.
+/* An exposed topic. On each node, an actor subscribes to it, and passes its messages to that node's shard actors.
  * So a message crosses each link once, and no node's clients depend on another node's hub. */
 
 #include <troupe/hub_expose.h>
@@ -58,8 +58,8 @@ static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub,
     return err;
 }
 
-static troupe_err_t topic_relay(troupe_actor_t *self, const exposed_topic_t *exposed,
-                                const char *topic, const troupe_message_t *message)
+static troupe_err_t topic_forward(troupe_actor_t *self, const exposed_topic_t *exposed,
+                                  const char *topic, const troupe_message_t *message)
 {
     troupe_node_t *node = exposed->hub->runtime->node;
     const troupe_layout_t *layout = troupe_type_layout(node, message->type);
@@ -105,7 +105,7 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
     }
     const troupe_err_t err =
         trp_hub_is_name(topic)
-            ? topic_relay(self, exposed, memcpy(name, topic.data, topic.size), message)
+            ? topic_forward(self, exposed, memcpy(name, topic.data, topic.size), message)
             : TROUPE_EINVAL;
     trp_hub_count(shard, err == TROUPE_OK ? TRP_HUB_BROADCASTS : TRP_HUB_DROPPED, 1);
     if (err != TROUPE_OK) {

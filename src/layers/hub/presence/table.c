@@ -21,7 +21,7 @@ trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table
                                                troupe_text_t group)
 {
     trp_table_entry_t *entry = trp_table_find(&table->groups, group.data, group.size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_presence_group_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_presence_group_t, entry);
 }
 
 static trp_presence_group_t *presence_group_create(trp_presence_table_t *table, troupe_text_t group)
@@ -69,7 +69,7 @@ trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
     const trp_presence_entry_key_t key = {record->connection,
                                           trp_presence_table_group(table, record->group)};
     trp_table_entry_t *entry = trp_table_find(&table->entries, &key, sizeof(key));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_presence_entry_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_presence_entry_t, entry);
 }
 
 static void presence_entry_destroy(trp_presence_table_t *table, trp_presence_entry_t *entry)
@@ -145,8 +145,7 @@ static trp_presence_entry_t *presence_change_entry(trp_presence_change_t *change
 
 trp_presence_change_t *trp_presence_change_oldest(trp_list_t *changes)
 {
-    trp_node_link_t *link = trp_list_first(changes);
-    return link != NULL ? TRP_CONTAINER_OF(link, trp_presence_change_t, link) : NULL;
+    return TRP_CONTAINER_OR_NULL(trp_list_first(changes), trp_presence_change_t, link);
 }
 
 trp_presence_record_t trp_presence_change_record(trp_presence_change_t *change)

@@ -47,7 +47,7 @@ static session_window_t *window_find(const troupe_actor_t *self, troupe_ref_t se
     const window_key_t key = {self->id, servant};
     trp_table_entry_t *entry =
         trp_table_find(&trp_rpc_shard_of(self->dispatcher)->session_windows, &key, sizeof(key));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, session_window_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, session_window_t, entry);
 }
 
 static void window_destroy(trp_rpc_shard_t *shard, session_window_t *window)
@@ -92,7 +92,7 @@ static session_window_t *window_create(troupe_actor_t *self, troupe_ref_t servan
 static window_request_t *window_pop(session_window_t *window, bool is_paced)
 {
     trp_paced_call_t *call = trp_call_pacer_pop(&window->pacer, is_paced);
-    return call != NULL ? TRP_CONTAINER_OF(call, window_request_t, paced) : NULL;
+    return TRP_CONTAINER_OR_NULL(call, window_request_t, paced);
 }
 
 void trp_session_windows_fini(trp_rpc_shard_t *shard)

@@ -133,7 +133,8 @@ static void slot_resume(troupe_slot_t *slot, void *context)
     (void)pthread_mutex_lock(&connection->mutex);
     uint64_t epoch = atomic_load(&connection->epoch);
     trp_store_le64(frame + TRP_REQUEST_CONTRACT_OFFSET, connection->terms.contract);
-    frame[1] &= (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
+    frame[TRP_REQUEST_FLAGS_OFFSET] &=
+        (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
     if (epoch != 0 && attempt->request.size <= connection->terms.request_size &&
         trp_rpc_connection_queue(connection, trp_view_make(size, sizeof(size)),
                                  trp_view_make(frame, attempt->request.size), 0) == TROUPE_OK) {

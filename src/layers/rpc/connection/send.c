@@ -154,7 +154,7 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
             return TROUPE_ETOOBIG;
         }
         if (TRP_UNLIKELY(connection->terms.contract == 0) &&
-            (frame.data[1] & TRP_REQUEST_ONEWAY) != 0) {
+            (frame.data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_ONEWAY) != 0) {
             return TROUPE_ENOENT; /* A one-way call cannot report this later. */
         }
         /* The negotiated version. */
@@ -179,7 +179,8 @@ static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t ep
 {
     (void)pthread_mutex_lock(&connection->mutex);
     troupe_err_t err = connection_put_locked(connection, epoch, frame, deadline_ns);
-    connection->has_oneways |= err == TROUPE_OK && (frame.data[1] & TRP_REQUEST_ONEWAY) != 0;
+    connection->has_oneways |=
+        err == TROUPE_OK && (frame.data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_ONEWAY) != 0;
     bool is_left = connection->out.size > 0;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (TRP_UNLIKELY(is_left)) {

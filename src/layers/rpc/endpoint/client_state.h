@@ -31,7 +31,7 @@ typedef troupe_err_t (*trp_forward_fn)(troupe_actor_t *self, void *state,
                                        const trp_forward_answer_t *answer);
 
 /* The client's traffic to one servant. */
-typedef struct trp_guest_route {
+typedef struct trp_client_route {
     trp_node_link_t link;
     troupe_ref_t servant;
     uint64_t contract;
@@ -40,10 +40,10 @@ typedef struct trp_guest_route {
     uint32_t forwards; /* The records that point here. */
     uint64_t used_ns;
     trp_call_pacer_t pacer;
-} trp_guest_route_t;
+} trp_client_route_t;
 
 /* Embedded in the session's state. */
-typedef struct trp_guest {
+typedef struct trp_endpoint_client {
     trp_forward_fn on_answer;
     /* Called after waiting calls were sent, so that reading can resume. May be NULL. */
     void (*on_progress)(troupe_actor_t *self, void *state);
@@ -68,6 +68,6 @@ typedef struct trp_guest {
     trp_list_t asked;                /* Calls and pulls that wait for their answer. */
     trp_multimap_t by_id, by_number; /* Calls enter these only when one is sought. */
     trp_list_t streams;              /* Streams between two pulls, the longest idle first. */
-} trp_guest_t;
+} trp_endpoint_client_t;
 
 #endif

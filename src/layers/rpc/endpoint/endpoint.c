@@ -53,7 +53,7 @@ _Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args a
 #define GREET_RETRY_MS 500u
 
 typedef struct endpoint_session {
-    trp_guest_t guest;
+    trp_endpoint_client_t client;
     endpoint_rules_t rules;
     char *principal;         /* Owned; NULL: anonymous. */
     trp_login_times_t login; /* Zero: the client has not logged in yet. */
@@ -73,17 +73,17 @@ static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own);
 static void session_pace(troupe_actor_t *self, void *state)
 {
     endpoint_session_t *session = state;
-    trp_guest_t *guest = &session->guest;
+    trp_endpoint_client_t *client = &session->client;
     trp_gateway_session_t *connection = trp_gateway_session_of(self);
-    if (TRP_UNLIKELY(connection->output.size > BEHIND_SIZE) && !guest->is_behind) {
-        guest->is_behind =
+    if (TRP_UNLIKELY(connection->output.size > BEHIND_SIZE) && !client->is_behind) {
+        client->is_behind =
             troupe_timer_every(self, 1, BEHIND_CHECK_MS, TROUPE_TYPE_BYTES, NULL, 0) == TROUPE_OK;
         session->taken_ns = self->dispatcher->now;
     }
-    guest->is_trusted = session->rules.is_trusted;
-    guest->is_unpaced = guest->is_trusted || connection->state.drain != TRP_SESSION_DRAIN_NONE;
-    connection->is_owing = guest->is_behind;
-    if (TRP_UNLIKELY(trp_guest_is_full(guest) != connection->is_held)) {
+    client->is_trusted = session->rules.is_trusted;
+    client->is_unpaced = client->is_trusted || connection->state.drain != TRP_SESSION_DRAIN_NONE;
+    connection->is_owing = client->is_behind;
+    if (TRP_UNLIKELY(trp_endpoint_client_is_full(client) != connection->is_held)) {
         trp_gateway_session_hold(connection, !connection->is_held);
     }
 }
@@ -97,9 +97,9 @@ static troupe_err_t session_check_behind(troupe_actor_t *self, endpoint_session_
     }
     if (connection->output.size <= BEHIND_SIZE) {
         (void)troupe_timer_cancel(self, 1);
-        session->guest.is_behind = false;
+        session->client.is_behind = false;
         session_pace(self, session);
-        return trp_guest_resume(&session->guest, self, session);
+        return trp_endpoint_client_resume(&session->client, self, session);
     }
     if (taken_size != session->taken_size) {
         session->taken_size = taken_size;
@@ -223,13 +223,13 @@ void troupe_guest_expire(const troupe_guest_t *guest, uint64_t expires_ms)
 static troupe_err_t session_identify(endpoint_session_t *session, troupe_text_t principal)
 {
     if (session->login.end_ns != 0) {
-        return troupe_text_equal(principal, session->guest.principal) ? TROUPE_OK : TROUPE_EAUTH;
+        return troupe_text_equal(principal, session->client.principal) ? TROUPE_OK : TROUPE_EAUTH;
     }
     if (principal.size > 0 &&
         (session->principal = trp_memdup(principal.data, principal.size)) == NULL) {
         return TROUPE_ENOMEM;
     }
-    session->guest.principal = (troupe_text_t){session->principal, principal.size};
+    session->client.principal = (troupe_text_t){session->principal, principal.size};
     return TROUPE_OK;
 }
 
@@ -281,7 +281,7 @@ static void session_end_stream(troupe_actor_t *self, endpoint_session_t *session
     uint8_t frame[TRP_REQUEST_SIZE];
     trp_request_put(frame,
                     &(trp_request_t){.kind = TRP_REQUEST_CANCEL, .contract = pull->contract});
-    if (trp_forward(self, session, &session->guest, trp_view_make(frame, sizeof(frame))) !=
+    if (trp_forward(self, session, &session->client, trp_view_make(frame, sizeof(frame))) !=
             TROUPE_OK ||
         session_refuse(self, pull->id, TROUPE_EAUTH, "the login has expired") != TROUPE_OK) {
         (void)!troupe_session_close(self);
@@ -377,10 +377,10 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
 {
     endpoint_session_t *session = state;
     memcpy(&session->rules, args, sizeof(session->rules));
-    trp_guest_init(&session->guest, session_on_answer, session->rules.calls_max);
-    session->guest.on_progress = session_pace;
-    session->guest.exposed = session->rules.exposed;
-    session->guest.size_max = session->rules.frame_size_max;
+    trp_endpoint_client_init(&session->client, session_on_answer, session->rules.calls_max);
+    session->client.on_progress = session_pace;
+    session->client.exposed = session->rules.exposed;
+    session->client.size_max = session->rules.frame_size_max;
     return session->rules.idle_ms != TROUPE_ENDPOINT_NEVER_IDLE
                ? troupe_receive_timeout(self, session->rules.idle_ms)
                : TROUPE_OK;
@@ -391,7 +391,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
 {
     endpoint_session_t *session = state;
     if (!message->is_frame) {
-        return session->guest.is_behind ? session_check_behind(self, session) : TROUPE_OK;
+        return session->client.is_behind ? session_check_behind(self, session) : TROUPE_OK;
     }
     trp_view_t frame = trp_view_make(message->body, message->size);
     if ((self->dispatcher->now >= session->login.renew_ns || session->credentials.size > 0) &&
@@ -399,7 +399,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
         session_pace(self, state);
         return TROUPE_OK;
     }
-    troupe_err_t err = trp_forward(self, state, &session->guest, frame);
+    troupe_err_t err = trp_forward(self, state, &session->client, frame);
     if (TRP_UNLIKELY(err == TROUPE_EPROTOCOL)) {
         trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_BAD_FRAME);
         err = TROUPE_OK;
@@ -412,10 +412,10 @@ static troupe_err_t session_signal(troupe_actor_t *self, void *state, const trou
 {
     endpoint_session_t *session = state;
     if (signal->kind == TROUPE_SIGNAL_DRAINED) {
-        return trp_guest_send_goaway(&session->guest, self, state);
+        return trp_endpoint_client_send_goaway(&session->client, self, state);
     }
-    if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && session->guest.calls == 0 &&
-        session->guest.oneways == 0) {
+    if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && session->client.calls == 0 &&
+        session->client.oneways == 0) {
         trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_IDLE);
     }
     return TROUPE_OK;
@@ -425,7 +425,7 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     endpoint_session_t *session = state;
     (void)reason;
-    trp_guest_fini(&session->guest, self);
+    trp_endpoint_client_fini(&session->client, self);
     trp_free(session->principal);
     trp_buf_fini(&session->credentials);
 }

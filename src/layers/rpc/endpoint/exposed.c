@@ -102,25 +102,25 @@ static const trp_exposure_t *exposed_find_version(const troupe_actor_t *self,
     return NULL;
 }
 
-troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_guest_t *guest,
+troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t *client,
                                const trp_request_t *head, trp_view_t body, troupe_text_t *key)
 {
     if (head->method == TRP_METHOD_DESCRIBE) {
-        return trp_exposed_find(guest->exposed, body) != NULL ? TROUPE_OK : TROUPE_ENOENT;
+        return trp_exposed_find(client->exposed, body) != NULL ? TROUPE_OK : TROUPE_ENOENT;
     }
-    if (guest->exposure == NULL || guest->exposure_contract != head->contract) {
-        guest->exposure = exposed_find_version(self, guest->exposed, head->contract);
-        guest->exposure_contract = head->contract;
+    if (client->exposure == NULL || client->exposure_contract != head->contract) {
+        client->exposure = exposed_find_version(self, client->exposed, head->contract);
+        client->exposure_contract = head->contract;
     }
-    const trp_exposure_t *rules = guest->exposure;
+    const trp_exposure_t *rules = client->exposure;
     if (rules == NULL) {
         return TROUPE_EVERSION;
     }
     if (!trp_exposure_has_method(rules, trp_service_method(rules->service, head->method))) {
         return TROUPE_EMETHOD;
     }
-    return (guest->principal.size > 0 || rules->is_anonymous) &&
-                   trp_exposure_bind_key(rules, guest->principal, key)
+    return (client->principal.size > 0 || rules->is_anonymous) &&
+                   trp_exposure_bind_key(rules, client->principal, key)
                ? TROUPE_OK
                : TROUPE_EPERM;
 }

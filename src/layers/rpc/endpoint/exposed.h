@@ -25,7 +25,7 @@ const trp_exposure_t *trp_exposed_find(const trp_exposed_t *exposed, trp_view_t 
 
 /* Checks a request of a client whose endpoint has a list, and sets the request's key. A service that is not listed looks
  * like one that nobody serves: ENOENT, EVERSION. EMETHOD, EPERM. */
-troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_guest_t *guest,
+troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t *client,
                                const trp_request_t *head, trp_view_t body, troupe_text_t *key);
 
 #endif

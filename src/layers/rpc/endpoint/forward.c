@@ -30,7 +30,7 @@
 
 static void forward_forget_request(trp_forward_t *forward)
 {
-    forward->guest->kept_size -= forward->attempt.request.size;
+    forward->client->kept_size -= forward->attempt.request.size;
     trp_rpc_buffer_clear(&forward->attempt.request, FORWARD_BUFFER_KEEP);
 }
 
@@ -38,8 +38,8 @@ static void forward_unlink(trp_forward_t *forward)
 {
     trp_list_remove(&forward->link);
     if (forward->by_number.next != NULL) {
-        trp_multimap_remove(&forward->guest->by_id, &forward->by_id);
-        trp_multimap_remove(&forward->guest->by_number, &forward->by_number);
+        trp_multimap_remove(&forward->client->by_id, &forward->by_id);
+        trp_multimap_remove(&forward->client->by_number, &forward->by_number);
     }
 }
 
@@ -48,10 +48,10 @@ static void forward_put(trp_forward_t *forward)
     trp_rpc_shard_t *shard = forward->shard;
     if (trp_list_is_linked(&forward->link)) {
         forward_unlink(forward);
-        forward->guest->calls--;
+        forward->client->calls--;
     }
     trp_list_unlink(&forward->paced.link);
-    forward->guest->oneways -= forward->kind == TRP_FORWARD_ONEWAY ? 1 : 0;
+    forward->client->oneways -= forward->kind == TRP_FORWARD_ONEWAY ? 1 : 0;
     forward->route->forwards--;
     forward_forget_request(forward);
     forward->next_free = shard->forward_free;
@@ -59,13 +59,13 @@ static void forward_put(trp_forward_t *forward)
 }
 
 /* Drops the streams that the client has stopped pulling. The longest idle is first in the list. */
-static void guest_sweep(trp_guest_t *guest, uint64_t now_ns)
+static void client_sweep(trp_endpoint_client_t *client, uint64_t now_ns)
 {
-    trp_node_link_t *first = trp_list_first(&guest->streams);
+    trp_node_link_t *first = trp_list_first(&client->streams);
     while (first != NULL &&
            TRP_CONTAINER_OF(first, trp_forward_t, link)->since_ns + FORWARD_IDLE_NS < now_ns) {
         forward_put(TRP_CONTAINER_OF(first, trp_forward_t, link));
-        first = trp_list_first(&guest->streams);
+        first = trp_list_first(&client->streams);
     }
 }
 
@@ -81,8 +81,8 @@ static trp_forward_t *forward_new(trp_rpc_shard_t *shard)
 }
 
 /* NULL without memory. */
-static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_guest_t *guest,
-                                   trp_guest_route_t *route, trp_forward_kind_t kind)
+static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_endpoint_client_t *client,
+                                   trp_client_route_t *route, trp_forward_kind_t kind)
 {
     trp_forward_t *forward = shard->forward_free;
     if (forward != NULL) {
@@ -90,7 +90,7 @@ static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_guest_t *guest,
     } else if ((forward = forward_new(shard)) == NULL) {
         return NULL;
     }
-    forward->guest = guest;
+    forward->client = client;
     forward->route = route;
     forward->kind = kind;
     forward->attempt =
@@ -99,10 +99,10 @@ static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_guest_t *guest,
     forward->number = ++shard->forward_number;
     route->forwards++;
     if (kind == TRP_FORWARD_ONEWAY) {
-        guest->oneways++;
+        client->oneways++;
     } else if (kind != TRP_FORWARD_PROBE) {
-        guest->calls++;
-        trp_list_push_back(&guest->asked, &forward->link);
+        client->calls++;
+        trp_list_push_back(&client->asked, &forward->link);
     }
     return forward;
 }
@@ -119,24 +119,25 @@ void trp_forwards_fini(trp_rpc_shard_t *shard)
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
-static troupe_err_t forward_refuse(troupe_actor_t *self, void *state, const trp_guest_t *guest,
-                                   uint64_t id, troupe_err_t error)
+static troupe_err_t forward_refuse(troupe_actor_t *self, void *state,
+                                   const trp_endpoint_client_t *client, uint64_t id,
+                                   troupe_err_t error)
 {
     const char *text = error == TROUPE_EVERSION ? "nobody serves that version of the contract"
                                                 : trp_error_text_of(NULL, error);
     trp_forward_answer_t answer = {.rest = trp_view_from_string(text)};
     const trp_answer_t head = {.status = (uint16_t)error, .id = id};
     trp_answer_put(answer.head, &head);
-    return guest->on_answer(self, state, &answer);
+    return client->on_answer(self, state, &answer);
 }
 
 static troupe_err_t forward_give_up(troupe_actor_t *self, void *state, trp_forward_t *forward,
                                     troupe_err_t error)
 {
-    const trp_guest_t *guest = forward->guest;
+    const trp_endpoint_client_t *client = forward->client;
     uint64_t id = forward->id;
     forward_put(forward);
-    return forward_refuse(self, state, guest, id, error);
+    return forward_refuse(self, state, client, id, error);
 }
 
 /* Keeps an unfinished stream for its next pull. */
@@ -147,7 +148,7 @@ static void forward_keep_stream(trp_forward_t *forward, uint64_t stream, uint64_
     forward->charge.weight = 0;
     forward->since_ns = now_ns;
     forward_unlink(forward);
-    trp_list_push_back(&forward->guest->streams, &forward->link);
+    trp_list_push_back(&forward->client->streams, &forward->link);
 }
 
 /* Adds to a description what the client must know: a larger frame would close the connection, and a close would end its
@@ -157,7 +158,7 @@ static void forward_add_terms(const trp_forward_t *forward, trp_forward_answer_t
 {
     char text[16];
     trp_headers_t headers = {buffer, 0, FORWARD_TERMS_SIZE};
-    trp_text_format(text, sizeof(text), "%" PRIu32, forward->guest->size_max);
+    trp_text_format(text, sizeof(text), "%" PRIu32, forward->client->size_max);
     (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_SIZE_MAX), troupe_text_from(text));
     if (forward->is_per_caller) {
         (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_PER_CALLER),
@@ -175,7 +176,7 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
                                      void *context)
 {
     trp_forward_t *forward = context;
-    const trp_guest_t *guest = forward->guest;
+    const trp_endpoint_client_t *client = forward->client;
     const troupe_message_t *message = &reply->message;
     const uint8_t *frame = message->body;
     troupe_err_t loss = trp_attempt_error(&forward->attempt, reply->error, frame, message->size);
@@ -194,13 +195,14 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
     uint8_t buffer[FORWARD_TERMS_SIZE];
     trp_forward_answer_t answer = {.headers = {NULL, 0}};
     memcpy(answer.head, frame, TRP_ANSWER_SIZE);
-    answer.head[1] &= (uint8_t)~TRP_ANSWER_LOST; /* The endpoint has already retried. */
+    answer.head[TRP_ANSWER_FLAGS_OFFSET] &=
+        (uint8_t)~TRP_ANSWER_LOST; /* The endpoint has already retried. */
     trp_store_le64(answer.head + TRP_ANSWER_ID_OFFSET, forward->id);
     answer.rest = trp_view_make(frame + TRP_ANSWER_SIZE, message->size - TRP_ANSWER_SIZE);
-    if (TRP_UNLIKELY(forward->kind == TRP_FORWARD_DESCRIBE) && guest->size_max > 0) {
+    if (TRP_UNLIKELY(forward->kind == TRP_FORWARD_DESCRIBE) && client->size_max > 0) {
         forward_add_terms(forward, &answer, buffer);
     }
-    if ((frame[1] & TRP_ANSWER_MORE) != 0) {
+    if ((frame[TRP_ANSWER_FLAGS_OFFSET] & TRP_ANSWER_MORE) != 0) {
         forward->attempt.servant = message->sender; /* An instance, not its host. */
         trp_store_le64(answer.head + TRP_ANSWER_DETAIL_OFFSET, forward->number);
         forward_keep_stream(forward, trp_load_le64(frame + TRP_ANSWER_DETAIL_OFFSET),
@@ -208,12 +210,12 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
     } else {
         forward_put(forward);
     }
-    return guest->on_answer(self, state, &answer);
+    return client->on_answer(self, state, &answer);
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static troupe_err_t forward_write_headers(const trp_guest_t *guest, trp_view_t headers,
+static troupe_err_t forward_write_headers(const trp_endpoint_client_t *client, trp_view_t headers,
                                           troupe_text_t key, trp_headers_t *out)
 {
     const troupe_text_t principal = troupe_text_from(TROUPE_HEADER_PRINCIPAL);
@@ -221,8 +223,8 @@ static troupe_err_t forward_write_headers(const trp_guest_t *guest, trp_view_t h
     troupe_text_t name;
     troupe_text_t value;
     troupe_err_t err = TROUPE_OK;
-    if (guest->principal.size > 0) {
-        err = trp_headers_add(out, principal, guest->principal);
+    if (client->principal.size > 0) {
+        err = trp_headers_add(out, principal, client->principal);
     }
     if (err == TROUPE_OK && key.size > 0) {
         err = trp_headers_add(out, key_name, key);
@@ -238,10 +240,10 @@ static troupe_err_t forward_write_headers(const trp_guest_t *guest, trp_view_t h
 /* Copies the request into the record, with the session's principal in place of any that the client sent. */
 static troupe_err_t forward_write(trp_forward_t *forward, trp_forward_parts_t *parts)
 {
-    trp_guest_t *guest = forward->guest;
+    trp_endpoint_client_t *client = forward->client;
     trp_rpc_buffer_t *request = &forward->attempt.request;
     const size_t headers_size =
-        trp_min(FORWARD_NAMES_SIZE + guest->principal.size + parts->key.size + parts->headers.size,
+        trp_min(FORWARD_NAMES_SIZE + client->principal.size + parts->key.size + parts->headers.size,
                 TROUPE_HEADERS_SIZE_MAX);
     uint8_t *data =
         trp_rpc_buffer_reserve(request, TRP_REQUEST_SIZE + headers_size + parts->body.size);
@@ -249,7 +251,7 @@ static troupe_err_t forward_write(trp_forward_t *forward, trp_forward_parts_t *p
         return TROUPE_ENOMEM;
     }
     trp_headers_t out = {data + TRP_REQUEST_SIZE, 0, headers_size};
-    if (forward_write_headers(guest, parts->headers, parts->key, &out) != TROUPE_OK) {
+    if (forward_write_headers(client, parts->headers, parts->key, &out) != TROUPE_OK) {
         return TROUPE_ETOOBIG;
     }
     parts->head.headers_size = (uint32_t)out.size;
@@ -258,7 +260,7 @@ static troupe_err_t forward_write(trp_forward_t *forward, trp_forward_parts_t *p
         memcpy(out.data + out.size, parts->body.data, parts->body.size);
     }
     request->size = (uint32_t)(TRP_REQUEST_SIZE + out.size + parts->body.size);
-    guest->kept_size += request->size;
+    client->kept_size += request->size;
     return TROUPE_OK;
 }
 
@@ -350,18 +352,18 @@ static bool forward_retry(troupe_actor_t *self, trp_forward_t *forward, troupe_e
 
 /* ---- the window ------------------------------------------------------------------------------ */
 
-static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_guest_t *guest,
-                                 trp_guest_route_t *route);
+static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
+                                 trp_client_route_t *route);
 
 static troupe_err_t forward_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                      void *context)
 {
     trp_forward_t *probe = context;
-    trp_guest_t *guest = probe->guest;
-    trp_guest_route_t *route = probe->route;
+    trp_endpoint_client_t *client = probe->client;
+    trp_client_route_t *route = probe->route;
     trp_call_pacer_end_probe(probe->probed, reply->error == TROUPE_OK);
     forward_put(probe);
-    return route_resume(self, state, guest, route);
+    return route_resume(self, state, client, route);
 }
 
 typedef struct forward_sent {
@@ -373,7 +375,7 @@ static bool forward_send_probe(void *context, trp_call_queue_t *queue, uint8_t *
 {
     const forward_sent_t *sent = context;
     const trp_forward_t *last = sent->forward;
-    trp_forward_t *probe = forward_take(last->shard, last->guest, last->route, TRP_FORWARD_PROBE);
+    trp_forward_t *probe = forward_take(last->shard, last->client, last->route, TRP_FORWARD_PROBE);
     if (probe == NULL) {
         return false;
     }
@@ -397,7 +399,7 @@ static troupe_err_t forward_start(troupe_actor_t *self, void *state, trp_forward
     const trp_rpc_buffer_t *request = &forward->attempt.request;
     forward_sent_t sent = {self, forward};
     const trp_sent_call_t call = {trp_view_make(request->data, request->size), forward->paced.key,
-                                  forward->guest->is_unpaced ? NULL : forward_send_probe, &sent};
+                                  forward->client->is_unpaced ? NULL : forward_send_probe, &sent};
     forward->charge = trp_call_pacer_count(&forward->route->pacer, self->dispatcher, &call);
     if (forward->kind == TRP_FORWARD_ONEWAY) {
         forward_put(forward);
@@ -406,22 +408,23 @@ static troupe_err_t forward_start(troupe_actor_t *self, void *state, trp_forward
 }
 
 /* Sends the notice that the client has asked for. Until then, each request also gets one notice of progress. */
-static troupe_err_t guest_confirm(troupe_actor_t *self, void *state, trp_guest_t *guest)
+static troupe_err_t client_confirm(troupe_actor_t *self, void *state, trp_endpoint_client_t *client)
 {
-    if (!guest->owes_confirmation ||
-        (guest->oneways > 0 && guest->oneways >= guest->oneways_at_request)) {
+    if (!client->owes_confirmation ||
+        (client->oneways > 0 && client->oneways >= client->oneways_at_request)) {
         return TROUPE_OK;
     }
     trp_forward_answer_t notice = {.rest = {NULL, 0}};
-    guest->owes_confirmation = guest->oneways > 0;
-    guest->oneways_at_request = 0;
+    client->owes_confirmation = client->oneways > 0;
+    client->oneways_at_request = 0;
     trp_answer_put(notice.head,
-                   &(trp_answer_t){.status = guest->oneways > 0 ? TROUPE_EAGAIN : TROUPE_OK});
-    return guest->on_answer(self, state, &notice);
+                   &(trp_answer_t){.status = client->oneways > 0 ? TROUPE_EAGAIN : TROUPE_OK});
+    return client->on_answer(self, state, &notice);
 }
 
 /* Takes the next call that may go, if any. Its servant may have been withdrawn meanwhile. */
-static trp_forward_t *route_pop(const troupe_actor_t *self, trp_guest_route_t *route, bool is_paced)
+static trp_forward_t *route_pop(const troupe_actor_t *self, trp_client_route_t *route,
+                                bool is_paced)
 {
     trp_paced_call_t *call = trp_call_pacer_pop(&route->pacer, is_paced);
     if (call == NULL) {
@@ -432,29 +435,30 @@ static trp_forward_t *route_pop(const troupe_actor_t *self, trp_guest_route_t *r
     return forward;
 }
 
-static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_guest_t *guest,
-                                 trp_guest_route_t *route)
+static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
+                                 trp_client_route_t *route)
 {
     troupe_err_t err = TROUPE_OK;
     trp_forward_t *forward = NULL;
-    while (err == TROUPE_OK && !guest->is_behind &&
-           (forward = route_pop(self, route, !guest->is_unpaced)) != NULL) {
+    while (err == TROUPE_OK && !client->is_behind &&
+           (forward = route_pop(self, route, !client->is_unpaced)) != NULL) {
         err = forward_start(self, state, forward);
     }
-    if (guest->on_progress != NULL) {
-        guest->on_progress(self, state);
+    if (client->on_progress != NULL) {
+        client->on_progress(self, state);
     }
     TROUPE_TRY(err);
-    return guest_confirm(self, state, guest);
+    return client_confirm(self, state, client);
 }
 
-troupe_err_t trp_guest_resume(trp_guest_t *guest, troupe_actor_t *self, void *state)
+troupe_err_t trp_endpoint_client_resume(trp_endpoint_client_t *client, troupe_actor_t *self,
+                                        void *state)
 {
     troupe_err_t err = TROUPE_OK;
-    TRP_LIST_FOREACH (link, &guest->routes) {
-        trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+    TRP_LIST_FOREACH (link, &client->routes) {
+        trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
         if (err == TROUPE_OK) {
-            err = route_resume(self, state, guest, route);
+            err = route_resume(self, state, client, route);
         }
     }
     return err;
@@ -463,20 +467,20 @@ troupe_err_t trp_guest_resume(trp_guest_t *guest, troupe_actor_t *self, void *st
 /* ---- calls ----------------------------------------------------------------------------------- */
 
 /* Chooses the servant, and makes the record. */
-static troupe_err_t forward_admit(troupe_actor_t *self, trp_guest_t *guest,
+static troupe_err_t forward_admit(troupe_actor_t *self, trp_endpoint_client_t *client,
                                   trp_forward_parts_t *parts, trp_forward_t **ret_forward)
 {
     trp_forward_kind_t kind = TRP_FORWARD_ONEWAY;
     if ((parts->head.flags & TRP_REQUEST_ONEWAY) == 0) {
         kind = parts->head.method == TRP_METHOD_DESCRIBE ? TRP_FORWARD_DESCRIBE : TRP_FORWARD_CALL;
-        guest_sweep(guest, self->dispatcher->now);
-        if (guest->calls >= guest->calls_max) {
+        client_sweep(client, self->dispatcher->now);
+        if (client->calls >= client->calls_max) {
             return TROUPE_EFULL;
         }
     }
-    TROUPE_TRY(trp_forward_choose(self, guest, parts));
+    TROUPE_TRY(trp_forward_choose(self, client, parts));
     trp_forward_t *forward =
-        forward_take(trp_rpc_shard_of(self->dispatcher), guest, parts->route, kind);
+        forward_take(trp_rpc_shard_of(self->dispatcher), client, parts->route, kind);
     if (forward == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -498,76 +502,78 @@ static troupe_err_t forward_admit(troupe_actor_t *self, trp_guest_t *guest,
 
 /* One-way calls get no answer. But a caller of a removed version would go on for ever, so it gets one notice for
  * each version. */
-static troupe_err_t forward_drop_oneway(troupe_actor_t *self, void *state, trp_guest_t *guest,
-                                        uint64_t contract, troupe_err_t error)
+static troupe_err_t forward_drop_oneway(troupe_actor_t *self, void *state,
+                                        trp_endpoint_client_t *client, uint64_t contract,
+                                        troupe_err_t error)
 {
     const troupe_drop_t reason = error == TROUPE_ETOOBIG  ? TROUPE_DROP_OVERSIZE
                                  : error == TROUPE_ENOMEM ? TROUPE_DROP_NO_MEMORY
                                                           : TROUPE_DROP_NO_ACTOR;
     trp_drop_new(self->dispatcher, TRP_MADE, reason, troupe_ref_none(), troupe_self(self),
                  trp_rpc_shard_of(self->dispatcher)->rpc->request_type.id);
-    if (error != TROUPE_EVERSION || guest->unserved == contract) {
+    if (error != TROUPE_EVERSION || client->unserved == contract) {
         return TROUPE_OK;
     }
-    guest->unserved = contract;
-    return forward_refuse(self, state, guest, 0, error);
+    client->unserved = contract;
+    return forward_refuse(self, state, client, 0, error);
 }
 
-static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_guest_t *guest,
+static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
                                  trp_forward_parts_t *parts)
 {
     trp_forward_t *forward = NULL;
-    troupe_err_t err = forward_admit(self, guest, parts, &forward);
+    troupe_err_t err = forward_admit(self, client, parts, &forward);
     if (err != TROUPE_OK) {
         return (parts->head.flags & TRP_REQUEST_ONEWAY) != 0
-                   ? forward_drop_oneway(self, state, guest, parts->head.contract, err)
-                   : forward_refuse(self, state, guest, parts->head.id, err);
+                   ? forward_drop_oneway(self, state, client, parts->head.contract, err)
+                   : forward_refuse(self, state, client, parts->head.id, err);
     }
-    trp_guest_route_t *route = forward->route;
-    if (TRP_LIKELY(!guest->is_behind &&
+    trp_client_route_t *route = forward->route;
+    if (TRP_LIKELY(!client->is_behind &&
                    trp_call_pacer_is_open(&route->pacer, forward->paced.key))) {
         return forward_start(self, state, forward);
     }
     trp_call_pacer_push(&route->pacer, &forward->paced);
-    return guest->is_unpaced ? route_resume(self, state, guest, route) : TROUPE_OK;
+    return client->is_unpaced ? route_resume(self, state, client, route) : TROUPE_OK;
 }
 
 /* ---- streams and cancelling ------------------------------------------------------------------ */
 
 /* Indexes the end of the list, which is new since the last search. Only `asked` has ids. False: no memory. */
-static bool forward_index(trp_guest_t *guest, trp_list_t *list)
+static bool forward_index(trp_endpoint_client_t *client, trp_list_t *list)
 {
     trp_node_link_t *link = &list->head;
     while (link->prev != &list->head &&
            TRP_CONTAINER_OF(link->prev, trp_forward_t, link)->by_number.next == NULL) {
         link = link->prev;
     }
-    for (; link != &list->head && trp_multimap_reserve(&guest->by_id, 1) &&
-           trp_multimap_reserve(&guest->by_number, 1);
+    for (; link != &list->head && trp_multimap_reserve(&client->by_id, 1) &&
+           trp_multimap_reserve(&client->by_number, 1);
          link = link->next) {
         trp_forward_t *forward = TRP_CONTAINER_OF(link, trp_forward_t, link);
-        trp_multimap_add(&guest->by_number, &forward->by_number, forward->number);
-        if (list == &guest->asked) {
-            trp_multimap_add(&guest->by_id, &forward->by_id, forward->id);
+        trp_multimap_add(&client->by_number, &forward->by_number, forward->number);
+        if (list == &client->asked) {
+            trp_multimap_add(&client->by_id, &forward->by_id, forward->id);
         }
     }
     return link == &list->head;
 }
 
 /* The client's stream of that number, or its call of that id; NULL: the list has none. */
-static trp_forward_t *forward_find(trp_guest_t *guest, trp_list_t *list, uint64_t number,
+static trp_forward_t *forward_find(trp_endpoint_client_t *client, trp_list_t *list, uint64_t number,
                                    uint64_t id)
 {
-    if (forward_index(guest, list)) {
+    if (forward_index(client, list)) {
         trp_multimap_link_t *link =
-            trp_multimap_find(number != 0 ? &guest->by_number : &guest->by_id,
+            trp_multimap_find(number != 0 ? &client->by_number : &client->by_id,
                               number != 0 ? number : id)
                 .first;
         trp_forward_t *forward = link == NULL  ? NULL
                                  : number != 0 ? TRP_CONTAINER_OF(link, trp_forward_t, by_number)
                                                : TRP_CONTAINER_OF(link, trp_forward_t, by_id);
-        return forward != NULL && (forward->by_id.next != NULL) == (list == &guest->asked) ? forward
-                                                                                           : NULL;
+        return forward != NULL && (forward->by_id.next != NULL) == (list == &client->asked)
+                   ? forward
+                   : NULL;
     }
     TRP_LIST_FOREACH (link, list) {
         trp_forward_t *forward = TRP_CONTAINER_OF(link, trp_forward_t, link);
@@ -578,30 +584,31 @@ static trp_forward_t *forward_find(trp_guest_t *guest, trp_list_t *list, uint64_
     return NULL;
 }
 
-static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_guest_t *guest,
+static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
                                  const trp_request_t *request)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
-    trp_forward_t *forward =
-        request->contract != 0 ? forward_find(guest, &guest->streams, request->contract, 0) : NULL;
+    trp_forward_t *forward = request->contract != 0
+                                 ? forward_find(client, &client->streams, request->contract, 0)
+                                 : NULL;
     if (forward == NULL) {
-        return forward_refuse(self, state, guest, request->id, TROUPE_ECANCELED);
+        return forward_refuse(self, state, client, request->id, TROUPE_ECANCELED);
     }
     const trp_request_t pull = {.kind = TRP_REQUEST_PULL, .contract = forward->stream};
     trp_request_put(frame, &pull);
     forward->id = request->id;
     forward->attempt.deadline_ns = forward_deadline(request);
     forward_unlink(forward);
-    trp_list_push_back(&guest->asked, &forward->link);
+    trp_list_push_back(&client->asked, &forward->link);
     troupe_err_t err = forward_ask(self, forward, frame, sizeof(frame), forward_on_reply);
     return err == TROUPE_OK ? TROUPE_OK : forward_give_up(self, state, forward, err);
 }
 
 /* Cancels the call at its servant, and answers the client with ECANCELED. */
-static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_t *guest,
+static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
                                    const trp_request_t *request)
 {
-    trp_forward_t *forward = forward_find(guest, &guest->asked, request->contract, request->id);
+    trp_forward_t *forward = forward_find(client, &client->asked, request->contract, request->id);
     if (forward != NULL) {
         if (!trp_list_is_linked(&forward->paced.link)) {
             forward_send_cancel(self->dispatcher, forward, forward->ask);
@@ -609,8 +616,8 @@ static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_
         }
         return forward_give_up(self, state, forward, TROUPE_ECANCELED);
     }
-    forward =
-        request->contract != 0 ? forward_find(guest, &guest->streams, request->contract, 0) : NULL;
+    forward = request->contract != 0 ? forward_find(client, &client->streams, request->contract, 0)
+                                     : NULL;
     if (forward != NULL) { /* Else it was answered meanwhile. */
         forward_send_cancel(self->dispatcher, forward, self->id);
         forward_put(forward);
@@ -618,15 +625,16 @@ static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_
     return TROUPE_OK;
 }
 
-/* ---- guests ---------------------------------------------------------------------------------- */
+/* ---- clients ---------------------------------------------------------------------------------- */
 
-void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls_max)
+void trp_endpoint_client_init(trp_endpoint_client_t *client, trp_forward_fn on_answer,
+                              uint32_t calls_max)
 {
-    const trp_guest_t fresh = {.on_answer = on_answer, .calls_max = calls_max};
-    *guest = fresh;
-    trp_list_init(&guest->routes);
-    trp_list_init(&guest->asked);
-    trp_list_init(&guest->streams);
+    const trp_endpoint_client_t fresh = {.on_answer = on_answer, .calls_max = calls_max};
+    *client = fresh;
+    trp_list_init(&client->routes);
+    trp_list_init(&client->asked);
+    trp_list_init(&client->streams);
 }
 
 /* The one-way call goes to a window that outlives the session, unless its client was revoked. */
@@ -643,7 +651,7 @@ static void forward_leave_behind(troupe_actor_t *self, trp_forward_t *forward)
 }
 
 /* A client may leave right after its one-way calls. Nobody waits for its other calls any more. */
-static void route_flush(troupe_actor_t *self, trp_guest_route_t *route)
+static void route_flush(troupe_actor_t *self, trp_client_route_t *route)
 {
     trp_forward_t *forward = NULL;
     while ((forward = route_pop(self, route, false)) != NULL) {
@@ -654,70 +662,72 @@ static void route_flush(troupe_actor_t *self, trp_guest_route_t *route)
     }
 }
 
-void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
+void trp_endpoint_client_fini(trp_endpoint_client_t *client, troupe_actor_t *self)
 {
-    while (!trp_list_is_empty(&guest->streams)) {
+    while (!trp_list_is_empty(&client->streams)) {
         trp_forward_t *forward =
-            TRP_CONTAINER_OF(trp_list_first(&guest->streams), trp_forward_t, link);
+            TRP_CONTAINER_OF(trp_list_first(&client->streams), trp_forward_t, link);
         forward_send_cancel(self->dispatcher, forward, self->id);
         forward_put(forward);
     }
-    TRP_LIST_FOREACH (link, &guest->routes) {
-        route_flush(self, TRP_CONTAINER_OF(link, trp_guest_route_t, link));
+    TRP_LIST_FOREACH (link, &client->routes) {
+        route_flush(self, TRP_CONTAINER_OF(link, trp_client_route_t, link));
     }
-    while (!trp_list_is_empty(&guest->routes)) {
-        trp_guest_route_t *route =
-            TRP_CONTAINER_OF(trp_list_first(&guest->routes), trp_guest_route_t, link);
+    while (!trp_list_is_empty(&client->routes)) {
+        trp_client_route_t *route =
+            TRP_CONTAINER_OF(trp_list_first(&client->routes), trp_client_route_t, link);
         TRP_ASSERT(route->forwards == 0); /* The asks have ended before. */
         if (route->has_session) {
-            trp_cancel_sessions(self, route->servant, guest->own_key);
+            trp_cancel_sessions(self, route->servant, client->own_key);
         }
         trp_list_remove(&route->link);
         trp_call_pacer_fini(&route->pacer);
         trp_free(route);
     }
-    trp_hash_table_fini(&guest->by_id);
-    trp_hash_table_fini(&guest->by_number);
+    trp_hash_table_fini(&client->by_id);
+    trp_hash_table_fini(&client->by_number);
 }
 
 /* Without memory no goaway is sent, and the client only sees the socket close. */
-troupe_err_t trp_guest_send_goaway(trp_guest_t *guest, troupe_actor_t *self, void *state)
+troupe_err_t trp_endpoint_client_send_goaway(trp_endpoint_client_t *client, troupe_actor_t *self,
+                                             void *state)
 {
     trp_rpc_buffer_t *out = &trp_rpc_shard_of(self->dispatcher)->frame;
-    uint8_t *at = trp_rpc_buffer_reserve(out, (guest->calls + 1) * sizeof(uint64_t));
+    uint8_t *at = trp_rpc_buffer_reserve(out, (client->calls + 1) * sizeof(uint64_t));
     if (at == NULL) {
         return TROUPE_OK;
     }
-    TRP_LIST_FOREACH (link, &guest->asked) {
+    TRP_LIST_FOREACH (link, &client->asked) {
         trp_store_le64(at, TRP_CONTAINER_OF(link, trp_forward_t, link)->id);
         at += sizeof(uint64_t);
     }
     trp_forward_answer_t answer = {.rest = trp_view_make(out->data, (size_t)(at - out->data))};
     const trp_answer_t head = {.status = TROUPE_ESTOPPED};
     trp_answer_put(answer.head, &head);
-    return guest->on_answer(self, state, &answer);
+    return client->on_answer(self, state, &answer);
 }
 
-troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, trp_view_t frame)
+troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_endpoint_client_t *client,
+                         trp_view_t frame)
 {
     trp_forward_parts_t parts = {.key = {"", 0}};
     if (trp_request_get(frame, &parts.head, &parts.headers, &parts.body) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
     if (parts.head.kind == TRP_REQUEST_CANCEL) {
-        return forward_cancel(self, state, guest, &parts.head);
+        return forward_cancel(self, state, client, &parts.head);
     }
     if (parts.head.kind == TRP_REQUEST_PULL) {
-        return forward_pull(self, state, guest, &parts.head);
+        return forward_pull(self, state, client, &parts.head);
     }
     if (TRP_UNLIKELY(parts.head.method == TRP_METHOD_DESCRIBE) && parts.body.size == 0 &&
         (parts.head.flags & TRP_REQUEST_ONEWAY) == 0) {
         if (trp_request_is_probe(&parts.head) && parts.head.id == 0) {
-            guest->owes_confirmation = true;
-            guest->oneways_at_request = guest->oneways;
-            return guest_confirm(self, state, guest);
+            client->owes_confirmation = true;
+            client->oneways_at_request = client->oneways;
+            return client_confirm(self, state, client);
         }
-        return trp_service_list_send(self, state, guest, parts.head.id);
+        return trp_service_list_send(self, state, client, parts.head.id);
     }
-    return forward_call(self, state, guest, &parts);
+    return forward_call(self, state, client, &parts);
 }

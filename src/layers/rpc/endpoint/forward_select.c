@@ -14,48 +14,48 @@
 /* ---- routes ---------------------------------------------------------------------------------- */
 
 /* Finds or creates the route to a servant. NULL without memory. */
-static trp_guest_route_t *route_open(trp_guest_t *guest, const trp_balancer_choice_t *choice,
-                                     uint64_t now_ns)
+static trp_client_route_t *route_open(trp_endpoint_client_t *client,
+                                      const trp_balancer_choice_t *choice, uint64_t now_ns)
 {
-    TRP_LIST_FOREACH (link, &guest->routes) {
-        trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+    TRP_LIST_FOREACH (link, &client->routes) {
+        trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
         if (troupe_ref_equal(route->servant, choice->servant)) {
             route->used_ns = now_ns;
             return route;
         }
     }
-    trp_guest_route_t *route = trp_alloc(sizeof(*route));
+    trp_client_route_t *route = trp_alloc(sizeof(*route));
     if (route != NULL) {
-        *route = (trp_guest_route_t){
+        *route = (trp_client_route_t){
             .servant = choice->servant, .contract = choice->contract, .used_ns = now_ns};
         trp_call_pacer_init(&route->pacer);
-        trp_list_push_back(&guest->routes, &route->link);
+        trp_list_push_back(&client->routes, &route->link);
     }
     return route;
 }
 
 /* Checks one route for each request, in turn. */
-static void routes_sweep(trp_guest_t *guest, uint64_t now_ns)
+static void routes_sweep(trp_endpoint_client_t *client, uint64_t now_ns)
 {
-    trp_node_link_t *link = trp_list_first(&guest->routes);
-    if (link == trp_list_last(&guest->routes)) {
+    trp_node_link_t *link = trp_list_first(&client->routes);
+    if (link == trp_list_last(&client->routes)) {
         return;
     }
-    trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+    trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
     trp_list_remove(link);
     if (route->forwards == 0 && !route->is_home && route->used_ns + ROUTE_IDLE_NS < now_ns) {
         trp_call_pacer_fini(&route->pacer);
         trp_free(route);
     } else {
-        trp_list_push_back(&guest->routes, link);
+        trp_list_push_back(&client->routes, link);
     }
 }
 
 /* The host of the client's own session with that version, if it has one. */
-static troupe_ref_t routes_home(trp_guest_t *guest, uint64_t contract)
+static troupe_ref_t routes_home(trp_endpoint_client_t *client, uint64_t contract)
 {
-    TRP_LIST_FOREACH (link, &guest->routes) {
-        const trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+    TRP_LIST_FOREACH (link, &client->routes) {
+        const trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
         if (route->is_home && route->contract == contract) {
             return route->servant;
         }
@@ -63,10 +63,10 @@ static troupe_ref_t routes_home(trp_guest_t *guest, uint64_t contract)
     return troupe_ref_none();
 }
 
-static void routes_set_home(trp_guest_t *guest, trp_guest_route_t *home)
+static void routes_set_home(trp_endpoint_client_t *client, trp_client_route_t *home)
 {
-    TRP_LIST_FOREACH (link, &guest->routes) {
-        trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+    TRP_LIST_FOREACH (link, &client->routes) {
+        trp_client_route_t *route = TRP_CONTAINER_OF(link, trp_client_route_t, link);
         route->is_home = route == home || (route->is_home && route->contract != home->contract);
     }
     home->has_session = true;
@@ -75,21 +75,21 @@ static void routes_set_home(trp_guest_t *guest, trp_guest_route_t *home)
 /* ---- choosing -------------------------------------------------------------------------------- */
 
 /* The key is random, so that no other node repeats it and no client can guess it. */
-static troupe_err_t forward_use_own_key(trp_guest_t *guest, trp_forward_parts_t *parts)
+static troupe_err_t forward_use_own_key(trp_endpoint_client_t *client, trp_forward_parts_t *parts)
 {
-    if (guest->own_key == 0 &&
-        trp_random_system(&guest->own_key, sizeof(guest->own_key)) != TROUPE_OK) {
+    if (client->own_key == 0 &&
+        trp_random_system(&client->own_key, sizeof(client->own_key)) != TROUPE_OK) {
         return TROUPE_ESYSTEM;
     }
     parts->head.flags |= TRP_REQUEST_OWN_KEY;
-    parts->key = (troupe_text_t){(const char *)&guest->own_key, sizeof(guest->own_key)};
+    parts->key = (troupe_text_t){(const char *)&client->own_key, sizeof(client->own_key)};
     parts->key_hash = trp_key_hash(parts->key.data, parts->key.size);
-    routes_set_home(guest, parts->route);
+    routes_set_home(client, parts->route);
     return TROUPE_OK;
 }
 
 /* For a call, only the exact version matches, because that is the one that the client has checked. */
-troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
+troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_t *client,
                                 trp_forward_parts_t *parts)
 {
     const bool is_describe = parts->head.method == TRP_METHOD_DESCRIBE;
@@ -98,11 +98,11 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     if (!is_describe) {
         parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
     }
-    if (guest->exposed != NULL) {
-        TROUPE_TRY(trp_exposed_admit(self, guest, &parts->head, parts->body, &parts->key));
+    if (client->exposed != NULL) {
+        TROUPE_TRY(trp_exposed_admit(self, client, &parts->head, parts->body, &parts->key));
     }
     if (is_describe) {
-        guest->unserved = 0; /* The client is renegotiating. */
+        client->unserved = 0; /* The client is renegotiating. */
         seek.purpose = TRP_SEEK_DESCRIPTION;
         seek.name = parts->body;
         seek.is_next = (parts->head.flags & TRP_REQUEST_NEXT) != 0;
@@ -113,32 +113,32 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     } else if (parts->key.size > 0) {
         seek.key_hash = trp_key_hash(parts->key.data, parts->key.size);
     } else {
-        seek.home = routes_home(guest, seek.contract);
+        seek.home = routes_home(client, seek.contract);
     }
     if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek,
                                     &choice)) {
         return is_describe ? TROUPE_ENOENT : TROUPE_EVERSION;
     }
-    if (guest->exposed != NULL && !is_describe &&
-        !trp_exposure_check_servant(guest->exposure, choice.instances,
+    if (client->exposed != NULL && !is_describe &&
+        !trp_exposure_check_servant(client->exposure, choice.instances,
                                     trp_rpc_shard_of(self->dispatcher)->rpc->log)) {
         return TROUPE_ECONFIG;
     }
-    routes_sweep(guest, self->dispatcher->now);
-    parts->route = route_open(guest, &choice, self->dispatcher->now);
+    routes_sweep(client, self->dispatcher->now);
+    parts->route = route_open(client, &choice, self->dispatcher->now);
     if (parts->route == NULL) {
         return TROUPE_ENOMEM;
     }
     parts->head.flags &=
         TRP_REQUEST_ONEWAY | TRP_REQUEST_IDEMPOTENT; /* A client may set no others. */
-    if (!guest->is_trusted) {
+    if (!client->is_trusted) {
         parts->head.flags |= TRP_REQUEST_OUTSIDE;
     }
     parts->key_hash = seek.key_hash;
     parts->is_per_caller = choice.instances == TROUPE_INSTANCE_CALLER;
     parts->is_keyed = trp_balancer_choice_is_keyed(&choice);
     return parts->is_per_caller && !is_describe && parts->key.size == 0
-               ? forward_use_own_key(guest, parts)
+               ? forward_use_own_key(client, parts)
                : TROUPE_OK;
 }
 
@@ -156,7 +156,7 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
     trp_seek_t seek = {.near = troupe_self(self), .contract = forward->route->contract};
     trp_balancer_choice_t choice;
     if (forward_has_own_key(forward)) {
-        seek.home = routes_home(forward->guest, seek.contract);
+        seek.home = routes_home(forward->client, seek.contract);
     } else if (attempt->key_hash != 0) {
         seek.key_hash = attempt->key_hash;
     } else {
@@ -168,11 +168,11 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
         return false;
     }
     if (forward_has_own_key(forward)) {
-        trp_guest_route_t *home = route_open(forward->guest, &choice, self->dispatcher->now);
+        trp_client_route_t *home = route_open(forward->client, &choice, self->dispatcher->now);
         if (home == NULL) {
             return false;
         }
-        routes_set_home(forward->guest, home);
+        routes_set_home(forward->client, home);
     }
     attempt->servant = choice.servant;
     return true;

@@ -28,14 +28,14 @@ typedef enum trp_forward_kind {
 /* A request that waits for its window or its answer, or a stream between two pulls. */
 struct trp_forward {
     trp_node_link_t
-        link; /* In the guest's `asked` or `streams`, if the client expects an answer. */
+        link; /* In the client's `asked` or `streams`, if the client expects an answer. */
     trp_paced_call_t paced; /* Linked while it waits in the route's pacer. */
     trp_multimap_link_t by_id, by_number;
     trp_forward_t *next_free;
     trp_forward_t *next; /* In the shard's list of all records. */
     trp_rpc_shard_t *shard;
-    trp_guest_t *guest;
-    trp_guest_route_t *route; /* To the servant that was chosen first. */
+    trp_endpoint_client_t *client;
+    trp_client_route_t *route; /* To the servant that was chosen first. */
     trp_forward_kind_t kind;
     bool is_per_caller; /* The service has an instance for each caller. */
     trp_call_charge_t charge;
@@ -57,12 +57,12 @@ typedef struct trp_forward_parts {
     uint64_t key_hash;
     bool is_per_caller;
     bool is_keyed; /* The key selects an instance. */
-    trp_guest_route_t *route;
+    trp_client_route_t *route;
 } trp_forward_parts_t;
 
 /* Finds the route and the key for a request. EVERSION, ENOENT, EINVAL, ENOMEM, ESYSTEM; with a list of services
  * also EMETHOD, EPERM and ECONFIG. */
-troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
+troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_endpoint_client_t *client,
                                 trp_forward_parts_t *parts);
 /* Chooses the servant for the next attempt. False: there is none. */
 bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward,

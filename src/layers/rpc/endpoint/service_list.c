@@ -53,10 +53,10 @@ static void list_visit(void *context, const troupe_service_info_t *info)
     }
 }
 
-troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_guest_t *guest,
-                                   uint64_t id)
+troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state,
+                                   const trp_endpoint_client_t *client, uint64_t id)
 {
-    list_writer_t writer = {.exposed = guest->exposed};
+    list_writer_t writer = {.exposed = client->exposed};
     trp_forward_answer_t answer = {.headers = {NULL, 0}};
     trp_buf_init(&writer.rows, LIST_SIZE_MAX);
     trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit,
@@ -66,7 +66,7 @@ troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_
     if (writer.error == TROUPE_OK) {
         answer.rest = trp_buf_view(&writer.rows);
     }
-    troupe_err_t err = guest->on_answer(self, state, &answer);
+    troupe_err_t err = client->on_answer(self, state, &answer);
     trp_buf_fini(&writer.rows);
     return err;
 }

@@ -10,8 +10,8 @@
 
 #include "rpc/endpoint/client_state.h"
 
-/* Returns the error of the guest's callback. */
-troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state, const trp_guest_t *guest,
-                                   uint64_t id);
+/* Returns the error of the client's callback. */
+troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state,
+                                   const trp_endpoint_client_t *client, uint64_t id);
 
 #endif

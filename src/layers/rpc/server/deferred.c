@@ -224,7 +224,7 @@ void trp_due_end(trp_due_t *due)
 static trp_due_t *due_find(const trp_rpc_shard_t *shard, troupe_ref_t caller)
 {
     trp_table_entry_t *entry = trp_table_find(&shard->dues_by_caller, &caller, sizeof(caller));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_due_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_due_t, entry);
 }
 
 bool trp_due_is_awaited(const trp_rpc_shard_t *shard, troupe_ref_t caller)

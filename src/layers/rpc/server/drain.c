@@ -28,8 +28,9 @@ bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
     trp_dispatcher_t *d = self->dispatcher;
     const uint8_t *frame = message->body;
     /* A forwarded call is for a key that this node still owns, so no other node could take it. */
-    bool is_call = message->size >= TRP_REQUEST_SIZE && frame[0] == TRP_REQUEST_CALL &&
-                   (frame[1] & (TRP_REQUEST_ONEWAY | TRP_REQUEST_PASSED)) == 0;
+    bool is_call =
+        message->size >= TRP_REQUEST_SIZE && frame[0] == TRP_REQUEST_CALL &&
+        (frame[TRP_REQUEST_FLAGS_OFFSET] & (TRP_REQUEST_ONEWAY | TRP_REQUEST_PASSED)) == 0;
     if (!is_call || message->sender.node == d->uid) {
         return false;
     }

@@ -48,7 +48,7 @@ typedef struct instance_router {
 static instance_router_owner_t *owner_find(const trp_table_t *table, trp_view_t name)
 {
     trp_table_entry_t *entry = trp_table_find(table, name.data, name.size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, instance_router_owner_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, instance_router_owner_t, entry);
 }
 
 /* Finds or creates an owner. NULL without memory. */
@@ -83,7 +83,7 @@ static instance_router_child_t *instance_router_find(const instance_router_t *in
                                                      trp_view_t key)
 {
     trp_table_entry_t *entry = trp_table_find(&instance_router->children, key.data, key.size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, instance_router_child_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, instance_router_child_t, entry);
 }
 
 static void instance_router_remove(instance_router_t *instance_router,

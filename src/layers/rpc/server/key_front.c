@@ -5,8 +5,8 @@
 
 #include "actor/api/send.h"
 #include "base/sized.h"
-#include "entity/lane/host.h"
 #include "entity/mail/send.h"
+#include "entity/stripe/host.h"
 #include "net/link/limits.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/payload.h"

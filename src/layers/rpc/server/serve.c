@@ -15,7 +15,7 @@
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
-#include "entity/lane/instance.h"
+#include "entity/stripe/instance.h"
 #include "rpc/discovery/announce.h"
 #include "rpc/server/drain.h"
 #include "rpc/server/instance_router.h"

@@ -34,7 +34,7 @@ typedef struct stream_rest_commit {
 static stream_rest_t *stream_rest_find(const trp_rpc_shard_t *shard, uint64_t stream)
 {
     trp_table_entry_t *entry = trp_table_find(&shard->stream_rests, &stream, sizeof(stream));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, stream_rest_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, stream_rest_t, entry);
 }
 
 static void stream_rest_free(trp_rpc_shard_t *shard, stream_rest_t *rest)

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "net/link/events.h"
 #include "net/link/peer/session.h"
+#include "net/link/relay/detour.h"
 #include "net/link/relay/way.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/outbound.h"
@@ -117,7 +118,7 @@ void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reas
 void trp_dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text)
 {
     trp_peer_t *peer = dial_owner(dial);
-    if (peer != NULL && !link->relay->on_failure(link, peer)) {
+    if (peer != NULL && !trp_detour_on_failure(link, peer)) {
         return;
     }
     if (dial->last_failure != text) {
@@ -232,7 +233,7 @@ void trp_dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
         trp_dial_later(link, dial);
         return;
     }
-    if (dial->expect != 0 && !link->relay->on_dial(link, dial_owner(dial))) {
+    if (dial->expect != 0 && !trp_detour_on_dial(link, dial_owner(dial))) {
         trp_dial_later(link, dial);
         return;
     }
@@ -265,9 +266,8 @@ void trp_dial_later(trp_link_t *link, trp_dial_t *dial)
 {
     const trp_peer_t *peer = dial_owner(dial);
     /* A session on a detour and a link on standby have timers of their own. */
-    if (peer != NULL &&
-        (peer->session.is_up ? peer->session.conn->way != TRP_WAY_PLAIN
-                             : trp_peer_is_standby(link, peer) && !peer->route.is_demanded)) {
+    if (peer != NULL && (peer->session.is_up ? peer->session.conn->way != TRP_WAY_PLAIN
+                                             : trp_peer_is_idle_standby(link, peer))) {
         return;
     }
     if (dial->is_wanted && dial->conn == NULL && !trp_timer_is_set(&dial->retry) &&

@@ -212,8 +212,7 @@ trp_reorder_entry_t *trp_reorder_end(trp_reorder_t *holds, uint64_t uid, uint64_
 
 trp_held_t *trp_reorder_entry_next(trp_reorder_entry_t *hold)
 {
-    trp_node_link_t *at = trp_list_pop_front(&hold->held);
-    return at != NULL ? TRP_CONTAINER_OF(at, trp_held_t, link) : NULL;
+    return TRP_CONTAINER_OR_NULL(trp_list_pop_front(&hold->held), trp_held_t, link);
 }
 
 void trp_held_free(trp_held_t *held)

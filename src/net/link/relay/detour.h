@@ -21,9 +21,11 @@
 
 void trp_detour_prepare(trp_peer_t *peer);
 
-/* ---- dials: see trp_relay_hooks_t ---- */
+/* ---- dials ---- */
 
+/* The peer's own dial is about to begin or to wait for its turn. False: its address is not to be dialled. */
 bool trp_detour_on_dial(trp_link_t *link, trp_peer_t *peer);
+/* That dial has failed. Returns whether the failure is worth a report. */
 bool trp_detour_on_failure(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- sessions ---- */

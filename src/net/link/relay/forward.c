@@ -5,6 +5,7 @@
 
 #include "net/link/relay/forward.h"
 
+#include "base/assert.h"
 #include "base/text.h"
 #include "net/link/events.h"
 
@@ -80,10 +81,10 @@ static troupe_err_t forward_overflow(trp_link_t *link, trp_peer_t *from, trp_pee
     TRP_LINK_WARN(link, "link.relay.full", to->address, "to=%s text=%s", to->address,
                   "the receiver is slow, and senders repeat what has no room in limits.memory");
     if (record->kind == TRP_RELAY_FRAME) {
-        TROUPE_TRY(
-            from->hop.dropped.len < FORWARD_DROPPED_MAX
-                ? trp_map_put(&from->hop.dropped, record->tag, trp_min(lane, TRP_LANE_ORDINARY))
-                : TROUPE_EFULL);
+        if (from->hop.dropped.len >= FORWARD_DROPPED_MAX) {
+            return TROUPE_EFULL;
+        }
+        TROUPE_TRY(trp_map_put(&from->hop.dropped, record->tag, trp_min(lane, TRP_LANE_ORDINARY)));
     }
     if (lane == TRP_LANE_CONTROL) {
         return forward_say_missing(link, from, to->uid);
@@ -96,6 +97,7 @@ static troupe_err_t forward_overflow(trp_link_t *link, trp_peer_t *from, trp_pee
 troupe_err_t trp_forward_record(trp_link_t *link, trp_peer_t *from,
                                 const trp_relay_record_t *record)
 {
+    TRP_ASSERT(!link->options.is_guest && record->uid != from->uid);
     if (record->kind == TRP_RELAY_FIND) {
         return forward_find(link, from, record->uid);
     }

@@ -5,6 +5,7 @@
 
 #include "net/link/relay/hop.h"
 
+#include "base/assert.h"
 #include "base/fair_share.h"
 #include "base/memory.h"
 #include "base/tsan.h"
@@ -74,7 +75,9 @@ void trp_hop_frame_free(void *data TRP_UNUSED, void *hint)
     }
     const uint64_t relayed_size = atomic_fetch_sub(&link->relayed_size, frame->capacity);
     TRP_ASSERT(relayed_size >= frame->capacity);
-    atomic_fetch_sub(&frame->hop->hop.size[frame->is_data], frame->capacity);
+    const uint64_t hop_size =
+        atomic_fetch_sub(&frame->hop->hop.size[frame->is_data], frame->capacity);
+    TRP_ASSERT(hop_size >= frame->capacity);
     trp_peer_unref(&frame->hop);
     trp_free(frame);
 }
@@ -85,7 +88,7 @@ void trp_hop_frame_free(void *data TRP_UNUSED, void *hint)
 static trp_hop_frame_t *hop_open_frame(trp_link_t *link, trp_peer_t *hop, uint8_t lane, size_t size)
 {
     trp_node_link_t *at = trp_list_last(&hop->hop.queues[lane]);
-    trp_hop_frame_t *last = at != NULL ? TRP_CONTAINER_OF(at, trp_hop_frame_t, link) : NULL;
+    trp_hop_frame_t *last = TRP_CONTAINER_OR_NULL(at, trp_hop_frame_t, link);
     if (last != NULL && last->size + size <= last->capacity) {
         return last;
     }
@@ -105,6 +108,7 @@ void trp_hop_put(trp_link_t *link, trp_peer_t *hop, const trp_relay_record_t *re
     trp_hop_frame_t *frame =
         hop->session.is_broken ? NULL : hop_open_frame(link, hop, hop_lane(record), size);
     if (frame != NULL) {
+        TRP_ASSERT(frame->size + size <= frame->capacity);
         trp_relay_record_put(frame->data + frame->size, record);
         frame->size += (uint32_t)size;
     } else {
@@ -141,6 +145,7 @@ void trp_hop_ack(trp_link_t *link, trp_peer_t *hop)
 {
     for (uint8_t lane = TRP_LANE_ORDINARY; lane < TRP_LANE_LEN; lane++) {
         trp_hop_lane_t *own = &hop->session.relayed[lane];
+        TRP_ASSERT(own->taken_acked <= own->taken && own->acked <= own->sent);
         if (own->taken_acked != own->taken) {
             own->taken_acked = own->taken;
             trp_hop_put(

@@ -34,10 +34,39 @@ typedef struct trp_hop {
     trp_map_t dropped;
 } trp_hop_t;
 
+/* The search for a route. A quiet state asks no server until its timer fires or a message needs the route.
+ *
+ *     SEARCHING --no server has the peer--> MISSING        both ask one server after the other
+ *       |  ^                                  |  ^
+ *       v  |                                  v  |         down: nothing uses the link; up: the timer, or a message
+ *     QUIET                               MISSING_QUIET
+ *
+ *     any of these --a server has the peer--> FOUND --the first record has left--> INTRODUCED
+ *     FOUND, INTRODUCED --the server is lost or doubted, or has lost the peer--> SEARCHING
+ *
+ * If the peer has found this node first, the route begins as INTRODUCED. */
+typedef enum trp_route_state {
+    TRP_ROUTE_STATE_SEARCHING,
+    TRP_ROUTE_STATE_QUIET,
+    TRP_ROUTE_STATE_MISSING,
+    TRP_ROUTE_STATE_MISSING_QUIET,
+    TRP_ROUTE_STATE_FOUND,
+    TRP_ROUTE_STATE_INTRODUCED,
+} trp_route_state_t;
+
+/* Whether a link between two guests needs a session. It only moves forward.
+ *
+ *     IDLE --an actor's message waits--> DEMANDED --the first session, or no server may relay--> OVER */
+typedef enum trp_standby {
+    TRP_STANDBY_IDLE,
+    TRP_STANDBY_DEMANDED,
+    TRP_STANDBY_OVER,
+} trp_standby_t;
+
 /* A guest's route to a peer without a session (relay/route.h). */
 typedef struct trp_peer_route {
     trp_node_link_t link; /* In the link's `routes`, from the first search on. */
-    uint64_t via;         /* The server, or 0. */
+    uint64_t via;         /* The server in the states FOUND and INTRODUCED, and otherwise 0. */
     uint64_t asked;       /* The server that was asked last, or 0. */
     uint64_t sent_ns;     /* When the last message left. */
     uint32_t misses;      /* The servers in a row that have said MISSING. */
@@ -45,11 +74,8 @@ typedef struct trp_peer_route {
     trp_timer_t timer;
     trp_link_key_t key;    /* The peer's, as the server knows it. */
     uint64_t unacked_size; /* The memory that the peer keeps for want of an acknowledgement. */
-    bool is_put_off;       /* The search waits for its timer, or for a message. */
-    bool must_introduce;   /* The peer may not know this node yet. */
-    bool is_missing;       /* The last search has found no route. */
-    bool is_demanded;      /* An actor's message waits for a session. */
-    bool has_left_standby;
+    trp_route_state_t state;
+    trp_standby_t standby;
 } trp_peer_route_t;
 
 typedef enum trp_address_proof {

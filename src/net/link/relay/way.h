@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the rest of the link needs to know about detours and routes. They are built on top of dials and sessions, which
- * therefore call them through hooks.
+/* What the rest of the link needs to know about detours and routes.
  *
  * Thread rule: the link thread. */
 
@@ -10,29 +9,8 @@
 #define TROUPE_LINK_RELAY_WAY_H
 
 #include <string.h>
-#include <zmq.h>
 
 #include "net/link/state.h"
-
-struct trp_relay_hooks {
-    void (*prepare)(trp_peer_t *peer);
-    /* The peer's own dial is about to begin or to wait for its turn. False: its address is not to be dialled. */
-    bool (*on_dial)(trp_link_t *link, trp_peer_t *peer);
-    /* That dial has failed. Returns whether the failure is worth a report. */
-    bool (*on_failure)(trp_link_t *link, trp_peer_t *peer);
-    /* An actor's message waits for a session. */
-    void (*on_demand)(trp_link_t *link, trp_peer_t *peer);
-    void (*begin_session)(trp_link_t *link, trp_peer_t *peer);
-    void (*end_session)(trp_link_t *link, trp_peer_t *peer);
-    void (*end_peer)(trp_link_t *link, trp_peer_t *peer);
-    /* A RELAY frame has come on that lane of the peer's session. An error must end the session. */
-    troupe_err_t (*take_records)(trp_link_t *link, trp_peer_t *from, trp_lane_t lane,
-                                 trp_view_t frame);
-    /* Takes the socket's pending events, before a dial is given up for a detour. */
-    void (*take_events)(trp_link_t *link, trp_socket_t *socket);
-    /* See trp_receive_reverse. */
-    size_t (*take_reverse)(trp_link_t *link, trp_socket_t *socket, zmq_msg_t *frame);
-};
 
 /* Whether the peer is a server that forwards records. */
 static inline bool trp_peer_relays(const trp_peer_t *peer)
@@ -55,7 +33,20 @@ static inline bool trp_peer_may_be_hidden(const trp_peer_t *peer)
 /* Whether the peer's link is on standby, or will be once it has a route. */
 static inline bool trp_peer_is_standby(const trp_link_t *link, const trp_peer_t *peer)
 {
-    return link->options.links_on_demand && peer->is_guest && !peer->route.has_left_standby;
+    return link->options.links_on_demand && peer->is_guest &&
+           peer->route.standby != TRP_STANDBY_OVER;
+}
+
+/* Whether the link is on standby, and no actor's message waits for a session. */
+static inline bool trp_peer_is_idle_standby(const trp_link_t *link, const trp_peer_t *peer)
+{
+    return trp_peer_is_standby(link, peer) && peer->route.standby == TRP_STANDBY_IDLE;
+}
+
+/* Whether the last complete search has found no route. */
+static inline bool trp_route_is_missing(const trp_peer_route_t *route)
+{
+    return route->state == TRP_ROUTE_STATE_MISSING || route->state == TRP_ROUTE_STATE_MISSING_QUIET;
 }
 
 static inline bool trp_peer_has_own_address(const trp_link_t *link, const trp_peer_t *peer)

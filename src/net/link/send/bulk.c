@@ -224,7 +224,7 @@ void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget)
 static trp_bulk_in_t *bulk_set_find(const trp_bulk_set_t *set, uint64_t id)
 {
     trp_table_entry_t *entry = trp_table_find(&set->table, &id, sizeof(id));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_bulk_in_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_bulk_in_t, entry);
 }
 
 static troupe_err_t bulk_set_get(trp_bulk_set_t *set, uint64_t id, uint64_t size,

@@ -69,7 +69,7 @@ troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out,
         envelope->target |= (uint64_t)TRP_LINK_PRIORITY_GROUP << 32;
     }
     envelope->type = trp_types_first_id(outbox->types, envelope->type);
-    at += trp_ids_out_type(outbox, out, out->priority_types, at, envelope->type);
+    at += trp_ids_out_type(outbox, out->priority_types, at, envelope->type);
     envelope->size = (uint32_t)body.size;
     trp_wire_put_body(trp_wire_put_envelope(at, envelope), body);
     frame->size = (uint32_t)(at + trp_wire_envelope_size(envelope->flags, body.size) - frame->data);

@@ -17,7 +17,7 @@ trp_inbound_t *trp_inbound_find(trp_acceptor_t *acceptor, trp_view_t routing_id)
 {
     trp_table_entry_t *entry =
         trp_table_find(&acceptor->inbounds, routing_id.data, routing_id.size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_inbound_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, trp_inbound_t, entry);
 }
 
 trp_inbound_t *trp_inbound_find_nonce(trp_acceptor_t *acceptor, uint64_t nonce)

@@ -152,7 +152,7 @@ void trp_link_names_collect(trp_link_names_t *names, uint64_t now)
 static names_entry_t *names_find(trp_link_names_t *names, const char *address)
 {
     trp_table_entry_t *entry = trp_table_find(&names->table, address, strlen(address));
-    return entry != NULL ? TRP_CONTAINER_OF(entry, names_entry_t, entry) : NULL;
+    return TRP_CONTAINER_OR_NULL(entry, names_entry_t, entry);
 }
 
 static void names_free(trp_link_names_t *names, names_entry_t *name)

@@ -14,6 +14,7 @@
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
+#include "net/link/receive/receive.h"
 #include "net/link/relay/way.h"
 #include "net/link/socket/names.h"
 #include "net/link/socket/socket.h"
@@ -130,7 +131,7 @@ static void outbound_on_deadline(trp_link_t *link, void *owner)
     trp_outbound_t *conn = owner;
     if (conn->step == TRP_OUTBOUND_CONNECT) {
         /* This thread may be the late one, and a detour would be needless. */
-        link->relay->take_events(link, &conn->lanes[TRP_LANE_CONTROL]);
+        trp_outbound_on_monitor(link, &conn->lanes[TRP_LANE_CONTROL]);
         if (conn->is_closed || conn->step != TRP_OUTBOUND_CONNECT) {
             return;
         }
@@ -428,7 +429,7 @@ bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
             continue;
         }
         const size_t cost =
-            link->options.is_guest ? link->relay->take_reverse(link, socket, &message) : 0;
+            link->options.is_guest ? trp_receive_reverse(link, socket, &message) : 0;
         taken += trp_max(cost, 1);
         if (cost > 0) {
             continue;

@@ -23,19 +23,7 @@ static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const u
     return trp_wire_envelope_size(0, head_size + name.size);
 }
 
-/* Writes the description if the peer accepts them, which is assumed until its HELLO arrives (see session_resume). */
-static troupe_err_t ids_out_describe(trp_out_t *out, const trp_type_t *type, uint8_t *at,
-                                     size_t *ret_size)
-{
-    if (type->layout == NULL || !trp_peer_can(out->peer, TRP_LINK_CAP_DESCRIPTIONS)) {
-        return TROUPE_OK;
-    }
-    atomic_store(&out->peer->was_described, true);
-    return trp_version_describe(type->layout, at, ret_size);
-}
-
-size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *defined, uint8_t *at,
-                        uint16_t id)
+size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, uint16_t id)
 {
     if (TRP_LIKELY(id < TRP_LINK_TYPES_MAX && (defined[id / 64u] >> (id % 64u) & 1u) != 0)) {
         return 0;
@@ -53,7 +41,8 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *defined,
     trp_store_le64(head, type->version);
     uint8_t *end = at + TRP_WIRE_ENVELOPE_SIZE + sizeof(head) + name.size;
     size_t more = 0;
-    if (ids_out_describe(out, type, end + 1, &more) == TROUPE_ENOMEM) {
+    if (type->layout != NULL &&
+        trp_version_describe(type->layout, end + 1, &more) == TROUPE_ENOMEM) {
         return 0; /* Retry later: the peer would keep an incomplete definition. */
     }
     defined[id / 64u] |= UINT64_C(1) << (id % 64u);

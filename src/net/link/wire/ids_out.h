@@ -27,8 +27,7 @@ bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name);
 
 /* Writes the type's definition unless it is in the lane's bit set `defined`, and returns the size. Without memory,
  * the next message retries, and the peer drops this one unless another dispatcher has defined the type. */
-size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *defined, uint8_t *at,
-                        uint16_t id);
+size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, uint16_t id);
 /* Requires trp_ids_out_can_name. */
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name);
 /* Writes a definition unconditionally. */

@@ -37,7 +37,7 @@ static inline uint32_t trp_wire_run_body_size(const uint8_t *at)
 static inline bool trp_wire_run_is_sound(const uint8_t *at)
 {
     const uint64_t size = (uint64_t)TRP_WIRE_ENVELOPE_SIZE + trp_load_le32(at);
-    return at[5] == 0 && size > TRP_WIRE_RUN_SIZE &&
+    return at[TRP_AT_FLAGS] == 0 && size > TRP_WIRE_RUN_SIZE &&
            trp_wire_run_body_size(at) <= TRP_WIRE_RUN_BODY_MAX &&
            size - TRP_WIRE_RUN_SIZE ==
                (uint64_t)trp_wire_run_len(at) * trp_wire_run_stride(trp_wire_run_body_size(at));
@@ -47,10 +47,10 @@ static inline bool trp_wire_run_is_sound(const uint8_t *at)
 static inline trp_envelope_t trp_wire_run_envelope(const uint8_t *at)
 {
     return (trp_envelope_t){.size = trp_wire_run_body_size(at),
-                            .kind = (uint8_t)(at[4] & ~TRP_ENVELOPE_RUN),
-                            .type = trp_load_le16(at + 6),
-                            .target = trp_load_le64(at + 8),
-                            .sender = trp_load_le64(at + 16)};
+                            .kind = (uint8_t)(at[TRP_AT_KIND] & ~TRP_ENVELOPE_RUN),
+                            .type = trp_load_le16(at + TRP_AT_TYPE),
+                            .target = trp_load_le64(at + TRP_AT_TARGET),
+                            .sender = trp_load_le64(at + TRP_AT_SENDER)};
 }
 
 /* Zeroes the padding, which would carry old bytes of the frame. */

@@ -18,11 +18,11 @@ void trp_wire_put_frame(uint8_t *out, const trp_frame_header_t *header)
 {
     TRP_ASSERT(header->kind > 0 && header->kind < TRP_FRAME_KIND_LEN);
     memcpy(out, wire_magic, sizeof(wire_magic));
-    out[4] = header->kind;
-    out[5] = header->lane;
-    trp_store_le16(out + 6, header->flags);
-    trp_store_le64(out + 8, header->sequence);
-    trp_store_le32(out + 16, header->count);
+    out[TRP_FRAME_AT_KIND] = header->kind;
+    out[TRP_FRAME_AT_LANE] = header->lane;
+    trp_store_le16(out + TRP_FRAME_AT_FLAGS, header->flags);
+    trp_store_le64(out + TRP_FRAME_AT_SEQUENCE, header->sequence);
+    trp_store_le32(out + TRP_FRAME_AT_COUNT, header->count);
     trp_store_le32(out + 20, 0);
 }
 
@@ -31,15 +31,15 @@ troupe_err_t trp_wire_get_frame(trp_view_t view, trp_frame_header_t *ret_header)
     if (view.size < TRP_WIRE_FRAME_SIZE || memcmp(view.data, wire_magic, 3) != 0) {
         return TROUPE_EPROTOCOL;
     }
-    if (view.data[3] != TRP_WIRE_VERSION) {
+    if (view.data[TRP_FRAME_AT_VERSION] != TRP_WIRE_VERSION) {
         return TROUPE_EVERSION;
     }
     trp_frame_header_t header = {
-        .kind = view.data[4],
-        .lane = view.data[5],
-        .flags = trp_load_le16(view.data + 6),
-        .sequence = trp_load_le64(view.data + 8),
-        .count = trp_load_le32(view.data + 16),
+        .kind = view.data[TRP_FRAME_AT_KIND],
+        .lane = view.data[TRP_FRAME_AT_LANE],
+        .flags = trp_load_le16(view.data + TRP_FRAME_AT_FLAGS),
+        .sequence = trp_load_le64(view.data + TRP_FRAME_AT_SEQUENCE),
+        .count = trp_load_le32(view.data + TRP_FRAME_AT_COUNT),
     };
     if (header.kind == 0 || header.kind >= TRP_FRAME_KIND_LEN || header.lane >= TRP_LANE_LEN) {
         return TROUPE_EPROTOCOL;
@@ -99,11 +99,11 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
     const uint8_t *in = view->data;
     trp_envelope_t envelope = {
         .size = trp_load_le32(in),
-        .kind = in[4],
-        .flags = in[5],
-        .type = trp_load_le16(in + 6),
-        .target = trp_load_le64(in + 8),
-        .sender = trp_load_le64(in + 16),
+        .kind = in[TRP_AT_KIND],
+        .flags = in[TRP_AT_FLAGS],
+        .type = trp_load_le16(in + TRP_AT_TYPE),
+        .target = trp_load_le64(in + TRP_AT_TARGET),
+        .sender = trp_load_le64(in + TRP_AT_SENDER),
     };
     size_t whole = trp_wire_envelope_size(envelope.flags, envelope.size);
     if (whole > view->size || envelope.kind == 0 ||
@@ -142,7 +142,7 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
         return TROUPE_EPROTOCOL;
     }
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
-    uint16_t flags = trp_load_le16(frame.data + 6);
+    uint16_t flags = trp_load_le16(frame.data + TRP_FRAME_AT_FLAGS);
     *ret_ack = (trp_link_ack_t){trp_load_le64(in),
                                 trp_load_le64(in + 8),
                                 trp_load_le64(in + 16),

@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The running entities of a lane: finding one by its key, starting it, and what follows when it ends.
+/* The running entities of a stripe: finding one by its key, starting it, and what follows when it ends.
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ENTITY_LANE_INSTANCE_H
-#define TROUPE_ENTITY_LANE_INSTANCE_H
+#ifndef TROUPE_ENTITY_STRIPE_INSTANCE_H
+#define TROUPE_ENTITY_STRIPE_INSTANCE_H
 
 #include "entity/fence/rows.h"
 #include "entity/local.h"
@@ -44,15 +44,16 @@ static inline bool trp_entity_slot_matches(const void *slot, const void *key)
 }
 
 /* NULL: no entity of that key runs. Users of the program choose the keys, so the hash has a secret seed. */
-static inline trp_entity_slot_t *trp_instance_find(const trp_kind_lane_t *lane, troupe_text_t key)
+static inline trp_entity_slot_t *trp_instance_find(const trp_kind_stripe_t *stripe,
+                                                   troupe_text_t key)
 {
-    const trp_entity_probe_t probe = {(uint32_t)trp_hash_bytes(key.data, key.size, lane->seed),
+    const trp_entity_probe_t probe = {(uint32_t)trp_hash_bytes(key.data, key.size, stripe->seed),
                                       key};
-    return trp_hash_table_find(&lane->table, &trp_entity_slot_kind, probe.hash,
+    return trp_hash_table_find(&stripe->table, &trp_entity_slot_kind, probe.hash,
                                trp_entity_slot_matches, &probe);
 }
 
-/* Spawns the entity of a key that has none. EFULL, ENOMEM; ESTOPPED: the lane is ending. */
+/* Spawns the entity of a key that has none. EFULL, ENOMEM; ESTOPPED: the stripe is ending. */
 troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
                                 trp_entity_t **ret_entity);
 

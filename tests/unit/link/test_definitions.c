@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A peer that takes no descriptions with definitions of types: it would end the session. */
+/* The frames that define a type for a peer. */
 
 #include <troupe/contract.h>
 
@@ -30,18 +30,17 @@ static probe_t probe;
 static troupe_ref_t actor;
 static troupe_type_t type;
 
-static void begin(uint64_t lacks)
+static void begin(const troupe_layout_t *layout)
 {
     troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
     options.name = TYPE_NAME;
     options.version = 1;
-    options.layout = &order_layout;
+    options.layout = layout;
     memset(&probe, 0, sizeof(probe));
     scene_open(&node, NODE);
     REQUIRE_OK(troupe_type_register(&node.stage.node, &options, &type));
     actor = stage_puppet_at(&node.stage, &probe, 0);
     puppet_open(&puppet, PEER);
-    puppet.lacks = lacks;
 }
 
 static void finish(void)
@@ -67,20 +66,10 @@ static uint64_t frame_size(size_t described)
            trp_wire_envelope_size(0, sizeof(uint64_t));
 }
 
-static void an_older_peer_gets_the_version_alone(void)
+static void a_definition_has_its_description(void)
 {
     uint64_t nonce = 0;
-    begin(TRP_LINK_CAP_DESCRIPTIONS);
-    (void)puppet_meet(&puppet, &node.end, NONCE, &nonce);
-    CHECK_OK(stage_do(&node.stage, actor, act_order, NULL));
-    CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_DATA).size, frame_size(0));
-    finish();
-}
-
-static void others_get_the_description(void)
-{
-    uint64_t nonce = 0;
-    begin(0);
+    begin(&order_layout);
     (void)puppet_meet(&puppet, &node.end, NONCE, &nonce);
     CHECK_OK(stage_do(&node.stage, actor, act_order, NULL));
     CHECK(puppet_hear(&puppet, TRP_FRAME_DATA).size > frame_size(1));
@@ -101,7 +90,7 @@ static void the_padding_of_a_definition_is_zero(void)
 {
     uint64_t nonce = 0;
     uint8_t ack[TRP_WIRE_ACK_SIZE];
-    begin(TRP_LINK_CAP_DESCRIPTIONS);
+    begin(NULL);
     uint32_t conn = puppet_meet(&puppet, &node.end, NONCE, &nonce);
     CHECK_OK(stage_do(&node.stage, actor, act_fill, NULL));
     const trp_link_ack_t all = {1, 0, puppet_hear(&puppet, TRP_FRAME_DATA).size, 0, false, false};
@@ -115,49 +104,9 @@ static void the_padding_of_a_definition_is_zero(void)
     finish();
 }
 
-/* What was written before anybody knew is counted as lost, and the session lives. */
-static void an_older_peer_is_not_sent_what_was_described_before_it_came(void)
-{
-    begin(TRP_LINK_CAP_DESCRIPTIONS);
-    CHECK_OK(trp_link_dial(node.end.link, puppet.address, PEER));
-    CHECK_OK(stage_do(&node.stage, actor, act_order, NULL));
-    CHECK_EVENTUALLY(stage_stats(&node.stage).user.in_flight == 1, PAIR_WAIT_MS);
-    uint64_t nonce = puppet_hear(&puppet, TRP_FRAME_HELLO).pair.nonce;
-    (void)puppet_hello(&puppet, node.end.link, NONCE, nonce);
-    CHECK_EVENTUALLY(scene_dropped(&node, TROUPE_DROP_LINK_LOST) == 1, PAIR_WAIT_MS);
-    CHECK_OK(stage_do(&node.stage, actor, act_order, NULL));
-    CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_DATA).size, frame_size(0));
-    finish();
-}
-
-static troupe_err_t act_watch(troupe_actor_t *self, probe_t *own, void *argument)
-{
-    (void)own;
-    (void)argument;
-    return troupe_watch(self, (troupe_ref_t){PEER, NOBODY});
-}
-
-/* Nobody else would tell of the end of the watched. */
-static void a_watch_that_was_lost_with_it_is_said_again(void)
-{
-    const uint64_t size = TRP_WIRE_FRAME_SIZE + 2 * trp_wire_envelope_size(0, 0);
-    begin(TRP_LINK_CAP_DESCRIPTIONS);
-    CHECK_OK(trp_link_dial(node.end.link, puppet.address, PEER));
-    CHECK_OK(stage_do(&node.stage, actor, act_order, NULL));
-    CHECK_OK(stage_do(&node.stage, actor, act_watch, NULL));
-    uint64_t nonce = puppet_hear(&puppet, TRP_FRAME_HELLO).pair.nonce;
-    (void)puppet_hello(&puppet, node.end.link, NONCE, nonce);
-    CHECK_EVENTUALLY(scene_dropped(&node, TROUPE_DROP_LINK_LOST) == 2, PAIR_WAIT_MS);
-    CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_DATA).size, size); /* After an unwatch. */
-    finish();
-}
-
 static const check_case_t cases[] = {
-    CHECK_CASE(an_older_peer_gets_the_version_alone),
-    CHECK_CASE(others_get_the_description),
+    CHECK_CASE(a_definition_has_its_description),
     CHECK_CASE(the_padding_of_a_definition_is_zero),
-    CHECK_CASE(an_older_peer_is_not_sent_what_was_described_before_it_came),
-    CHECK_CASE(a_watch_that_was_lost_with_it_is_said_again),
 };
 
-CHECK_MAIN("link.older", cases)
+CHECK_MAIN("link.definitions", cases)

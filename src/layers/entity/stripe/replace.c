@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/lane/replace.h"
+#include "entity/stripe/replace.h"
 
 #include <string.h>
 
@@ -9,10 +9,10 @@
 
 #include "base/memory.h"
 #include "base/number.h"
-#include "entity/lane/instance.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
+#include "entity/stripe/instance.h"
 
 #define REPLACE_DELAY_MIN_MS 100u
 #define REPLACE_DELAY_MAX_MS 12800u /* A run of this length also ends the back-off. */
@@ -46,8 +46,8 @@ typedef struct replace_record {
 static replace_record_t *replace_find(const trp_entity_t *entity)
 {
     const troupe_text_t key = trp_entity_key(entity);
-    trp_table_entry_t *entry = trp_table_find(&entity->shard->lane->failures, key.data, key.size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, replace_record_t, entry) : NULL;
+    trp_table_entry_t *entry = trp_table_find(&entity->shard->stripe->failures, key.data, key.size);
+    return TRP_CONTAINER_OR_NULL(entry, replace_record_t, entry);
 }
 
 /* Whether the entity has replaced a failed one without mail, and its key may still have a record. */
@@ -60,7 +60,7 @@ static void replace_forget(trp_dispatcher_t *d, replace_record_t *record)
 {
     if (record != NULL) {
         trp_alarm_cancel(d, &record->alarm);
-        trp_table_remove(&record->shard->lane->failures, &record->entry);
+        trp_table_remove(&record->shard->stripe->failures, &record->entry);
         trp_free(record);
     }
 }
@@ -77,7 +77,7 @@ static troupe_err_t replace_start(trp_local_t *local, const replace_record_t *re
 {
     const troupe_text_t key = {record->key, record->key_size};
     trp_entity_t *entity = NULL;
-    if (trp_instance_find(record->shard->lane, key) != NULL) { /* Mail has started it. */
+    if (trp_instance_find(record->shard->stripe, key) != NULL) { /* Mail has started it. */
         return TROUPE_OK;
     }
     const troupe_err_t err = trp_instance_start(local, record->shard, key, &entity);
@@ -102,7 +102,7 @@ static void replace_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-/* NULL: there is no memory, or the lane has a record for each entity that it may run. */
+/* NULL: there is no memory, or the stripe has a record for each entity that it may run. */
 static replace_record_t *replace_add(const trp_entity_t *entity)
 {
     replace_record_t *record = trp_calloc(1, sizeof(*record) + entity->key_size);
@@ -112,7 +112,7 @@ static replace_record_t *replace_add(const trp_entity_t *entity)
         record->shard = entity->shard;
         record->key_size = entity->key_size;
         memcpy(record->key, trp_entity_key(entity).data, entity->key_size);
-        err = trp_table_add(&entity->shard->lane->failures, &record->entry, record->key,
+        err = trp_table_add(&entity->shard->stripe->failures, &record->entry, record->key,
                             record->key_size);
     }
     if (err != TROUPE_OK) {
@@ -251,10 +251,10 @@ void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t r
     trp_instance_ended(d, cell, reason);
 }
 
-void trp_replace_fini(trp_dispatcher_t *d, trp_kind_lane_t *lane)
+void trp_replace_fini(trp_dispatcher_t *d, trp_kind_stripe_t *stripe)
 {
-    TRP_TABLE_FOREACH (entry, &lane->failures) {
+    TRP_TABLE_FOREACH (entry, &stripe->failures) {
         replace_forget(d, TRP_CONTAINER_OF(entry, replace_record_t, entry));
     }
-    trp_table_fini(&lane->failures);
+    trp_table_fini(&stripe->failures);
 }

@@ -14,74 +14,75 @@
 #include "base/hash.h"
 #include "base/text.h"
 
-typedef struct relay_mail {
+typedef struct expander_mail {
     uint64_t receiver;
     trp_message_t *message;
-} relay_mail_t;
+} expander_mail_t;
 
-static trp_fanout_relay_t *relay_of(const trp_dispatcher_t *d)
+static trp_expander_t *expander_of(const trp_dispatcher_t *d)
 {
-    return &trp_core(d)->flow.relay;
+    return &trp_core(d)->flow.expander;
 }
 
 /* An actor and its asks have different ids, but the same dispatcher. */
-static uint64_t relay_sender_bit(const trp_dispatcher_t *d, trp_message_t *message)
+static uint64_t expander_sender_bit(const trp_dispatcher_t *d, trp_message_t *message)
 {
     const troupe_ref_t sender = trp_message_sender(d, message);
     return UINT64_C(1) << (trp_hash_u64(sender.node) + trp_id_dispatcher(sender.id)) % 64;
 }
 
-static void relay_push(trp_fanout_relay_t *relay, trp_message_t *task, const trp_message_t *message)
+static void expander_push(trp_expander_t *expander, trp_message_t *task,
+                          const trp_message_t *message)
 {
     task->target = (uintptr_t)message;
     task->next = NULL;
-    *(relay->first == NULL ? &relay->first : &relay->last->next) = task;
-    relay->last = task;
+    *(expander->first == NULL ? &expander->first : &expander->last->next) = task;
+    expander->last = task;
 }
 
 /* ---- the actor ------------------------------------------------------------------------------- */
 
-static void relay_on_turn_end(trp_dispatcher_t *d, void *payload, size_t size)
+static void expander_on_turn_end(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)payload;
     (void)size;
-    trp_parking_release(d, &relay_of(d)->turn_end);
+    trp_parking_release(d, &expander_of(d)->turn_end);
 }
 
-static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static troupe_err_t expander_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    trp_fanout_relay_t *relay = relay_of(d);
+    trp_expander_t *expander = expander_of(d);
     (void)state;
-    if (relay->first == NULL || relay->first->target != (uintptr_t)d->message) {
+    if (expander->first == NULL || expander->first->target != (uintptr_t)d->message) {
         trp_drop_taken(self, message, TROUPE_DROP_NO_ACTOR);
         return TROUPE_OK;
     }
     do {
-        trp_message_t *task = relay->first;
+        trp_message_t *task = expander->first;
         trp_task_fn fn = NULL;
         memcpy((void *)&fn, trp_message_extension(task), sizeof(fn));
         fn(d, trp_message_payload(task), task->size);
         if (d->fate == TRP_FATE_KEPT) {
             return TROUPE_OK;
         }
-        relay->first = task->next;
+        expander->first = task->next;
         trp_message_free(&d->pool, task);
-    } while (relay->first != NULL && relay->first->target == 0);
-    if (relay->first == NULL) {
-        relay->senders = 0;
+    } while (expander->first != NULL && expander->first->target == 0);
+    if (expander->first == NULL) {
+        expander->senders = 0;
     }
-    /* The relay waits for no single subscriber, but goes behind them all in the run queue. */
+    /* The expander waits for no single subscriber, but goes behind them all in the run queue. */
     trp_parking_cancel(d);
     if (trp_dispatcher_backlog(d) >= TRP_BACKLOG_HIGH &&
-        trp_dispatcher_defer(d, relay_on_turn_end) == TROUPE_OK) {
-        trp_parking_enter(d, &relay->turn_end);
+        trp_dispatcher_defer(d, expander_on_turn_end) == TROUPE_OK) {
+        trp_parking_enter(d, &expander->turn_end);
     }
     return TROUPE_OK;
 }
 
-void trp_relay_retry(trp_dispatcher_t *d)
+void trp_expander_retry(trp_dispatcher_t *d)
 {
     trp_message_t *message = trp_message_detach(d);
     trp_mailbox_prepend(d, d->current, message, message);
@@ -89,36 +90,36 @@ void trp_relay_retry(trp_dispatcher_t *d)
     trp_budget_retry_later(d);
 }
 
-void trp_relay_fini(trp_dispatcher_t *d)
+void trp_expander_fini(trp_dispatcher_t *d)
 {
-    trp_fanout_relay_t *relay = relay_of(d);
-    while (relay->first != NULL) {
-        trp_message_t *task = relay->first;
-        relay->first = task->next;
+    trp_expander_t *expander = expander_of(d);
+    while (expander->first != NULL) {
+        trp_message_t *task = expander->first;
+        expander->first = task->next;
         trp_task_abandon(d, task);
         trp_message_free(&d->pool, task);
     }
-    relay->actor = UINT64_MAX; /* No actor has that id. */
+    expander->actor = UINT64_MAX; /* No actor has that id. */
 }
 
 /* NULL without memory, or once the dispatcher ends. */
-static troupe_actor_t *relay_actor(trp_dispatcher_t *d)
+static troupe_actor_t *expander_actor(trp_dispatcher_t *d)
 {
     static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "troupe.relay", .receive = relay_receive};
-    if (relay_of(d)->actor == 0) {
+        .size = sizeof(behavior), .name = "troupe.relay", .receive = expander_receive};
+    if (expander_of(d)->actor == 0) {
         char name[16];
         trp_text_format(name, sizeof(name), "relay-%u", d->index);
-        (void)!trp_spawn_guardian(d, &behavior, name, &relay_of(d)->actor);
+        (void)!trp_spawn_guardian(d, &behavior, name, &expander_of(d)->actor);
     }
-    troupe_actor_t *cell = trp_cell_find(d, relay_of(d)->actor);
+    troupe_actor_t *cell = trp_cell_find(d, expander_of(d)->actor);
     return cell != NULL && trp_extra_get(cell) != NULL ? cell : NULL;
 }
 
-bool trp_relay_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arrival_t *arrival,
-                   const trp_task_t *task)
+bool trp_expander_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arrival_t *arrival,
+                      const trp_task_t *task)
 {
-    troupe_actor_t *cell = relay_actor(d);
+    troupe_actor_t *cell = expander_actor(d);
     trp_message_t *made = cell != NULL ? trp_task_make(&d->pool, task) : NULL;
     if (made == NULL) {
         trp_message_free(&d->pool, message);
@@ -132,35 +133,35 @@ bool trp_relay_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arriva
     (void)trp_congestion_offer(d, cell, message, arrival);
     trp_mailbox_push(d, cell, message);
     trp_mailbox_kick(d, cell);
-    relay_of(d)->senders |= relay_sender_bit(d, message);
-    relay_push(relay_of(d), made, message);
+    expander_of(d)->senders |= expander_sender_bit(d, message);
+    expander_push(expander_of(d), made, message);
     return true;
 }
 
 /* ---- keeping the order ----------------------------------------------------------------------- */
 
-bool trp_relay_is_ahead(const trp_dispatcher_t *d)
+bool trp_expander_is_ahead(const trp_dispatcher_t *d)
 {
-    return relay_of(d)->first != NULL &&
-           (d->current == NULL || d->current->id != relay_of(d)->actor);
+    return expander_of(d)->first != NULL &&
+           (d->current == NULL || d->current->id != expander_of(d)->actor);
 }
 
-bool trp_relay_post(trp_dispatcher_t *d, const trp_task_t *task)
+bool trp_expander_post(trp_dispatcher_t *d, const trp_task_t *task)
 {
-    trp_message_t *made = trp_relay_is_ahead(d) ? trp_task_make(&d->pool, task) : NULL;
+    trp_message_t *made = trp_expander_is_ahead(d) ? trp_task_make(&d->pool, task) : NULL;
     if (made != NULL) {
-        relay_push(relay_of(d), made, NULL);
+        expander_push(expander_of(d), made, NULL);
     }
     return made != NULL;
 }
 
-static void relay_on_mail(trp_dispatcher_t *d, void *payload, size_t size)
+static void expander_on_mail(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    const relay_mail_t mail = TRP_PAYLOAD(relay_mail_t, payload, size);
+    const expander_mail_t mail = TRP_PAYLOAD(expander_mail_t, payload, size);
     const trp_topic_hooks_t *topics = &d->runtime->topics;
     const bool is_system = (mail.message->flags & TRP_MESSAGE_SYSTEM) != 0;
     troupe_actor_t *cell = trp_cell_find(d, mail.receiver);
-    relay_of(d)->kept[is_system]--;
+    expander_of(d)->kept[is_system]--;
     if (d->current == NULL) { /* The dispatcher ends. */
         trp_drop(d, mail.message, TROUPE_DROP_STOPPED);
     } else if (cell == NULL) {
@@ -178,23 +179,25 @@ static void relay_on_mail(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 /* A poison or the end of a node may name no sender, and still comes after the publishes. */
-TRP_NOINLINE bool trp_relay_keeps(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+TRP_NOINLINE bool trp_expander_keeps(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                     trp_message_t *message)
 {
-    trp_fanout_relay_t *relay = relay_of(d);
-    if (!trp_relay_is_ahead(d)) {
-        trp_cell_set(cell, TRP_CELL_RELAYED, relay->first != NULL);
+    trp_expander_t *expander = expander_of(d);
+    if (!trp_expander_is_ahead(d)) {
+        trp_cell_set(cell, TRP_CELL_DEFERRED, expander->first != NULL);
         return false;
     }
     const bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
     const bool is_end =
         is_system && (message->type == TRP_SYSTEM_POISON || message->type == TRP_SYSTEM_TERMINATED);
-    const uint64_t bit = relay_sender_bit(d, message);
-    const relay_mail_t mail = {cell->id, message};
-    if ((!is_end && (relay->senders & bit) == 0) || (message->flags & TRP_MESSAGE_FRAME) != 0 ||
-        !trp_relay_post(d, &(trp_task_t){relay_on_mail, relay_on_mail, &mail, sizeof(mail)})) {
+    const uint64_t bit = expander_sender_bit(d, message);
+    const expander_mail_t mail = {cell->id, message};
+    if ((!is_end && (expander->senders & bit) == 0) || (message->flags & TRP_MESSAGE_FRAME) != 0 ||
+        !trp_expander_post(
+            d, &(trp_task_t){expander_on_mail, expander_on_mail, &mail, sizeof(mail)})) {
         return false;
     }
-    relay->senders |= bit;
-    relay->kept[is_system]++;
+    expander->senders |= bit;
+    expander->kept[is_system]++;
     return true;
 }

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Replaces an entity that has failed, even if no mail comes, because its subscriptions, plain timers and consumers have
- * ended with it. The lane keeps a record for each such key:
+ * ended with it. The stripe keeps a record for each such key:
  *
  *     failure --> waiting --the delay is over: start--> running --no failure for a while--> no record
  *                    ^                                     |
@@ -15,8 +15,8 @@
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ENTITY_LANE_REPLACE_H
-#define TROUPE_ENTITY_LANE_REPLACE_H
+#ifndef TROUPE_ENTITY_STRIPE_REPLACE_H
+#define TROUPE_ENTITY_STRIPE_REPLACE_H
 
 #include "entity/local.h"
 
@@ -25,6 +25,6 @@ bool trp_replace_may_run(trp_dispatcher_t *d, troupe_actor_t *cell);
 void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
 void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 
-void trp_replace_fini(trp_dispatcher_t *d, trp_kind_lane_t *lane);
+void trp_replace_fini(trp_dispatcher_t *d, trp_kind_stripe_t *stripe);
 
 #endif

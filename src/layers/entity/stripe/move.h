@@ -16,8 +16,8 @@
  *
  * Thread rule: owner dispatcher, outside callbacks. */
 
-#ifndef TROUPE_ENTITY_LANE_MOVE_H
-#define TROUPE_ENTITY_LANE_MOVE_H
+#ifndef TROUPE_ENTITY_STRIPE_MOVE_H
+#define TROUPE_ENTITY_STRIPE_MOVE_H
 
 #include "entity/local.h"
 

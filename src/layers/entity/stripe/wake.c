@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/lane/wake.h"
+#include "entity/stripe/wake.h"
 
 #include "base/number.h"
-#include "entity/lane/instance.h"
 #include "entity/state/guard.h"
 #include "entity/state/timers.h"
+#include "entity/stripe/instance.h"
 
 #define WAKE_PAGE_LEN 128u
 /* The first page is short, because all shards that open read theirs at the same time. */
@@ -28,7 +28,7 @@ static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read);
 
 static void wake_ask(trp_local_t *local, trp_shard_t *shard, const troupe_store_row_t *from)
 {
-    troupe_kind_t *kind = shard->lane->config->kind;
+    troupe_kind_t *kind = shard->stripe->config->kind;
     troupe_store_query_t query = {TROUPE_STORE_DUE, *from,
                                   from->name.size > 0 ? WAKE_PAGE_LEN : WAKE_FIRST_PAGE_LEN, 1};
     query.from.shard = kind->id + shard->number;
@@ -62,7 +62,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
             return;
         }
         if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
-            trp_instance_find(shard->lane, row.key) == NULL) {
+            trp_instance_find(shard->stripe, row.key) == NULL) {
             err = trp_instance_start(local, shard, row.key, &entity);
             local->due_len += err == TROUPE_OK;
         }
@@ -79,9 +79,10 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 
 static void wake_use_page(trp_local_t *local, trp_read_t *read)
 {
-    trp_kind_lane_t *lane = local->kinds[((troupe_kind_t *)read->context)->index].lane;
-    trp_shard_t *shard =
-        lane != NULL ? trp_lane_shard(lane, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
+    trp_kind_stripe_t *stripe = local->kinds[((troupe_kind_t *)read->context)->index].stripe;
+    trp_shard_t *shard = stripe != NULL
+                             ? trp_stripe_shard(stripe, read->query.from.shard % TROUPE_KIND_SHARDS)
+                             : NULL;
     if (shard != NULL && shard->state == TRP_SHARD_OPEN && shard->epoch == read->owner) {
         wake_take_page(local, shard, read);
         trp_wake_due(local, shard);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/lane/instance.h"
+#include "entity/stripe/instance.h"
 
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
@@ -20,11 +20,11 @@
 /* ---- starting -------------------------------------------------------------------------------- */
 
 /* The record and the key lie behind the program's args, where a restart leaves them alone. */
-static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_lane_t *lane,
+static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_stripe_t *stripe,
                                    troupe_text_t key, troupe_actor_t **ret_cell)
 {
     trp_dispatcher_t *d = local->d;
-    troupe_spawn_options_t options = lane->config->spawn;
+    troupe_spawn_options_t options = stripe->config->spawn;
     uint8_t small[TROUPE_ENTITY_KEY_SIZE_MAX * 2];
     size_t record_at = (options.args_size + key.size + sizeof(void *) - 1) & ~(sizeof(void *) - 1);
     size_t size = record_at + sizeof(trp_entity_t);
@@ -39,7 +39,7 @@ static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_lane_t *la
     options.args_size = size;
     options.place = TROUPE_PLACE_SAME;
     troupe_ref_t ref;
-    troupe_err_t err = trp_spawn(lane->host, lane->config->options.behavior, &options, &ref);
+    troupe_err_t err = trp_spawn(stripe->host, stripe->config->options.behavior, &options, &ref);
     if (args != small) {
         trp_free(args);
     }
@@ -52,8 +52,8 @@ static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_lane_t *la
 static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
                                     troupe_actor_t *cell)
 {
-    trp_kind_lane_t *lane = shard->lane;
-    const trp_kind_config_t *config = lane->config;
+    trp_kind_stripe_t *stripe = shard->stripe;
+    const trp_kind_config_t *config = stripe->config;
     trp_entity_t *entity = trp_entity_of(cell);
     entity->cell = cell;
     entity->key_size = (uint8_t)key.size;
@@ -61,8 +61,8 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     trp_cell_begin_entity(cell, config->is_stateful, config->spawn.args_size > 0);
     local->d->has_stateful = local->d->has_stateful || config->is_stateful;
     local->has_durable = local->has_durable || config->options.is_durable;
-    uint32_t hash = (uint32_t)trp_hash_bytes(key.data, key.size, lane->seed);
-    trp_entity_slot_t *slot = trp_hash_table_add(&lane->table, &trp_entity_slot_kind, hash);
+    uint32_t hash = (uint32_t)trp_hash_bytes(key.data, key.size, stripe->seed);
+    trp_entity_slot_t *slot = trp_hash_table_add(&stripe->table, &trp_entity_slot_kind, hash);
     *slot = (trp_entity_slot_t){entity, hash, cell->cell_size - (uint32_t)sizeof(*entity)};
     trp_list_push_back(&shard->entities, &entity->link);
     trp_shard_wake(local->d, shard,
@@ -76,18 +76,18 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
 static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
                                    bool is_retry, trp_entity_t **ret_entity)
 {
-    trp_kind_lane_t *lane = shard->lane;
-    if (!trp_lane_is_running(lane)) {
+    trp_kind_stripe_t *stripe = shard->stripe;
+    if (!trp_stripe_is_running(stripe)) {
         return TROUPE_ESTOPPED;
     }
-    TRP_ASSERT(shard->state != TRP_SHARD_ABSENT && trp_instance_find(lane, key) == NULL);
+    TRP_ASSERT(shard->state != TRP_SHARD_ABSENT && trp_instance_find(stripe, key) == NULL);
     trp_read_t *read = trp_loader_prepare(shard, key);
     troupe_actor_t *cell = NULL;
-    troupe_err_t err = read != NULL ? trp_hash_table_reserve(&lane->table, &trp_entity_slot_kind,
-                                                             lane->table.len + 1, NULL)
+    troupe_err_t err = read != NULL ? trp_hash_table_reserve(&stripe->table, &trp_entity_slot_kind,
+                                                             stripe->table.len + 1, NULL)
                                     : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
-        err = instance_spawn(local, lane, key, &cell);
+        err = instance_spawn(local, stripe, key, &cell);
     }
     if (err != TROUPE_OK) {
         trp_read_destroy(read);
@@ -101,7 +101,7 @@ static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troup
 troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
                                 trp_entity_t **ret_entity)
 {
-    const trp_kind_config_t *config = shard->lane->config;
+    const trp_kind_config_t *config = shard->stripe->config;
     return atomic_load(&config->kind->entities_len) < config->options.entities_max
                ? instance_start(local, shard, key, false, ret_entity)
                : TROUPE_EFULL;
@@ -257,8 +257,8 @@ void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     trp_shard_t *shard = entity->shard;
     troupe_kind_t *kind = trp_entity_config(entity)->kind;
     bool has_failed = reason != TROUPE_OK || entity->has_failed || !entity->has_started;
-    trp_hash_table_remove(&shard->lane->table, &trp_entity_slot_kind,
-                          trp_instance_find(shard->lane, trp_entity_key(entity)), NULL);
+    trp_hash_table_remove(&shard->stripe->table, &trp_entity_slot_kind,
+                          trp_instance_find(shard->stripe, trp_entity_key(entity)), NULL);
     trp_list_remove(&entity->link);
     atomic_fetch_sub(&kind->entities_len, 1);
     atomic_fetch_sub(&kind->loading, (cell->flags & TRP_CELL_LOADING) != 0);

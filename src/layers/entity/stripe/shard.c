@@ -1,19 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "entity/lane/shard.h"
+#include "entity/stripe/shard.h"
 
 #include "actor/api/send.h"
 #include "entity/kind.h"
-#include "entity/lane/instance.h"
-#include "entity/lane/move.h"
-#include "entity/lane/wake.h"
 #include "entity/state/erase.h"
 #include "entity/state/guard.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
+#include "entity/stripe/instance.h"
+#include "entity/stripe/move.h"
+#include "entity/stripe/wake.h"
 
 /* How long a new owner waits for the next sign that saved states are coming. */
 #define SHARD_RESTORE_NS (5 * TRP_NS_PER_S)
@@ -47,7 +47,7 @@ static void shard_tend_singleton(trp_local_t *local, trp_shard_t *shard)
 
 static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
 {
-    const troupe_kind_options_t *options = &shard->lane->config->options;
+    const troupe_kind_options_t *options = &shard->stripe->config->options;
     if (options->is_singleton) {
         shard_tend_singleton(local, shard);
         return;
@@ -57,7 +57,7 @@ static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
         trp_shard_wake(
             local->d, shard,
             local->d->now +
-                trp_clock_from_ms(trp_kind_idle_ms(shard->lane->config) / TRP_SHARD_SWEEPS + 1));
+                trp_clock_from_ms(trp_kind_idle_ms(shard->stripe->config) / TRP_SHARD_SWEEPS + 1));
     }
     trp_wake_due(local, shard);
 }
@@ -80,9 +80,10 @@ static void shard_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
-void trp_shard_init(trp_shard_t *shard, trp_kind_lane_t *lane, uint32_t number)
+void trp_shard_init(trp_shard_t *shard, trp_kind_stripe_t *stripe, uint32_t number)
 {
-    *shard = (trp_shard_t){.lane = lane, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
+    *shard =
+        (trp_shard_t){.stripe = stripe, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
     trp_list_init(&shard->entities);
 }
 
@@ -110,15 +111,15 @@ void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size)
 {
     uint32_t index = TRP_PAYLOAD(uint32_t, payload, size);
     trp_local_t *local = trp_local_of(d);
-    trp_kind_lane_t *lane = local->kinds[index].lane;
-    if (lane == NULL || lane->host == NULL) {
+    trp_kind_stripe_t *stripe = local->kinds[index].stripe;
+    if (stripe == NULL || stripe->host == NULL) {
         return;
     }
-    troupe_kind_t *kind = lane->config->kind;
+    troupe_kind_t *kind = stripe->config->kind;
     pthread_mutex_lock(&local->entities->mutex);
     const trp_shard_set_t held = trp_shard_set_minus(&kind->held, &kind->closed);
     TRP_SHARD_SET_FOREACH (number, &held) {
-        trp_shard_t *shard = trp_lane_shard(lane, number);
+        trp_shard_t *shard = trp_stripe_shard(stripe, number);
         if (shard == NULL || shard->state == TRP_SHARD_CLOSING || shard->reopened_ns != 0) {
             continue;
         }
@@ -162,9 +163,10 @@ static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard,
         trp_store_le64(body, trp_load_le64(body) | TRP_MARKER_REOPENED);
     }
     if (shard != NULL && (shard->state == TRP_SHARD_OPEN || is_for_states)) {
-        trp_store_le64(body + 8, trp_ticket_make(local->d->index, shard->lane->config->kind->index,
-                                                 shard->tenure));
-        trp_store_le64(body + 16, shard->lane->front);
+        trp_store_le64(
+            body + 8,
+            trp_ticket_make(local->d->index, shard->stripe->config->kind->index, shard->tenure));
+        trp_store_le64(body + 16, shard->stripe->front);
     }
     shard_return(local, envelope);
 }
@@ -178,7 +180,7 @@ static TRP_NOINLINE trp_entity_t *shard_start(trp_local_t *local, trp_shard_t *s
     if (trp_shard_of_key(envelope->key) != shard->number) {
         reason = TROUPE_DROP_PROTOCOL;
     } else if ((envelope->trailer.flags & TRP_MAIL_NO_START) == 0 &&
-               (!shard->lane->config->options.is_singleton || envelope->key.size == 0)) {
+               (!shard->stripe->config->options.is_singleton || envelope->key.size == 0)) {
         troupe_err_t err = trp_instance_start(local, shard, envelope->key, &entity);
         reason = err == TROUPE_EFULL ? TROUPE_DROP_MAILBOX_FULL : TROUPE_DROP_NO_MEMORY;
     }
@@ -199,9 +201,9 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
             shard->until_ns = 0;
             trp_shard_wake(local->d, shard, 0);
         }
-    } else if (type == NULL || shard->lane->config->options.is_durable ||
-               !shard->lane->config->is_stateful ||
-               trp_instance_find(shard->lane, envelope->key) != NULL) {
+    } else if (type == NULL || shard->stripe->config->options.is_durable ||
+               !shard->stripe->config->is_stateful ||
+               trp_instance_find(shard->stripe, envelope->key) != NULL) {
         trp_envelope_drop(local, envelope,
                           type == NULL ? TROUPE_DROP_UNKNOWN_TYPE : TROUPE_DROP_STALE);
         return;
@@ -228,7 +230,7 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
                           const trp_envelope_view_t *envelope)
 {
     trp_dispatcher_t *d = local->d;
-    const trp_entity_slot_t *slot = trp_instance_find(shard->lane, envelope->key);
+    const trp_entity_slot_t *slot = trp_instance_find(shard->stripe, envelope->key);
     trp_entity_t *entity =
         TRP_LIKELY(slot != NULL) ? slot->entity : shard_start(local, shard, envelope);
     trp_message_t *message = TRP_LIKELY(entity != NULL) ? trp_envelope_open(local, envelope) : NULL;
@@ -244,10 +246,10 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
     if (TRP_UNLIKELY((cell->flags & TRP_CELL_STOPPING) != 0) && !trp_mailbox_is_full(cell)) {
         trp_mailbox_push(d, cell, message); /* For its successor. */
     } else if (TRP_UNLIKELY((cell->flags & TRP_CELL_CONGESTED) != 0)) {
-        const troupe_entity_t to = {shard->lane->config->kind, trp_entity_key(entity)};
+        const troupe_entity_t to = {shard->stripe->config->kind, trp_entity_key(entity)};
         trp_arrival_t arrival = {.by = trp_entity_destination(&to)};
         if ((envelope->trailer.flags & TRP_MAIL_CALL) != 0) {
-            arrival.by.ref.id = shard->lane->config->extension.service_id;
+            arrival.by.ref.id = shard->stripe->config->extension.service_id;
         }
         troupe_drop_t reason = trp_mailbox_offer(d, cell, message, &arrival);
         if (reason != TROUPE_DROP_LEN) {
@@ -259,19 +261,20 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
 }
 
 /* NULL: this dispatcher takes no mail for that shard. */
-static inline trp_shard_t *shard_of(trp_kind_lane_t *lane, uint32_t number)
+static inline trp_shard_t *shard_of(trp_kind_stripe_t *stripe, uint32_t number)
 {
-    trp_shard_t *shard =
-        TRP_LIKELY(lane != NULL && trp_lane_is_running(lane)) ? trp_lane_shard(lane, number) : NULL;
+    trp_shard_t *shard = TRP_LIKELY(stripe != NULL && trp_stripe_is_running(stripe))
+                             ? trp_stripe_shard(stripe, number)
+                             : NULL;
     return shard != NULL && shard->tenure != 0 ? shard : NULL;
 }
 
 troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number,
                                troupe_text_t key)
 {
-    trp_kind_lane_t *lane = local->kinds[trp_ticket_kind(ticket)].lane;
-    const trp_shard_t *shard = shard_of(lane, number);
-    const trp_entity_slot_t *slot = shard != NULL ? trp_instance_find(lane, key) : NULL;
+    trp_kind_stripe_t *stripe = local->kinds[trp_ticket_kind(ticket)].stripe;
+    const trp_shard_t *shard = shard_of(stripe, number);
+    const trp_entity_slot_t *slot = shard != NULL ? trp_instance_find(stripe, key) : NULL;
     if (slot == NULL || shard->tenure != trp_ticket_tenure(ticket) ||
         !trp_lease_held(local, shard)) {
         return NULL;
@@ -290,16 +293,16 @@ void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uin
         __builtin_prefetch((const char *)messages[i] + TRP_CACHE_LINE);
     }
     for (uint32_t i = 0; i < len; i++) {
-        trp_kind_lane_t *lane = local->kinds[trp_ticket_kind(messages[i]->target)].lane;
-        if (messages[i]->type == local->entities->local_type.id && lane != NULL &&
-            lane->table.len > 0) {
+        trp_kind_stripe_t *stripe = local->kinds[trp_ticket_kind(messages[i]->target)].stripe;
+        if (messages[i]->type == local->entities->local_type.id && stripe != NULL &&
+            stripe->table.len > 0) {
             const trp_envelope_view_t envelope = trp_envelope_view(messages[i]);
             const uint32_t hash =
-                (uint32_t)trp_hash_bytes(envelope.key.data, envelope.key.size, lane->seed);
+                (uint32_t)trp_hash_bytes(envelope.key.data, envelope.key.size, stripe->seed);
             slots[slots_len] =
-                trp_hash_table_at(&lane->table, &trp_entity_slot_kind, hash & lane->table.mask);
+                trp_hash_table_at(&stripe->table, &trp_entity_slot_kind, hash & stripe->table.mask);
             __builtin_prefetch(slots[slots_len++]);
-            trp_prefetch_some(trp_lane_shard(lane, envelope.trailer.shard));
+            trp_prefetch_some(trp_stripe_shard(stripe, envelope.trailer.shard));
         }
     }
     for (uint32_t i = 0; i < slots_len; i++) {
@@ -325,7 +328,7 @@ void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     uint64_t ticket = envelope->message->target;
     trp_shard_t *shard =
-        shard_of(local->kinds[trp_ticket_kind(ticket)].lane, envelope->trailer.shard);
+        shard_of(local->kinds[trp_ticket_kind(ticket)].stripe, envelope->trailer.shard);
     if (shard != NULL && TRP_UNLIKELY(!trp_lease_held(local, shard))) {
         shard_refuse_mail(local, shard, envelope);
         shard = NULL;

@@ -5,8 +5,8 @@
  *
  * Thread rule: owner dispatcher. */
 
-#ifndef TROUPE_ENTITY_LANE_WAKE_H
-#define TROUPE_ENTITY_LANE_WAKE_H
+#ifndef TROUPE_ENTITY_STRIPE_WAKE_H
+#define TROUPE_ENTITY_STRIPE_WAKE_H
 
 #include "entity/local.h"
 

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Checks who may send each kind of record, and dispatches it. */
+/* Passes the events of a session to the parts of relaying, and checks who may send each kind of record. */
 
-#include "net/link/relay/records.h"
+#include "net/link/relay/relay.h"
 
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
@@ -13,7 +13,33 @@
 #include "net/link/relay/route.h"
 #include "net/link/socket/outbound.h"
 
-static troupe_err_t records_on_ack(trp_peer_t *from, const trp_relay_record_t *record)
+void trp_relay_prepare(trp_peer_t *peer)
+{
+    trp_route_prepare(peer);
+    trp_detour_prepare(peer);
+}
+
+void trp_relay_begin_session(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_hop_begin_session(link, peer);
+    trp_route_end(link, peer);
+    trp_detour_begin_session(link, peer);
+}
+
+void trp_relay_end_session(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_forward_end_session(link, peer);
+    trp_hop_end_session(link, peer);
+    trp_detour_end_session(link, peer);
+    if (trp_peer_relays(peer)) {
+        trp_route_end_session(link, peer);
+        trp_detour_end_tunnels(link, peer->uid, 0, false);
+    }
+}
+
+/* ---- records --------------------------------------------------------------------------------- */
+
+static troupe_err_t relay_on_ack(trp_peer_t *from, const trp_relay_record_t *record)
 {
     trp_hop_lane_t *lane = &from->session.relayed[record->lane];
     if (record->tag < lane->acked || record->tag > lane->sent) {
@@ -23,8 +49,8 @@ static troupe_err_t records_on_ack(trp_peer_t *from, const trp_relay_record_t *r
     return TROUPE_OK;
 }
 
-static void records_on_reply(trp_link_t *link, const trp_peer_t *server,
-                             const trp_relay_record_t *record)
+static void relay_on_reply(trp_link_t *link, const trp_peer_t *server,
+                           const trp_relay_record_t *record)
 {
     trp_outbound_t *conn = trp_outbound_find(link, record->tag);
     if (conn != NULL && conn->via == server->uid && conn->expect == record->uid) {
@@ -32,14 +58,14 @@ static void records_on_reply(trp_link_t *link, const trp_peer_t *server,
     }
 }
 
-static troupe_err_t records_from_server(trp_link_t *link, trp_peer_t *server,
-                                        const trp_relay_record_t *record)
+static troupe_err_t relay_from_server(trp_link_t *link, trp_peer_t *server,
+                                      const trp_relay_record_t *record)
 {
     if (record->kind == TRP_RELAY_FRAME) {
         return trp_receive_tunnel(link, server, record);
     }
     if (record->kind == TRP_RELAY_REPLY) {
-        records_on_reply(link, server, record);
+        relay_on_reply(link, server, record);
         return TROUPE_OK;
     }
     if (record->kind == TRP_RELAY_MISSING) {
@@ -49,15 +75,14 @@ static troupe_err_t records_from_server(trp_link_t *link, trp_peer_t *server,
     return link->options.is_guest ? trp_route_on_record(link, server, record) : TROUPE_OK;
 }
 
-static troupe_err_t records_take(trp_link_t *link, trp_peer_t *from,
-                                 const trp_relay_record_t *record)
+static troupe_err_t relay_take(trp_link_t *link, trp_peer_t *from, const trp_relay_record_t *record)
 {
     if (record->kind == 0 || record->kind >= TRP_RELAY_KIND_LEN) {
         trp_counter_add(&from->stats.unknown_frames, 1);
         return TROUPE_OK;
     }
     if (record->kind == TRP_RELAY_ACK) {
-        return records_on_ack(from, record);
+        return relay_on_ack(from, record);
     }
     if (record->uid == 0 || record->uid == link->options.uid || record->uid == from->uid) {
         return TROUPE_EPROTOCOL;
@@ -66,13 +91,13 @@ static troupe_err_t records_take(trp_link_t *link, trp_peer_t *from,
         record->kind == TRP_RELAY_FOUND || record->kind == TRP_RELAY_MISSING ||
         (record->kind != TRP_RELAY_FIND && (record->flags & TRP_RELAY_FORWARDED) != 0);
     if (is_from_server) {
-        return trp_peer_relays(from) ? records_from_server(link, from, record) : TROUPE_EPROTOCOL;
+        return trp_peer_relays(from) ? relay_from_server(link, from, record) : TROUPE_EPROTOCOL;
     }
     return link->options.is_guest ? TROUPE_EPROTOCOL : trp_forward_record(link, from, record);
 }
 
-troupe_err_t trp_records_receive(trp_link_t *link, trp_peer_t *from, trp_lane_t lane,
-                                 trp_view_t frame)
+troupe_err_t trp_relay_receive(trp_link_t *link, trp_peer_t *from, trp_lane_t lane,
+                               trp_view_t frame)
 {
     const uint64_t session_id = from->session.id;
     trp_view_t records =
@@ -87,7 +112,7 @@ troupe_err_t trp_records_receive(trp_link_t *link, trp_peer_t *from, trp_lane_t 
     while (records.size > 0 && from->session.is_up && from->session.id == session_id) {
         trp_relay_record_t record;
         TROUPE_TRY(trp_relay_record_take(&records, &record));
-        TROUPE_TRY(records_take(link, from, &record));
+        TROUPE_TRY(relay_take(link, from, &record));
     }
     return TROUPE_OK;
 }
