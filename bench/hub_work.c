@@ -10,7 +10,7 @@
 
 #include "base/utf8.h"
 #include "gateway/websocket/websocket_frame.h"
-#include "hub/codec/envelope.h"
+#include "hub/codec/json.h"
 #include "hub_wire.h"
 
 /* Of RFC 6455, 4.2.2. */

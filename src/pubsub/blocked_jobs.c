@@ -3,8 +3,8 @@
 
 #include "pubsub/blocked_jobs.h"
 
-#include "actor/api/channel_set.h"
 #include "actor/api/flow.h"
+#include "actor/api/threads.h"
 #include "base/memory.h"
 
 /* Publishers wait once their jobs take this part of the ceiling, as for any slow receiver. */

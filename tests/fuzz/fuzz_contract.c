@@ -20,7 +20,7 @@
 
 #include "base/assert.h"
 #include "base/view.h"
-#include "contract/compatible.h"
+#include "contract/compare.h"
 #include "contract/description.h"
 #include "contract/flat_copy.h"
 

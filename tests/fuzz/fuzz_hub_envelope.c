@@ -8,7 +8,7 @@
 
 #include "base/assert.h"
 #include "base/text.h"
-#include "hub/codec/envelope.h"
+#include "hub/codec/json.h"
 #include "hub/codec/transcode.h"
 
 static trp_buf_t buf_make(void)

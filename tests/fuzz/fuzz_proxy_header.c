@@ -6,7 +6,7 @@
 /* Must reach: v1_parse_words v2_parse_client */
 
 #include "base/assert.h"
-#include "gateway/listener/proxy_header.h"
+#include "gateway/listener/trusted_proxies.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

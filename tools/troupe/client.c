@@ -24,7 +24,7 @@
 #include "guest.h"
 #include "local_nodes.h"
 #include "node/admin/admin.h"
-#include "node/admin/admin_frame.h"
+#include "node/admin/admin_session.h"
 #include "node/program/program_config.h"
 
 #define CLIENT_UNIT_SOCKET "/run/troupe/troupe.sock" /* As in deploy/troupe.yaml. */

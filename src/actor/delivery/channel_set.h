@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/api/channel_set.h"
+#include "actor/api/threads.h"
 #include "actor/delivery/channel.h"
 #include "actor/memory/pool.h"
 

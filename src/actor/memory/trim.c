@@ -5,8 +5,8 @@
 
 #include "actor/memory/trim.h"
 
-#include "actor/api/marks.h"
-#include "actor/memory/shared_block.h"
+#include "actor/api/memory.h"
+#include "actor/memory/body.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/array.h"
 #include "base/memory.h"

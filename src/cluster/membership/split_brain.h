@@ -32,4 +32,23 @@ void trp_split_brain_on_vote(trp_cluster_core_t *core, uint64_t from, const trp_
  * seeker is a guest. */
 bool trp_split_brain_on_seeker(trp_cluster_core_t *core, bool is_guest);
 
+/* ---- keep all -------------------------------------------------------------------------------- */
+
+/* Membership with `keep-all`, where every side of a split goes on.
+ *
+ * Nothing is decided by a vote, so the voter set stays empty. Each member moves itself to up and
+ * to exiting, and gossip merges the sides when they meet again. An unreachable member is removed
+ * when another process answers at its address, or after `remove_after`.
+ *
+ * A removed uid never returns. If a split outlasts `remove_after`, the sides have removed each
+ * other, and the side that was no majority stops and rejoins when they meet.
+ *
+ * Thread rule: the core's thread. */
+
+void trp_keep_all_tick(trp_cluster_core_t *core);
+uint64_t trp_keep_all_wakeup(const trp_cluster_core_t *core);
+
+/* A removed member has turned out to be alive. Stops this side if that member was on the larger. */
+void trp_keep_all_on_removed_alive(trp_cluster_core_t *core, uint64_t uid);
+
 #endif

@@ -70,12 +70,15 @@ static inline uint64_t trp_voters_up_number(uint64_t epoch, size_t place)
     return epoch << 16 | (uint64_t)place;
 }
 
-/* Adopts a change that is settled. ENOMEM; EPROTOCOL: its hash doesn't fit. */
-troupe_err_t trp_voters_apply(trp_cluster_core_t *core, const trp_member_change_t *change);
+/* ---- voter propose --------------------------------------------------------------------------- */
 
-/* Adopts and accepts a proposal that is higher than the current one. `is_relayed`: it did not come from its
- * proposer. Errors as above. */
-troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
-                             bool is_relayed);
+/* Proposes changes of the voter set, and removes departed members. voter_set.h has the accepting side.
+ *
+ * Thread rule: the core's thread. */
+
+void trp_propose_tick(trp_cluster_core_t *core);
+
+/* When trp_propose_tick is next needed. */
+uint64_t trp_propose_wakeup(const trp_cluster_core_t *core);
 
 #endif

@@ -20,6 +20,7 @@
 
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -606,4 +607,87 @@ troupe_err_t troupe_producer_ask_begin(troupe_producer_t *producer, troupe_text_
                                &producer->scratch, &producer->entry));
     return trp_inbox_ask_begin(producer->inbox, producer->actor, options, producer->client.type,
                                trp_buf_view(&producer->entry), trp_view_make(NULL, 0));
+}
+
+/* ---- repeater -------------------------------------------------------------------------------- */
+
+/* The args are one of these, followed by the encoded frame. */
+typedef struct repeater {
+    trp_durable_client_t client;
+    trp_buf_t frame; /* In the args, only the size is set. */
+} repeater_t;
+
+static troupe_err_t repeater_on_reply(troupe_actor_t *self, void *state,
+                                      const troupe_reply_t *reply, void *context TRP_UNUSED)
+{
+    repeater_t *repeater = state;
+    if (!trp_durable_may_retry(reply->error) ||
+        trp_durable_client_pause(self, &repeater->client) != TROUPE_OK) {
+        troupe_stop(self);
+    }
+    return TROUPE_OK;
+}
+
+/* Its only mail is the end of a pause. */
+static troupe_err_t repeater_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message TRP_UNUSED)
+{
+    repeater_t *repeater = state;
+    trp_durable_frame_t frame;
+    troupe_err_t err = trp_durable_read_frame(trp_buf_view(&repeater->frame), &frame);
+    if (err == TROUPE_OK) {
+        err = trp_durable_client_send(self, &repeater->client, &frame, repeater_on_reply);
+    }
+    if (err != TROUPE_OK) {
+        return repeater_on_reply(self, state, &(troupe_reply_t){.error = err}, NULL);
+    }
+    trp_ask_set_poll(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t repeater_init(troupe_actor_t *self, void *state, const void *args)
+{
+    const repeater_t *given = args;
+    repeater_t *repeater = state;
+    repeater->client = given->client;
+    trp_buf_init(&repeater->frame, given->frame.size);
+    TROUPE_TRY(trp_durable_client_pause(self, &repeater->client));
+    return trp_buf_append(&repeater->frame, given + 1, given->frame.size);
+}
+
+static void repeater_stop(troupe_actor_t *self TRP_UNUSED, void *state,
+                          troupe_err_t reason TRP_UNUSED)
+{
+    trp_buf_fini(&((repeater_t *)state)->frame);
+}
+
+static const troupe_behavior_t repeater_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.repeater",
+    .state_size = sizeof(repeater_t),
+    .init = repeater_init,
+    .receive = repeater_receive,
+    .stop = repeater_stop,
+};
+
+void trp_durable_repeat(const trp_durable_client_t *client, troupe_inbox_t *inbox,
+                        const trp_durable_frame_t *frame)
+{
+    TRP_DEFER_CANCEL();
+    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    repeater_t head = {.client = *client};
+    trp_buf_t args;
+    trp_buf_init(&args, TRP_DURABLE_FRAME_SIZE_MAX);
+    if (trp_buf_append(&args, &head, sizeof(head)) == TROUPE_OK &&
+        trp_durable_put_frame(&args, frame) == TROUPE_OK) {
+        troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+        head.frame.size = args.size - sizeof(head);
+        memcpy(args.data, &head, sizeof(head));
+        spawn.args = args.data;
+        spawn.args_size = args.size;
+        spawn.place = TROUPE_PLACE(trp_id_dispatcher(troupe_inbox_ref(inbox).id));
+        (void)!trp_runtime_spawn(runtime, runtime->guardian_system, &repeater_behavior, &spawn,
+                                 NULL);
+    }
+    trp_buf_fini(&args);
 }

@@ -21,7 +21,7 @@
 #include "base/number.h"
 #include "base/sized.h"
 #include "durable/client.h"
-#include "durable/repeater.h"
+#include "durable/producer.h"
 #include "entity/mail/send.h"
 #include "entity/state.h"
 #include "entity/state/stored.h"

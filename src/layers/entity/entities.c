@@ -3,7 +3,7 @@
 
 #include "entity/entities.h"
 
-#include "actor/api/balance.h"
+#include "actor/api/stats.h"
 #include "base/cancel.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -18,7 +18,6 @@
 #include "entity/stripe/host.h"
 #include "entity/stripe/instance.h"
 #include "entity/stripe/move.h"
-#include "entity/stripe/replace.h"
 #include "entity/stripe/shard.h"
 #include "net/link/link.h"
 

@@ -20,7 +20,6 @@
 #include "gateway/limits.h"
 #include "gateway/listener/listener.h"
 #include "gateway/listener/listener_actor.h"
-#include "gateway/listener/peek_placement.h"
 #include "gateway/output/writer.h"
 #include "gateway/shard.h"
 #include "gateway/sockaddr.h"

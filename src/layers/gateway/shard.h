@@ -12,7 +12,6 @@
 #include "gateway/output/slow_clients.h"
 #include "gateway/session/session.h"
 #include "gateway/stats/disconnect_log.h"
-#include "gateway/stats/failure_events.h"
 #include "gateway/tls/tls_idle_buffers.h"
 #include "gateway/udp/batch_buffers.h"
 #include "gateway/websocket/websocket_buffers.h"

@@ -5,21 +5,109 @@
 
 #include <inttypes.h>
 
+#include <troupe/actor.h>
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 
 #include "base/cancel.h"
 #include "base/sized.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "gateway/websocket/websocket_handshake.h"
 #include "hub/backplane/bridge.h"
+#include "hub/backplane/inbound_actor.h"
+#include "hub/broadcast/receipt.h"
+#include "hub/broadcast/send.h"
+#include "hub/broadcast/shard_actor.h"
 #include "hub/codec/broadcast_message.h"
-#include "hub/codec/envelope.h"
+#include "hub/codec/json.h"
 #include "hub/connection/builtin_actions.h"
 #include "hub/connection/connection_actor.h"
 #include "hub/options.h"
 #include "hub/presence/presence_state.h"
-#include "hub/root_actor.h"
+#include "hub/presence/sync_actor.h"
+#include "hub/state.h"
+
+extern const troupe_behavior_t trp_hub_root_actor_behavior;
+
+/* ---- root actor ------------------------------------------------------------------------------ */
+
+/* The root actor is the parent of a hub's other actors on a node. It broadcasts for plain threads, and collects
+ * receipts. Its args are a pointer to the hub. */
+
+typedef struct root_actor {
+    troupe_hub_t *hub;
+    trp_hub_receipts_t receipts;
+} root_actor_t;
+
+static troupe_err_t root_actor_spawn_shard_actors(troupe_actor_t *self, troupe_hub_t *hub)
+{
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(hub);
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; err == TROUPE_OK && i < hub->shard_actors_len; i++) {
+        options.place = TROUPE_PLACE(i);
+        err = troupe_spawn(self, &trp_hub_shard_actor_behavior, &options,
+                           &hub->shards[hub->runtime->groups[0].first + i].shard_actor);
+    }
+    return err;
+}
+
+static troupe_err_t root_actor_init(troupe_actor_t *self, void *state, const void *args)
+{
+    root_actor_t *root_actor = state;
+    memcpy(&root_actor->hub, args, sizeof(root_actor->hub));
+    root_actor->hub->root_actor = troupe_self(self);
+    trp_hub_receipts_init(&root_actor->receipts, root_actor->hub);
+    troupe_err_t err = trp_sync_actor_spawn(self, root_actor->hub);
+    if (err == TROUPE_OK && root_actor->hub->bridge != NULL) {
+        err = trp_inbound_actor_spawn(self, root_actor->hub->bridge);
+    }
+    TROUPE_TRY(err);
+    return root_actor_spawn_shard_actors(self, root_actor->hub);
+}
+
+static void root_actor_on_post(troupe_actor_t *self, troupe_hub_t *hub, trp_view_t packed)
+{
+    trp_hub_names_t names;
+    trp_hub_cast_t cast;
+    troupe_err_t err =
+        trp_hub_cast_unpack(packed, &names, &cast) ? trp_hub_send(self, hub, &cast) : TROUPE_EBODY;
+    if (err != TROUPE_OK) {
+        trp_hub_drop(trp_hub_shard_of(hub, self), err);
+    }
+}
+
+static troupe_err_t root_actor_receive(troupe_actor_t *self, void *state,
+                                       const troupe_message_t *message)
+{
+    root_actor_t *root_actor = state;
+    if (trp_hub_is_mail(root_actor->hub, message, TRP_HUB_MAIL_CAST)) {
+        root_actor_on_post(self, root_actor->hub, trp_view_make(message->body, message->size));
+    } else {
+        trp_hub_receipts_take(self, &root_actor->receipts, message);
+    }
+    return TROUPE_OK;
+}
+
+static void root_actor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)reason;
+    root_actor_t *root_actor = state;
+    trp_bridge_stop(root_actor->hub);
+    trp_hub_receipts_fini(&root_actor->receipts);
+}
+
+const troupe_behavior_t trp_hub_root_actor_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "hub",
+    .state_size = sizeof(root_actor_t),
+    .init = root_actor_init,
+    .receive = root_actor_receive,
+    .stop = root_actor_stop,
+};
+
+/* ---- hub ------------------------------------------------------------------------------------- */
 
 #define HUB_READY_MS 30000u /* Much longer than it takes to remove a silent member. */
 
@@ -385,4 +473,25 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
     listener.session.websocket = &websocket;
     TROUPE_TRY(listen_guard(hub, &websocket));
     return troupe_node_listen(hub->runtime->node, &listener, ret_listener);
+}
+
+/* ---- users ----------------------------------------------------------------------------------- */
+
+/* Counts the calls that use a hub, so that its node is not freed under them. */
+
+troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub)
+{
+    troupe_hub_t *entered = (troupe_hub_t *)(uintptr_t)hub;
+    uint32_t users = atomic_load(&entered->users);
+    while (users != 0 && !atomic_compare_exchange_weak(&entered->users, &users, users + 1)) {
+    }
+    return users != 0 ? entered : NULL;
+}
+
+void trp_hub_leave(troupe_hub_t *const *hub_p)
+{
+    troupe_hub_t *hub = *hub_p;
+    if (hub != NULL && trp_refs_drop(&hub->users)) {
+        troupe_port_close(&hub->port);
+    }
 }

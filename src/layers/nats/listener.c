@@ -12,7 +12,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "gateway/gateway.h"
-#include "gateway/listener/peek_placement.h"
+#include "gateway/listener/listener.h"
 #include "gateway/session_origin.h"
 #include "gateway/shard.h"
 #include "nats/reserved.h"

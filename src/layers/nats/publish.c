@@ -3,11 +3,11 @@
 
 /* Publishes a client's plain messages, requests and replies. */
 
+#include "pubsub/publish/publish.h"
 #include "base/array.h"
 #include "base/text.h"
 #include "nats/state.h"
 #include "pubsub/publish/headers.h"
-#include "pubsub/publish/once.h"
 #include "pubsub/publish/request.h"
 #include "pubsub/remote.h"
 

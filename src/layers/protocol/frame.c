@@ -10,7 +10,7 @@
 
 #include "actor/api/runtime.h"
 #include "base/json.h"
-#include "protocol/key.h"
+#include "protocol/json_body.h"
 
 static bool frame_is_space(uint8_t c)
 {
@@ -121,4 +121,147 @@ troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t cod
                              trp_view_make(head, sizeof(head)), out));
     TROUPE_TRY(trp_buf_append(out, about.data, about.size));
     return trp_buf_append(out, text.data, text.size);
+}
+
+/* ---- key ------------------------------------------------------------------------------------- */
+
+/* Reading and writing keys. */
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static troupe_outcome_t key_enter(trp_run_t *run, uint32_t row)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    if (row == TRP_ROW_NONE) {
+        return TROUPE_OUTCOME_UNKNOWN;
+    }
+    run->row = &protocol->rows[row];
+    return TROUPE_OUTCOME_HANDLED;
+}
+
+static troupe_outcome_t key_bad(trp_run_t *run, const char *text)
+{
+    (void)trp_trouble_set(&run->trouble, text, NULL);
+    return TROUPE_OUTCOME_MALFORMED;
+}
+
+static void key_split(trp_run_t *run, trp_view_t key, trp_view_t body)
+{
+    run->in.key = key.data;
+    run->in.key_size = key.size;
+    run->in.body = body.data;
+    run->in.size = body.size;
+}
+
+static uint32_t key_load(const troupe_protocol_options_t *options, const uint8_t *data)
+{
+    switch (options->key_size) {
+    case sizeof(uint8_t):
+        return data[0];
+    case sizeof(uint16_t):
+        return options->is_big_endian ? trp_load_be16(data) : trp_load_le16(data);
+    default:
+        return options->is_big_endian ? trp_load_be32(data) : trp_load_le32(data);
+    }
+}
+
+static troupe_outcome_t key_find_number(trp_run_t *run, trp_view_t frame)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    const uint8_t *data = NULL;
+    if (trp_view_take(&frame, protocol->options.key_size, &data) != TROUPE_OK) {
+        return key_bad(run, "the key is cut off");
+    }
+    key_split(run, trp_view_make(data, protocol->options.key_size), frame);
+    return key_enter(run,
+                     trp_key_numbers_find(&protocol->numbers, key_load(&protocol->options, data)));
+}
+
+static troupe_outcome_t key_find_name(trp_run_t *run, trp_view_t frame)
+{
+    const uint8_t *data = NULL;
+    uint8_t size = 0;
+    if (trp_view_take_u8(&frame, &size) != TROUPE_OK ||
+        trp_view_take(&frame, size, &data) != TROUPE_OK) {
+        return key_bad(run, "the key is cut off");
+    }
+    key_split(run, trp_view_make(data, size), frame);
+    return key_enter(run, trp_key_names_find(&run->in.protocol->names, trp_view_make(data, size)));
+}
+
+static troupe_outcome_t key_find_member_name(trp_run_t *run, trp_view_t frame)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    trp_view_t name;
+    if (!trp_json_member_text(run->json, protocol->options.key_member, &name)) {
+        return key_bad(run, "the key's member is missing or no text");
+    }
+    key_split(run, name, frame);
+    return key_enter(run, trp_key_names_find(&protocol->names, name));
+}
+
+static troupe_outcome_t key_find_member_number(trp_run_t *run, trp_view_t frame)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    if (!trp_json_member_number(run->json, protocol->options.key_member, &run->number)) {
+        return key_bad(run, "the key's member is missing or no number");
+    }
+    key_split(run, trp_view_make(&run->number, sizeof(run->number)), frame);
+    return key_enter(run, trp_key_numbers_find(&protocol->numbers, run->number));
+}
+
+static troupe_outcome_t key_find_member(trp_run_t *run, trp_view_t frame)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    troupe_err_t err = trp_json_decode(frame, &protocol->limits, &run->trouble, &run->json);
+    if (err != TROUPE_OK) {
+        run->in.error = err;
+        return err == TROUPE_EPROTOCOL ? TROUPE_OUTCOME_MALFORMED : TROUPE_OUTCOME_FAILED;
+    }
+    run->in.json = run->json;
+    return protocol->options.key_kind == TROUPE_KEY_MEMBER ? key_find_member_name(run, frame)
+                                                           : key_find_member_number(run, frame);
+}
+
+troupe_outcome_t trp_key_find(trp_run_t *run)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    trp_view_t frame = trp_view_make(run->in.message->body, run->in.message->size);
+    run->row = &protocol->rows[protocol->len];
+    run->in.body = frame.data;
+    run->in.size = frame.size;
+    switch (protocol->options.key_kind) {
+    case TROUPE_KEY_NUMBER:
+        return key_find_number(run, frame);
+    case TROUPE_KEY_NAME:
+        return key_find_name(run, frame);
+    case TROUPE_KEY_MEMBER:
+    case TROUPE_KEY_MEMBER_NUMBER:
+        break;
+    }
+    return key_find_member(run, frame);
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static size_t key_put_number(const troupe_protocol_options_t *options, uint32_t number,
+                             uint8_t *data)
+{
+    for (uint32_t i = 0; i < options->key_size; i++) {
+        uint32_t at = options->is_big_endian ? options->key_size - 1 - i : i;
+        data[at] = (uint8_t)(number >> (8 * i));
+    }
+    return options->key_size;
+}
+
+size_t trp_key_put(const troupe_protocol_t *protocol, troupe_key_t key,
+                   uint8_t ret_data[TRP_KEY_SIZE_MAX])
+{
+    if (protocol->options.key_kind == TROUPE_KEY_NUMBER) {
+        return key_put_number(&protocol->options, key.number, ret_data);
+    }
+    size_t size = strlen(key.name);
+    ret_data[0] = (uint8_t)size;
+    memcpy(ret_data + 1, key.name, size);
+    return 1 + size;
 }

@@ -5,17 +5,358 @@
 
 #include "protocol/pipeline.h"
 
+#include <cjson/cJSON.h>
 #include <string.h>
 
+#include <troupe/contract.h>
 #include <troupe/gateway.h>
+#include <troupe/protocol.h>
 
 #include "actor/api/runtime.h"
 #include "base/attr.h"
+#include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
-#include "protocol/body.h"
-#include "protocol/key.h"
-#include "protocol/send.h"
+#include "base/view.h"
+#include "protocol/context.h"
+#include "protocol/frame.h"
+#include "protocol/json_body.h"
+#include "protocol/json_print.h"
+#include "protocol/limits.h"
+#include "protocol/msgpack_body.h"
+
+/* ---- body ------------------------------------------------------------------------------------ */
+
+/* Decodes and checks a frame's body by its handler's codec and shape. Thread rule: the dispatching thread. */
+
+/* ---- messages of contracts: read by their layout, without a tree ----------------------------- */
+
+struct trp_message_room {
+    troupe_memory_t memory;
+    troupe_problem_t problem;
+    char data[TRP_PROTOCOL_ROOM_SIZE];
+};
+
+static bool body_make_room(trp_message_room_t **room)
+{
+    if (*room == NULL) {
+        *room = trp_alloc(sizeof(**room));
+        if (*room == NULL) {
+            return false;
+        }
+        (*room)->memory = (troupe_memory_t)TROUPE_MEMORY_INIT((*room)->data, sizeof((*room)->data),
+                                                              TRP_PROTOCOL_MEMORY_MAX);
+    }
+    return true;
+}
+
+/* Decodes the handler's message into the scratch arena, which is created on first use. The message and an error's
+ * text stay valid until body_forget_message. EPROTOCOL: `trouble` has the reason; ENOMEM. */
+static troupe_err_t body_read_message(const troupe_handler_t *handler, trp_view_t body,
+                                      trp_message_room_t **room, trp_trouble_t *ret_trouble,
+                                      const void **ret_message)
+{
+    void *message = NULL;
+    if (!body_make_room(room)) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_memory_t *memory = &(*room)->memory;
+    troupe_problem_t *problem = &(*room)->problem;
+    troupe_err_t err = troupe_memory_take(memory, handler->layout->size, &message);
+    if (err != TROUPE_OK) {
+        /* The program chooses the struct's size, so the client is not at fault. */
+        return TROUPE_ENOMEM;
+    }
+    if (handler->codec == TROUPE_CODEC_JSON) {
+        err = troupe_layout_unpack_json(handler->layout, (const char *)body.data, body.size, memory,
+                                        message, problem);
+    } else {
+        err = troupe_layout_unpack(handler->layout, body.data, body.size, memory, message, problem);
+    }
+    if (err == TROUPE_OK) {
+        *ret_message = message;
+    } else if (err != TROUPE_ENOMEM) {
+        (void)trp_trouble_set(ret_trouble, problem->text, NULL);
+        err = TROUPE_EPROTOCOL;
+    }
+    return err;
+}
+
+/* Frees the memory that did not fit into the arena's first block. NULL is allowed. */
+static void body_forget_message(trp_message_room_t *room)
+{
+    if (room != NULL) {
+        troupe_memory_free(&room->memory);
+    }
+}
+
+/* ---- by codec -------------------------------------------------------------------------------- */
+
+/* If the key is a JSON member, finding the handler has parsed the body already. */
+static troupe_err_t body_decode_json(trp_run_t *run, trp_view_t body)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    if (run->json == NULL) {
+        TROUPE_TRY(trp_json_decode(body, &protocol->limits, &run->trouble, &run->json));
+        run->in.json = run->json;
+    }
+    return trp_json_check_shape(&run->row->handler, run->json, &run->trouble) ? TROUPE_OK
+                                                                              : TROUPE_EPROTOCOL;
+}
+
+static troupe_err_t body_take_scratch(trp_run_t *run)
+{
+    if (run->scratch == NULL) {
+        run->scratch = trp_scratch_take(&run->in.protocol->scratches, run->site.dispatcher);
+    }
+    return run->scratch != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+static troupe_err_t body_decode_msgpack(trp_run_t *run, trp_view_t body)
+{
+    TROUPE_TRY(body_take_scratch(run));
+    TROUPE_TRY(trp_msgpack_decode(&run->scratch->zone, body, &run->in.protocol->limits,
+                                  &run->trouble, &run->in.msgpack));
+    return trp_msgpack_check_shape(&run->row->handler, run->in.msgpack, &run->trouble)
+               ? TROUPE_OK
+               : TROUPE_EPROTOCOL;
+}
+
+static troupe_err_t body_decode_message(trp_run_t *run, trp_view_t body)
+{
+    TROUPE_TRY(body_take_scratch(run));
+    return body_read_message(&run->row->handler, body, &run->scratch->room, &run->trouble,
+                             &run->in.decoded);
+}
+
+static troupe_err_t body_decode(trp_run_t *run)
+{
+    trp_view_t body = trp_view_make(run->in.body, run->in.size);
+    if (run->row->handler.layout != NULL) {
+        return body_decode_message(run, body);
+    }
+    switch (run->row->handler.codec) {
+    case TROUPE_CODEC_JSON:
+        return body_decode_json(run, body);
+    case TROUPE_CODEC_MSGPACK:
+        return body_decode_msgpack(run, body);
+    case TROUPE_CODEC_RAW:
+        break;
+    }
+    return TROUPE_OK;
+}
+
+/* EPROTOCOL: the run's trouble says what is wrong; ENOMEM. */
+static troupe_err_t body_decode_checked(trp_run_t *run)
+{
+    const troupe_handler_t *handler = &run->row->handler;
+    if (run->in.size < handler->body_size_min ||
+        (handler->body_size_max != 0 && run->in.size > handler->body_size_max)) {
+        (void)trp_trouble_set(&run->trouble, "a body of this size is not allowed", NULL);
+        return TROUPE_EPROTOCOL;
+    }
+    troupe_err_t err = body_decode(run);
+    if (err == TROUPE_OK && handler->check != NULL && !handler->check(&run->in)) {
+        (void)trp_trouble_set(&run->trouble, "the body was refused", NULL);
+        err = TROUPE_EPROTOCOL;
+    }
+    return err;
+}
+
+/* Frees what was decoded. */
+static void body_release(trp_run_t *run)
+{
+    if (run->json != NULL) {
+        trp_json_free(run->json);
+    }
+    if (run->scratch != NULL) {
+        body_forget_message(run->scratch->room);
+        trp_scratch_give(&run->in.protocol->scratches, run->site.dispatcher, &run->scratch);
+    }
+}
+
+/* ---- send ------------------------------------------------------------------------------------ */
+
+/* Sends frames to the client of a session. Thread rule: its actor. */
+
+/* A scratch while a frame is put together and sent. */
+typedef struct sending {
+    troupe_actor_t *self;
+    const troupe_protocol_t *protocol;
+    trp_scratch_t *scratch; /* NULL: no memory. */
+} sending_t;
+
+static sending_t sending_begin(troupe_actor_t *self, const troupe_protocol_t *protocol)
+{
+    sending_t sending = {self, protocol,
+                         trp_scratch_take(&protocol->scratches, troupe_dispatcher(self))};
+    return sending;
+}
+
+static void sending_give(sending_t *sending)
+{
+    trp_scratch_give(&sending->protocol->scratches, troupe_dispatcher(sending->self),
+                     &sending->scratch);
+}
+
+/* Sends the scratch's frame, unless building it has failed. */
+static troupe_err_t sending_end(sending_t *sending, troupe_err_t err)
+{
+    if (err == TROUPE_OK) {
+        const trp_buf_t *frame = &sending->scratch->frame;
+        err = troupe_session_send(sending->self, frame->data, frame->size);
+    }
+    sending_give(sending);
+    return err;
+}
+
+static troupe_err_t send_put_together(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                                      troupe_key_t key, trp_view_t body)
+{
+    sending_t sending = sending_begin(self, protocol);
+    if (sending.scratch == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    return sending_end(&sending, trp_frame_put(protocol, key, body, &sending.scratch->frame));
+}
+
+static troupe_err_t send_small(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                               troupe_key_t key, trp_view_t body)
+{
+    uint8_t frame[TRP_KEY_SIZE_MAX + TRP_PROTOCOL_FRAME_SIZE];
+    size_t key_size = trp_key_put(protocol, key, frame);
+    if (body.size > 0) {
+        memcpy(frame + key_size, body.data, body.size);
+    }
+    return troupe_session_send(self, frame, key_size + body.size);
+}
+
+static bool send_is_valid(const troupe_actor_t *self, const troupe_protocol_t *protocol,
+                          troupe_key_t key)
+{
+    const char *text = NULL;
+    return self != NULL && protocol != NULL && protocol->is_built &&
+           trp_protocol_can_say(protocol, key, &text);
+}
+
+troupe_err_t troupe_protocol_send(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                                  troupe_key_t key, const void *body, size_t size)
+{
+    TRP_REFUSE_IF(self, !send_is_valid(self, protocol, key),
+                  "the protocol is NULL or not built, or its format cannot express the key");
+    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
+    trp_view_t view = trp_view_make(body, size);
+    if (trp_protocol_is_member(protocol) || size > TRP_PROTOCOL_FRAME_SIZE) {
+        return troupe_is_inside(self) ? send_put_together(self, protocol, key, view)
+                                      : TROUPE_ETHREAD;
+    }
+    return send_small(self, protocol, key, view);
+}
+
+troupe_err_t troupe_protocol_body(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                                  troupe_key_t key, const void *body, size_t size,
+                                  troupe_body_t **ret_body)
+{
+    TRP_REFUSE_IF(self, !send_is_valid(self, protocol, key),
+                  "the protocol is NULL or not built, or its format cannot express the key");
+    TRP_REFUSE_IF(self, body == NULL && size > 0, "body is NULL");
+    TRP_REFUSE_NULL(self, ret_body);
+    if (!troupe_is_inside(self)) {
+        return TROUPE_ETHREAD;
+    }
+    sending_t sending = sending_begin(self, protocol);
+    if (sending.scratch == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_buf_t *out = &sending.scratch->frame;
+    troupe_err_t err = trp_frame_put(protocol, key, trp_view_make(body, size), out);
+    if (err == TROUPE_OK) {
+        err = troupe_body_create(self, TROUPE_TYPE_BYTES, out->data, out->size, ret_body);
+    }
+    sending_give(&sending);
+    return err;
+}
+
+/* An error frame about a key, for a protocol with an error key. ETOOBIG, ENOMEM, and the errors of
+ * troupe_session_send. */
+static troupe_err_t send_error(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                               uint32_t code, trp_view_t about, trp_view_t text)
+{
+    sending_t sending = sending_begin(self, protocol);
+    if (sending.scratch == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if (about.size > TROUPE_KEY_NAME_SIZE_MAX) {
+        about.size = 0; /* A member may be longer than any key. Such a value is not quoted. */
+    }
+    return sending_end(&sending,
+                       trp_frame_put_error(protocol, code, about, text, &sending.scratch->frame));
+}
+
+/* ---- JSON ------------------------------------------------------------------------------------ */
+
+/* Prints the JSON after the key. */
+static troupe_err_t send_json_behind(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                                     troupe_key_t key, const cJSON *json)
+{
+    sending_t sending = sending_begin(self, protocol);
+    if (sending.scratch == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_buf_t *out = &sending.scratch->frame;
+    troupe_err_t err = trp_frame_put(protocol, key, trp_view_make("", 0), out);
+    return sending_end(&sending, err == TROUPE_OK ? trp_json_print(json, out) : err);
+}
+
+/* Prints the JSON into one scratch, and merges it with the key's member in another. */
+static troupe_err_t send_json_around(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                                     troupe_key_t key, const cJSON *json)
+{
+    uint32_t dispatcher = troupe_dispatcher(self);
+    const trp_caller_t caller = {"troupe_protocol_send_json", NULL};
+    TRP_REFUSE_IF(caller,
+                  !cJSON_IsObject(json) ||
+                      cJSON_GetObjectItemCaseSensitive(json, protocol->options.key_member) != NULL,
+                  "json must be an object without the member of the key");
+    trp_scratch_t *scratch = trp_scratch_take(&protocol->scratches, dispatcher);
+    if (scratch == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = trp_json_print(json, &scratch->frame);
+    if (err == TROUPE_OK) {
+        err = send_put_together(self, protocol, key, trp_buf_view(&scratch->frame));
+    }
+    trp_scratch_give(&protocol->scratches, dispatcher, &scratch);
+    return err;
+}
+
+troupe_err_t troupe_protocol_send_json(troupe_actor_t *self, const troupe_protocol_t *protocol,
+                                       troupe_key_t key, const struct cJSON *json)
+{
+    TRP_REFUSE_IF(self, !send_is_valid(self, protocol, key),
+                  "the protocol is NULL or not built, or its format cannot express the key");
+    TRP_REFUSE_NULL(self, json);
+    if (!troupe_is_inside(self)) {
+        return TROUPE_ETHREAD;
+    }
+    return trp_protocol_is_member(protocol) ? send_json_around(self, protocol, key, json)
+                                            : send_json_behind(self, protocol, key, json);
+}
+
+/* ---- errors ---------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_protocol_refuse(troupe_incoming_t *in, uint32_t code, const char *text)
+{
+    TRP_REFUSE_NULL(NULL, in);
+    TRP_REFUSE_NULL(NULL, text);
+    TRP_REFUSE_IF(NULL, !in->protocol->options.has_error_key, "the protocol has no error_key");
+    TRP_REFUSE_IF(NULL, code > UINT16_MAX, "code exceeds 65535");
+    trp_view_t view = trp_view_from_string(text);
+    TRP_REFUSE_IF(NULL,
+                  view.size > TROUPE_ERROR_TEXT_SIZE_MAX || !trp_text_is_utf8(view.data, view.size),
+                  "text must be at most TROUPE_ERROR_TEXT_SIZE_MAX bytes of UTF-8");
+    return send_error(in->self, in->protocol, code, trp_view_make(in->key, in->key_size), view);
+}
 
 /* ---- frames that were not handled ------------------------------------------------------------ */
 
@@ -52,9 +393,8 @@ static void pipeline_refuse_error(trp_run_t *run, troupe_outcome_t outcome)
 {
     char text[TROUPE_ERROR_TEXT_SIZE_MAX + 1];
     trp_view_t about = trp_view_make(run->in.key, run->in.key_size);
-    troupe_err_t err =
-        trp_send_error(run->in.self, run->in.protocol, outcome, about,
-                       trp_view_from_string(pipeline_refuse_text(run, outcome, text)));
+    troupe_err_t err = send_error(run->in.self, run->in.protocol, outcome, about,
+                                  trp_view_from_string(pipeline_refuse_text(run, outcome, text)));
     if (err != TROUPE_OK) {
         atomic_fetch_add_explicit(&trp_run_counts(run)->answers_lost, 1, memory_order_relaxed);
     }
@@ -166,7 +506,7 @@ static troupe_outcome_t pipeline_check_state(const trp_run_t *run)
 
 static troupe_outcome_t pipeline_decode(trp_run_t *run)
 {
-    troupe_err_t err = trp_body_decode(run);
+    troupe_err_t err = body_decode_checked(run);
     if (err == TROUPE_OK) {
         return TROUPE_OUTCOME_HANDLED;
     }
@@ -223,7 +563,7 @@ troupe_err_t trp_pipeline_run(const troupe_protocol_t *protocol, const trp_run_s
     session->counts[outcome] += 1;
     trp_protocol_stats_add(trp_run_counts(&run), outcome);
     troupe_err_t err = pipeline_refuse(&run, outcome);
-    trp_body_release(&run);
+    body_release(&run);
     return err;
 }
 

@@ -17,7 +17,7 @@
 #include "contract/description.h"
 #include "contract/print_idl.h"
 #include "contract/value.h"
-#include "rpc/connection/connection.h"
+#include "rpc/connection/state.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/internal.h"
 

@@ -20,12 +20,11 @@
 #include "rpc/client/actor_call.h"
 #include "rpc/client/session_window.h"
 #include "rpc/discovery/announce.h"
-#include "rpc/discovery/drain_ack.h"
 #include "rpc/frame.h"
 #include "rpc/server/chunked_reply.h"
 #include "rpc/server/instance_router.h"
 #include "rpc/server/servant.h"
-#include "rpc/server/stream_rest.h"
+#include "rpc/server/stream.h"
 
 #define REQUEST_TYPE "troupe.call"
 #define ANSWER_TYPE "troupe.answer"

@@ -17,7 +17,6 @@
 
 #include <troupe/error.h>
 
-#include "actor/api/channel_set.h"
 #include "actor/api/threads.h"
 #include "net/link/topic_hooks.h"
 

@@ -25,7 +25,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/thread.h"
-#include "node/admin/admin_frame.h"
+#include "node/admin/admin_session.h"
 #include "node/admin/ops/admin_ops.h"
 #include "node/node_private.h"
 

@@ -13,7 +13,6 @@
 #include "base/text.h"
 #include "base/tsan.h"
 #include "node/monitor/cluster_view.h"
-#include "node/monitor/meter.h"
 #include "node/monitor/report.h"
 #include "node/monitor/snapshot.h"
 #include "node/monitor/state.h"

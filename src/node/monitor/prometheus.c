@@ -12,7 +12,7 @@
 #include "base/histogram.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "node/monitor/meter.h"
+#include "node/monitor/state.h"
 
 #define KEY_SIZE 320
 #define VALUES_MAX 48u

@@ -11,6 +11,10 @@
 #include "base/text.h"
 #include "pubsub/publish/fanout.h"
 
+static void wait_sampler_run(trp_wait_sampler_t *sampler, trp_dispatcher_t *d);
+static uint64_t wait_sampler_add(trp_wait_sampler_t *sampler, const troupe_actor_t *cell);
+static uint32_t wait_sampler_find(trp_wait_sampler_t *sampler, const char *behavior);
+
 #define SNAPSHOT_WAIT_MS 500u
 #define SNAPSHOT_TOPIC_SAMPLES 4u /* Fewer samples of a topic say nothing of its rate. */
 #define SNAPSHOT_ROWS_MAX                                                                          \
@@ -246,7 +250,7 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
     for (uint32_t i = 0; i < walk->fullest.len; i++) {
         part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest.cells[i],
                        walk->fullest.values[i]);
-        part->rows[i].wait_ns = trp_wait_sampler_add(order->sampler, walk->fullest.cells[i]);
+        part->rows[i].wait_ns = wait_sampler_add(order->sampler, walk->fullest.cells[i]);
     }
     part_add_handlers(part, &walk->oldest, d);
     for (uint32_t i = 0; i < order->running_len; i++) {
@@ -294,13 +298,13 @@ static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_
         walk_cell(&walk, cell);
     }
     for (uint32_t i = 0; i < walk.fullest.len; i++) {
-        (void)trp_wait_sampler_add(order->sampler, walk.fullest.cells[i]);
+        (void)wait_sampler_add(order->sampler, walk.fullest.cells[i]);
     }
     /* Prometheus sees no increase in a series that did not begin at 0. */
     for (uint32_t i = 0; i < part->behaviors_len; i++) {
-        (void)trp_wait_sampler_find(order->sampler, part->behaviors[i].name);
+        (void)wait_sampler_find(order->sampler, part->behaviors[i].name);
     }
-    trp_wait_sampler_run(order->sampler, d);
+    wait_sampler_run(order->sampler, d);
     part->waits = order->sampler->waits;
     part->waits_len = order->sampler->waits_len;
     part->request_times = trp_dispatcher_stats(d).request_times;
@@ -423,4 +427,100 @@ const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t 
     const trp_group_t *group = trp_runtime_group_of(runtime, index);
     (void)trp_text_format(out, TRP_SNAPSHOT_TEXT_SIZE, "%s-%u", group->name, index - group->first);
     return out;
+}
+
+/* ---- wait sampler ---------------------------------------------------------------------------- */
+
+#define SAMPLER_PICK_NS (97 * TRP_NS_PER_MS) /* Out of step with a program's timers. */
+/* Counting takes memory, and most mailboxes empty sooner. */
+#define SAMPLER_COUNT_NS (4 * TRP_NS_PER_MS)
+#define SAMPLER_WAIT_MAX_NS (35 * TRP_NS_PER_S) /* Above the last bucket. */
+#define SAMPLER_RUN_NS (150 * TRP_NS_PER_S)
+
+/* The index in `waits`. */
+static uint32_t wait_sampler_find(trp_wait_sampler_t *sampler, const char *behavior)
+{
+    char name[sizeof(sampler->waits[0].behavior)];
+    const uint32_t last = TRP_WAIT_BEHAVIORS_MAX - 1;
+    uint32_t at = 0;
+    (void)trp_text_printable(name, sizeof(name),
+                             behavior != NULL && behavior[0] != '\0' ? behavior : "unnamed");
+    while (at < sampler->waits_len && at < last && strcmp(sampler->waits[at].behavior, name) != 0) {
+        at++;
+    }
+    if (at == sampler->waits_len) {
+        (void)trp_text_copy(sampler->waits[at].behavior, sizeof(name), at < last ? name : "other");
+        sampler->waits_len++;
+    }
+    return at;
+}
+
+/* Samples the actor's newest message, unless a sample is open. Returns the longest recent wait that is known. */
+static uint64_t wait_sampler_add(trp_wait_sampler_t *sampler, const troupe_actor_t *cell)
+{
+    const trp_wait_sample_t fresh = {cell->id, trp_clock_now(), 0, trp_mailbox_backlog(cell)};
+    trp_wait_sample_t *unused = NULL;
+    for (size_t i = 0; i < TRP_WAIT_SAMPLES_MAX; i++) {
+        trp_wait_sample_t *sample = &sampler->samples[i];
+        if (sample->actor == cell->id) {
+            return trp_max(fresh.since_ns - sample->since_ns, sample->previous_ns);
+        }
+        if (sample->actor == 0) {
+            unused = sample;
+        }
+    }
+    if (unused != NULL && fresh.ahead.len > 0) {
+        *unused = fresh;
+    }
+    return 0;
+}
+
+static void sampler_check(trp_wait_sampler_t *sampler, trp_wait_sample_t *sample,
+                          troupe_actor_t *cell, uint64_t now)
+{
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    const uint64_t age_ns = now - sample->since_ns;
+    const uint64_t taken = trp_min(backlog.taken - sample->ahead.taken, sample->ahead.len);
+    sample->ahead.len = (uint32_t)trp_min(sample->ahead.len - taken, backlog.len);
+    sample->ahead.taken = backlog.taken;
+    if (sample->ahead.len == 0 || age_ns >= SAMPLER_WAIT_MAX_NS) {
+        const bool is_behind = backlog.len > 0 && age_ns >= SAMPLER_PICK_NS;
+        trp_histogram_add(&sampler->waits[wait_sampler_find(sampler, cell->behavior->name)].times,
+                          age_ns);
+        *sample = (trp_wait_sample_t){is_behind ? cell->id : 0, now, age_ns, backlog};
+    } else if (age_ns >= SAMPLER_COUNT_NS) {
+        trp_cell_count_taken(cell);
+    }
+}
+
+static void sampler_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_wait_sampler_t *sampler = TRP_CONTAINER_OF(alarm, trp_wait_sampler_t, alarm);
+    if (d->now >= sampler->pick_ns && trp_dispatcher_has_runnable(d)) {
+        sampler->pick_ns = d->now + SAMPLER_PICK_NS;
+        (void)wait_sampler_add(sampler, trp_dispatcher_next_runnable(d));
+    }
+    const uint64_t now = trp_clock_now();
+    uint64_t pause_ns = SAMPLER_PICK_NS;
+    for (size_t i = 0; i < TRP_WAIT_SAMPLES_MAX; i++) {
+        trp_wait_sample_t *sample = &sampler->samples[i];
+        troupe_actor_t *cell = sample->actor != 0 ? trp_cell_find(d, sample->actor) : NULL;
+        if (cell != NULL && now < sampler->until_ns) {
+            sampler_check(sampler, sample, cell, now);
+            pause_ns = trp_min(pause_ns, (now - sample->since_ns) / 4);
+        } else {
+            sample->actor = 0;
+        }
+    }
+    if (now < sampler->until_ns) {
+        trp_alarm_set(d, alarm, now + pause_ns + 1);
+    }
+}
+
+/* Samples for the next minutes. A new sampler is zeroed. */
+static void wait_sampler_run(trp_wait_sampler_t *sampler, trp_dispatcher_t *d)
+{
+    sampler->alarm.fn = sampler_on_alarm;
+    sampler->until_ns = d->now + SAMPLER_RUN_NS;
+    trp_alarm_set(d, &sampler->alarm, d->now);
 }

@@ -12,9 +12,43 @@
 #include <troupe/stats.h>
 
 #include "actor/api/actor.h"
+#include "actor/api/mailbox.h"
+#include "base/histogram.h"
 #include "base/json_writer.h"
 #include "node/monitor/state.h"
-#include "node/monitor/wait_sampler.h"
+
+/* ---- wait sampler ---------------------------------------------------------------------------- */
+
+/* Measures time in mailboxes without timestamps in messages. A sample notes the length of a backlog, and an alarm looks
+ * until the actor has taken that many messages. Samples start at the head of the run queue, and where snapshots find mail.
+ *
+ * Thread rule: one dispatcher. Any thread may read the entries of `waits` that a snapshot has counted. */
+
+#define TRP_WAIT_SAMPLES_MAX 16u
+#define TRP_WAIT_BEHAVIORS_MAX 64u /* The last one is "other". */
+
+typedef struct trp_behavior_waits {
+    char behavior[160];
+    trp_histogram_t times;
+} trp_behavior_waits_t;
+
+typedef struct trp_wait_sample {
+    uint64_t actor; /* 0: the entry is free. */
+    uint64_t since_ns;
+    uint64_t previous_ns; /* The result of this actor's sample before. */
+    trp_backlog_t ahead;  /* Up to the sampled message. */
+} trp_wait_sample_t;
+
+typedef struct trp_wait_sampler {
+    trp_alarm_t alarm;
+    uint64_t pick_ns;
+    uint64_t until_ns;
+    trp_wait_sample_t samples[TRP_WAIT_SAMPLES_MAX];
+    uint32_t waits_len;
+    trp_behavior_waits_t waits[TRP_WAIT_BEHAVIORS_MAX];
+} trp_wait_sampler_t;
+
+/* ---- snapshot -------------------------------------------------------------------------------- */
 
 #define TRP_SNAPSHOT_TEXT_SIZE 160 /* Longer names and paths are cut. */
 /* For each dispatcher. The last row is "other", and has the rest. */

@@ -16,6 +16,7 @@
 #include <stdatomic.h>
 
 #include <troupe/gateway.h>
+#include <troupe/meter.h>
 #include <troupe/monitor.h>
 
 #include "actor/api/stats.h"
@@ -101,6 +102,23 @@ struct trp_monitor {
     uint64_t busy_ns[TRP_DISPATCHERS_MAX];
     trp_monitor_baseline_t baseline;
     trp_buf_t report;
+};
+
+/* ---- meter ----------------------------------------------------------------------------------- */
+
+/* A program's counter, gauge or histogram. Thread rule: any. All atomics are relaxed, and order nothing. */
+
+struct troupe_meter {
+    _Atomic double value;
+    _Atomic uint64_t buckets[TROUPE_METER_BOUNDS_MAX + 1]; /* Not cumulative. */
+    double bounds[TROUPE_METER_BOUNDS_MAX];
+    size_t bound_len;
+    size_t label_len;
+    /* Sorted by name. The rest is zero. */
+    struct {
+        char name[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
+        char value[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
+    } labels[TROUPE_METER_LABELS_MAX];
 };
 
 #endif

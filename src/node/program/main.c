@@ -3,16 +3,26 @@
 
 /* The command line of troupe_main. */
 
-#include <troupe/main.h>
-
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
 
+#include <troupe/main.h>
 #include <troupe/version.h>
 
+#include "base/file_path.h"
 #include "base/memory.h"
 #include "base/sized.h"
+#include "base/text.h"
 #include "node/config/option.h"
+#include "node/config/settings.h"
+#include "node/discovery/known_peers.h"
+#include "node/discovery/seeds.h"
+#include "node/module.h"
+#include "node/program/ports.h"
 #include "node/program/program.h"
 #include "node/program/program_config.h"
 
@@ -120,4 +130,116 @@ int troupe_main_with(int argc, char **argv, const troupe_main_options_t *options
     }
     trp_free((void *)args.flags);
     return (int)code;
+}
+
+/* ---- check ----------------------------------------------------------------------------------- */
+
+/* `--check`: opens the files that a node would open only when it starts, or later. It creates and changes nothing. */
+
+static bool check_log_file(const char *name, const char *path)
+{
+    const int error = path[0] != '\0' ? trp_file_path_check_writable(path) : 0;
+    if (error != 0) {
+        trp_program_complain(name, "log.file: %s can't be opened: %s", path,
+                             trp_text_of_errno(error));
+    }
+    return error == 0;
+}
+
+static bool check_admin_socket(const char *name, const char *path, const char *log_file)
+{
+    struct stat about;
+    if (path == NULL || strcmp(path, "none") == 0) {
+        return true;
+    }
+    if (strcmp(path, log_file) == 0) {
+        trp_program_complain(name, "admin.socket and log.file are both %s", path);
+        return false;
+    }
+    int error = strlen(path) < sizeof(((struct sockaddr_un *)NULL)->sun_path)
+                    ? trp_file_path_check_folder(path)
+                    : ENAMETOOLONG;
+    if (error == 0 && lstat(path, &about) == 0 && !S_ISSOCK(about.st_mode)) {
+        error = EEXIST;
+    }
+    if (error != 0) {
+        trp_program_complain(name, "admin.socket: %s can't be created: %s", path,
+                             trp_text_of_errno(error));
+    }
+    return error == 0;
+}
+
+static bool check_has_other_seeds(const trp_settings_t *settings)
+{
+    const troupe_node_options_t *node = &settings->values.node;
+    const char *own = node->advertise != NULL ? node->advertise : node->bind;
+    return trp_seeds_may_change(settings) || node->seeds.len > 1 ||
+           (node->seeds.len == 1 && (own == NULL || strcmp(node->seeds.items[0], own) != 0));
+}
+
+/* A node without other seeds may need no peer. */
+static bool check_keys(const char *name, const trp_settings_t *settings)
+{
+    if (!trp_settings_trust_no_key(settings)) {
+        return true;
+    }
+    const bool is_alone = !check_has_other_seeds(settings);
+    trp_program_complain(name, "%s" TRP_SETTINGS_TRUST_NO_KEY, is_alone ? "warning: " : "");
+    return is_alone;
+}
+
+static void check_complain(const trp_problems_t *problems, const char *key, const char *text)
+{
+    trp_program_complain(*(const char **)problems->context, "%s: %s", key, text);
+}
+
+/* The node starts in spite of these problems. */
+static void check_warn(const char *name, trp_settings_t *settings)
+{
+    const char *peers_file = settings->values.node.peers_file;
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    troupe_string_list_t seeds;
+    if (trp_seeds_gather(settings, &settings->arena, &seeds, problem) == TROUPE_OK &&
+        problem[0] != '\0') {
+        trp_program_complain(name, "warning: cluster.seeds_file: %s", problem);
+    }
+    trp_known_peers_t *peers = trp_arena_take(&settings->arena, 1, sizeof(*peers));
+    if (peers_file != NULL && peers != NULL &&
+        trp_known_peers_read(peers, peers_file, problem) == TROUPE_ECONFIG) {
+        trp_program_complain(name, "warning: cluster.peers_file: %s", problem);
+    }
+    int error = peers_file != NULL ? trp_file_path_check_folder(peers_file) : 0;
+    if (error != 0) {
+        trp_program_complain(name, "warning: cluster.peers_file: %s can't be written: %s",
+                             trp_file_path_given(peers_file), trp_text_of_errno(error));
+    }
+}
+
+trp_exit_t trp_program_check(const char *name, const troupe_config_t *config, bool is_json)
+{
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    char log_file[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    trp_settings_t settings;
+    troupe_err_t err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
+    if (err != TROUPE_OK) {
+        trp_program_complain(name, "%s", problem[0] != '\0' ? problem : troupe_err_text(err));
+        return TRP_EXIT_FAILED;
+    }
+    trp_program_config_text(config, "log.file", log_file, sizeof(log_file));
+    bool is_good = check_log_file(name, log_file);
+    is_good = check_admin_socket(name, settings.values.node.admin_socket, log_file) && is_good;
+    is_good = trp_ports_check(name, &settings.values.node) && is_good;
+    is_good = check_keys(name, &settings) && is_good;
+    const bool is_local = trp_ports_are_local(name, "warning: ", &settings.values.node);
+    TRP_MODULES_FOREACH (module, settings.modules, check_files) {
+        is_good =
+            module->check_files(&settings, &(trp_problems_t){check_complain, &name}) && is_good;
+    }
+    check_warn(name, &settings);
+    trp_settings_fini(&settings);
+    if (is_good) {
+        (void)fprintf(stdout, is_json ? "{\"ok\":true}%s\n" : "the configuration is good%s\n",
+                      is_json || is_local ? "" : ", but only for another machine");
+    }
+    return is_good ? TRP_EXIT_OK : TRP_EXIT_USAGE;
 }

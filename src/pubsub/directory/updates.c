@@ -205,3 +205,135 @@ void trp_updates_fini(trp_directory_t *directory)
     }
     trp_hash_table_fini(&directory->by_key);
 }
+
+/* ---- unused ---------------------------------------------------------------------------------- */
+
+/* The queue of records that have neither a handle nor a subscriber, from which names are evicted.
+ *
+ * A program may publish by name to more topics than the queue holds. Each would be evicted just before its next use.
+ * So evicted names leave a fingerprint, and a name that comes back is kept until the sweep finds it idle. */
+
+#define UNUSED_LEN_MAX 8192u
+/* Divides the node's limit of names, to bound both the queued and the kept records. */
+#define UNUSED_SHARE 4u
+#define UNUSED_FINGERPRINTS (1u << 18)
+
+static uint32_t unused_len_max(const trp_directory_t *directory)
+{
+    uint32_t share = directory->names->len_max / UNUSED_SHARE;
+    return share < UNUSED_LEN_MAX ? share : UNUSED_LEN_MAX;
+}
+
+static bool unused_is_evictable(const trp_topic_t *topic)
+{
+    return topic->handles == 0 && topic->places.len == 0 && !topic->is_kept;
+}
+
+static uint16_t unused_fingerprint(const trp_atom_t *name)
+{
+    return (uint16_t)(name->hash >> 48) | 1u;
+}
+
+static void unused_keep(trp_directory_t *directory, trp_topic_t *topic)
+{
+    directory->kept_len += topic->is_kept ? 0 : 1;
+    topic->is_kept = true;
+}
+
+void trp_unused_created(trp_directory_t *directory, trp_topic_t *topic)
+{
+    if (directory->fingerprints != NULL &&
+        directory->fingerprints[topic->name->hash % UNUSED_FINGERPRINTS] ==
+            unused_fingerprint(topic->name) &&
+        directory->kept_len < directory->names->len_max / UNUSED_SHARE) {
+        unused_keep(directory, topic);
+    }
+}
+
+bool trp_unused_add(trp_directory_t *directory, trp_topic_t *topic)
+{
+    if (!unused_is_evictable(topic) || topic->is_evicting ||
+        trp_list_is_linked(&topic->unused_link)) {
+        return false;
+    }
+    trp_list_push_back(&directory->unused, &topic->unused_link);
+    return ++directory->unused_len > unused_len_max(directory);
+}
+
+void trp_unused_remove(trp_directory_t *directory, trp_topic_t *topic)
+{
+    if (trp_list_is_linked(&topic->unused_link)) {
+        trp_list_remove(&topic->unused_link);
+        directory->unused_len--;
+    }
+}
+
+void trp_directory_keep(trp_directory_t *directory, uint32_t id)
+{
+    pthread_mutex_lock(&directory->lock);
+    trp_topic_t *topic = trp_directory_find_topic(directory, id, 0);
+    if (topic != NULL) {
+        unused_keep(directory, topic);
+    }
+    pthread_mutex_unlock(&directory->lock);
+}
+
+static void unused_add_wanted(const trp_topic_t *topic, uint64_t wanted[TRP_ROUTE_CACHE_WORDS])
+{
+    for (uint32_t i = 0; i < topic->pattern_len; i++) {
+        for (uint32_t j = 0; j < topic->patterns[i]->places.len; j++) {
+            const trp_place_t *place = &topic->patterns[i]->places.items[j];
+            if (place->node == 0) {
+                wanted[place->cache / 64] |= UINT64_C(1) << place->cache % 64;
+            }
+        }
+    }
+}
+
+void trp_directory_evict_begin(trp_directory_t *directory, trp_evicted_t *ret_batch)
+{
+    pthread_mutex_lock(&directory->lock);
+    if (directory->fingerprints == NULL) {
+        directory->fingerprints = trp_calloc(UNUSED_FINGERPRINTS, sizeof(uint16_t));
+    }
+    while (ret_batch->len < TRP_EVICTED_MAX &&
+           directory->unused_len > unused_len_max(directory) / 2) {
+        trp_topic_t *topic =
+            TRP_CONTAINER_OF(trp_list_first(&directory->unused), trp_topic_t, unused_link);
+        trp_unused_remove(directory, topic);
+        if (!unused_is_evictable(topic)) {
+            continue;
+        }
+        unused_add_wanted(topic, ret_batch->wanted);
+        topic->is_evicting = true;
+        ret_batch->names[ret_batch->len].id = topic->name->id;
+        ret_batch->names[ret_batch->len++].generation = topic->name->generation;
+        for (uint32_t i = 0; i < TRP_ROUTE_CACHE_WORDS; i++) {
+            ret_batch->interest[i] |= topic->interest[i];
+        }
+    }
+    pthread_mutex_unlock(&directory->lock);
+}
+
+void trp_directory_evict_end(trp_directory_t *directory, const trp_evicted_t *batch, bool may_drop)
+{
+    pthread_mutex_lock(&directory->lock);
+    for (uint32_t i = 0; i < batch->len; i++) {
+        trp_topic_t *topic =
+            trp_directory_find_topic(directory, batch->names[i].id, batch->names[i].generation);
+        if (topic == NULL) {
+            continue;
+        }
+        topic->is_evicting = false;
+        if (!may_drop || !unused_is_evictable(topic) || trp_topic_has_interest(topic)) {
+            (void)trp_unused_add(directory, topic);
+            continue;
+        }
+        if (directory->fingerprints != NULL) {
+            directory->fingerprints[topic->name->hash % UNUSED_FINGERPRINTS] =
+                unused_fingerprint(topic->name);
+        }
+        trp_directory_drop_topic(directory, topic);
+    }
+    pthread_mutex_unlock(&directory->lock);
+}

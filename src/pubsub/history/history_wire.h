@@ -66,4 +66,33 @@ uint8_t *trp_history_entry_write(const trp_history_entry_t *entry, uint8_t *out)
 /* Takes the first of packed entries; false if there is no whole one. */
 bool trp_history_entry_take(trp_view_t *entries, trp_history_entry_t *ret_entry);
 
+/* ---- history cursor -------------------------------------------------------------------------- */
+
+/* A cursor: the position up to which a reader has seen a history. It classifies each new entry.
+ *
+ * Thread rule: pure functions. */
+
+static inline bool trp_cursor_has_seen(troupe_history_position_t cursor,
+                                       troupe_history_position_t entry)
+{
+    return entry.epoch == cursor.epoch && entry.seq <= cursor.seq;
+}
+
+static inline bool trp_cursor_is_next(troupe_history_position_t cursor,
+                                      troupe_history_position_t entry)
+{
+    return entry.epoch == cursor.epoch && entry.seq == cursor.seq + 1;
+}
+
+/* How many entries a reader misses whose replay begins behind `start`; 0: there is no gap. */
+static inline uint64_t trp_cursor_missed(troupe_history_position_t cursor,
+                                         troupe_history_position_t start)
+{
+    if (cursor.epoch == 0) {
+        return 0;
+    }
+    bool is_known = start.epoch == cursor.epoch && start.seq >= cursor.seq;
+    return is_known ? start.seq - cursor.seq : TROUPE_HISTORY_MISSED_UNKNOWN;
+}
+
 #endif

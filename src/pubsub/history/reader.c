@@ -15,7 +15,7 @@
 #include "actor/api/mailbox.h"
 #include "base/sized.h"
 #include "pubsub/history/history.h"
-#include "pubsub/history/history_cursor.h"
+#include "pubsub/history/history_wire.h"
 
 #define READER_TIMER_KEY 1u
 #define READER_RETRY_MS 1000u

@@ -25,4 +25,13 @@ void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 void trp_publish_body_once(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                            trp_publication_t what);
 
+/* ---- once ------------------------------------------------------------------------------------ */
+
+/* Publishing within the node to a name that is used once, such as a reply's, without interning it.
+ *
+ * Thread rule: the shard's dispatcher. */
+
+/* False: nothing was done, because more than one pattern on one dispatcher may want the name, or flow control is on. */
+bool trp_once_publish(trp_pubsub_shard_t *shard, trp_view_t name, const trp_publication_t *what);
+
 #endif

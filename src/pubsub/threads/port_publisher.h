@@ -23,7 +23,15 @@
 #include <troupe/topics.h>
 
 #include "actor/api/threads.h"
-#include "pubsub/threads/port_request.h"
+#include "pubsub/publish/request.h"
+
+/* ---- port request ---------------------------------------------------------------------------- */
+
+/* Requests that no thread waits for. A port's actor asks, and passes each answer on to an inbox.
+ *
+ * Thread rule: the dispatcher of the port's actor. */
+
+/* ---- port publisher -------------------------------------------------------------------------- */
 
 /* With large buffers, a flooding thread and its dispatcher sleep less often. But many records delay the dispatcher's
  * other work, and shared bodies hold memory. With either, a buffer is full at the smaller weight. */

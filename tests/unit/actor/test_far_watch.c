@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "actor/delivery/deliver.h"
-#include "actor/lifecycle/remote_watch.h"
+#include "actor/lifecycle/watch.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "support/runtime.h"

@@ -8,7 +8,7 @@
 
 #include <troupe/events.h>
 
-#include "actor/api/types.h"
+#include "actor/api/message.h"
 #include "base/memory.h"
 #include "support/check.h"
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "breed.h"
-#include "contract/compatible.h"
+#include "contract/compare.h"
 #include "contract/value.h"
 #include "support/check.h"
 

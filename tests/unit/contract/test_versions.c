@@ -10,7 +10,7 @@
 #include <troupe/contract.h>
 
 #include "base/memory.h"
-#include "contract/compatible.h"
+#include "contract/compare.h"
 #include "contract/description.h"
 #include "support/check.h"
 #include "zoo.h"

@@ -12,7 +12,7 @@
 #include <troupe/client.h>
 
 #include "base/clock.h"
-#include "gateway/connector/resolve.h"
+#include "gateway/connector/connector.h"
 #include "lobby.h"
 #include "papers.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "gateway/listener/shared_rate.h"
+#include "gateway/listener/address_limit.h"
 #include "support/check.h"
 
 static const uint64_t start = 5 * TRP_NS_PER_S;

@@ -11,7 +11,7 @@
 
 #include "base/clock.h"
 #include "gateway/listener/listener.h"
-#include "gateway/output/output_memory.h"
+#include "gateway/output/output.h"
 #include "gateway/shard.h"
 #include "tls_client.h"
 

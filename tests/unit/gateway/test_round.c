@@ -7,7 +7,7 @@
 
 #include "actor/memory/pool.h"
 #include "base/random.h"
-#include "gateway/output/frame_batch.h"
+#include "gateway/output/writer.h"
 #include "support/check.h"
 
 #define FRAMES_MAX 3000u

@@ -12,7 +12,6 @@
 #include <troupe/node.h>
 #include <troupe/redis.h>
 
-#include "hub/presence/notify.h"
 #include "hub/presence/presence_state.h"
 #include "redis_server.h"
 

@@ -4,7 +4,7 @@
 /* The hub's pure parts: JSON, envelopes, MessagePack, casts, routes. */
 
 #include "hub/codec/broadcast_message.h"
-#include "hub/codec/envelope.h"
+#include "hub/codec/json.h"
 #include "hub/codec/transcode.h"
 #include "hub/connection/routes.h"
 #include "support/check.h"

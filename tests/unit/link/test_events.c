@@ -6,7 +6,7 @@
 #include <troupe/events.h>
 
 #include "net/link/events.h"
-#include "node/link_events.h"
+#include "node/node_cluster.h"
 #include "node/node_private.h"
 #include "proxy.h"
 #include "scene.h"

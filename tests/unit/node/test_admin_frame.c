@@ -3,7 +3,7 @@
 
 /* Tests of the frames of the admin socket: whole ones, cut ones, late ones, hostile ones. */
 
-#include "node/admin/admin_frame.h"
+#include "node/admin/admin_session.h"
 
 #include <pthread.h>
 #include <string.h>

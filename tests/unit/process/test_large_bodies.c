@@ -15,7 +15,7 @@
 
 #include <troupe/troupe.h>
 
-#include "actor/memory/shared_block.h"
+#include "actor/memory/body.h"
 #include "base/memory.h"
 #include "base/shared_memory.h"
 #include "net/link/link.h"

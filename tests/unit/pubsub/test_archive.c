@@ -6,7 +6,7 @@
 #include "pubsub/history/store.h"
 
 #include "base/clock.h"
-#include "pubsub/history/history_cursor.h"
+#include "pubsub/history/history_wire.h"
 #include "support/check.h"
 #include "support/document.h"
 

@@ -15,7 +15,7 @@
 #include "calc.h"
 #include "node/node_private.h"
 #include "nodes.h"
-#include "rpc/call_window.h"
+#include "rpc/call_pacer.h"
 #include "rpc/server/servant.h"
 #include "support/check.h"
 #include "support/unsent.h"

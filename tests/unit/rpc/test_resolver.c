@@ -13,7 +13,7 @@
 #include "actor/api/threads.h"
 #include "base/clock.h"
 #include "calc.h"
-#include "gateway/connector/resolve.h"
+#include "gateway/connector/connector.h"
 #include "support/check.h"
 
 #define HANG_MS 30000 /* At most, so that a call that waits for it fails rather than hangs. */

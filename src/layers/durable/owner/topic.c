@@ -13,7 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "durable/owner/cursor.h"
-#include "durable/owner/ids.h"
+#include "durable/owner/log.h"
 #include "entity/fence/rows.h"
 #include "entity/state/journal.h"
 #include "entity/state/stored.h"

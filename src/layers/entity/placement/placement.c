@@ -3,17 +3,275 @@
 
 #include "entity/placement/placement.h"
 
+#include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "entity/kind.h"
 #include "entity/placement/claim.h"
-#include "entity/placement/last_writes.h"
-#include "entity/placement/notice.h"
 #include "entity/placement/peer_lease.h"
 #include "entity/placement/peers.h"
-#include "entity/placement/proof.h"
-#include "entity/placement/status.h"
+#include "entity/state.h"
 #include "net/link/link.h"
+
+/* ---- status ---------------------------------------------------------------------------------- */
+
+/* This node's status: what it offers, and whether it may.
+ *
+ * Thread rule: the system dispatcher. */
+
+#define STATUS_RESEND_NS TRP_NS_PER_S
+
+/* If members disagree on whether a kind is durable or a singleton, the oldest is right. */
+static void status_check_mode(trp_entities_t *entities, troupe_kind_t *kind)
+{
+    size_t len = 0;
+    const trp_offer_t *offers = trp_kind_offers(kind, &len);
+    const trp_entity_peer_t *other = NULL;
+    for (size_t i = 0; i < len; i++) {
+        const trp_entity_peer_t *peer = trp_peers_find(entities, offers[i].node);
+        if (offers[i].counts && (offers[i].flags & TRP_OFFER_MODE) != kind->mode &&
+            trp_peer_is_older(peer, &entities->self)) {
+            other = peer;
+        }
+    }
+    TRP_LOG(other != NULL && !kind->is_conflicting ? entities->log : NULL, TROUPE_LOG_ENTITY,
+            TROUPE_LOG_ERROR, "kind.conflict", "kind=%s member=%s text=%s", kind->name,
+            other != NULL ? other->address : "",
+            "that member offers the kind with another is_durable or is_singleton, so this node "
+            "does not run it");
+    kind->is_conflicting = other != NULL;
+}
+
+/* A node that has been without its store for a while stops offering, so that others may take over. */
+static bool status_writes(const trp_entities_t *entities)
+{
+    uint64_t lease_until = atomic_load(&entities->store.lease_until);
+    return lease_until != 0 && trp_clock_boot() < lease_until + TRP_LEASE_NS &&
+           !atomic_load(&entities->is_store_refused);
+}
+
+static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *kind,
+                                       trp_buf_t *out, uint8_t *flags)
+{
+    uint32_t phase = atomic_load(&entities->phase);
+    pthread_mutex_lock(&entities->mutex);
+    const trp_wire_offer_t offer = {
+        trp_view_from_string(kind->name), (uint16_t)kind->index,
+        kind->mode |
+            (phase != TRP_ENTITIES_RUNNING || entities->self.is_unlinked ? TRP_OFFER_LEAVING : 0),
+        (uint8_t)kind->stripe_first, (uint8_t)kind->stripe_len};
+    bool runs = kind->config != NULL && kind->stripes_running == kind->stripe_len;
+    bool holds = trp_shard_set_len(&kind->held) > 0;
+    pthread_mutex_unlock(&entities->mutex);
+    bool is_durable = (offer.flags & TRP_OFFER_DURABLE) != 0;
+    if (runs) {
+        status_check_mode(entities, kind);
+    }
+    bool is_offered = runs && !kind->is_conflicting && !trp_kind_is_withdrawn(kind) &&
+                      entities->self.state == TROUPE_MEMBER_UP &&
+                      (!is_durable || (status_writes(entities) && entities->proof.is_admitted &&
+                                       !entities->notice.is_found));
+    *flags |= !is_durable && (is_offered || holds) ? TRP_STATUS_LEASED : 0;
+    return is_offered ? trp_control_write_offer(out, &offer) : TROUPE_OK;
+}
+
+static troupe_err_t status_write_head(trp_buf_t *out, const trp_control_t *status)
+{
+    size_t size = out->size;
+    trp_buf_clear(out);
+    troupe_err_t err = trp_control_write(out, status);
+    out->size = trp_max(out->size, size);
+    return err;
+}
+
+static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
+{
+    bool is_refused = atomic_load(&entities->is_store_refused);
+    trp_control_t status = {.kind = TRP_CONTROL_STATUS,
+                            .serial = entities->status_serial,
+                            .flags =
+                                status_writes(entities) ? TRP_STATUS_WRITES | TRP_STATUS_PROVES : 0,
+                            .id = is_refused ? 0 : entities->proof.store_id};
+    status.flags |= TRP_STATUS_YIELDS;
+    status.flags |= status.id != 0 ? TRP_STATUS_TELLS_WRITE : 0;
+    status.flags |= atomic_load(&entities->store.has_failed) ? TRP_STATUS_STOPPED : 0;
+    troupe_err_t err = status_write_head(out, &status);
+    TRP_KINDS_FOREACH (kind, entities) {
+        if (err == TROUPE_OK) {
+            err = status_write_offer(entities, kind, out, &status.flags);
+        }
+    }
+    TROUPE_TRY(err);
+    return status_write_head(out, &status);
+}
+
+static troupe_err_t status_update(trp_entities_t *entities)
+{
+    trp_buf_t out;
+    trp_control_t status;
+    trp_buf_init(&out, TRP_LINK_SERVICE_SIZE_MAX);
+    troupe_err_t err = status_write(entities, &out);
+    const uint64_t went_back = atomic_load(&entities->store.went_back);
+    if (err != TROUPE_OK || (went_back == entities->status_went_back &&
+                             trp_view_equal(trp_buf_view(&out), trp_buf_view(&entities->status)))) {
+        trp_buf_fini(&out);
+        return err;
+    }
+    entities->status_went_back = went_back;
+    err = trp_control_read(trp_buf_view(&out), &status);
+    status.serial = ++entities->status_serial;
+    if (err == TROUPE_OK) {
+        err = status_write_head(&out, &status);
+    }
+    TRP_ASSERT(err == TROUPE_OK);
+    if ((status.flags & TRP_STATUS_LEASED) == 0 && entities->link != NULL) {
+        atomic_store(&entities->lease_until,
+                     0); /* This status frees the others of their promises. */
+        entities->ping_at = 0;
+    }
+    err = trp_peers_take_status(entities, &entities->self, &status);
+    trp_buf_fini(&entities->status);
+    entities->status = out;
+    entities->status.size = err == TROUPE_OK ? out.size : 0;
+    TRP_PEERS_FOREACH (peer, entities) {
+        peer->needs_status = peer->has_entities;
+        peer->status_at = 0;
+    }
+    return err;
+}
+
+/* A peer without a store cannot see lost commits, but its workers must leave their batches too. Older nodes refuse a
+ * longer status, so the number goes ahead of each status in a message of its own. */
+static troupe_err_t status_send(trp_entities_t *entities, uint64_t uid)
+{
+    if (entities->status_went_back != 0) {
+        trp_peers_send(
+            entities, uid,
+            &(trp_control_t){.kind = TRP_CONTROL_WENT_BACK, .id = entities->status_went_back});
+    }
+    return trp_link_control_send(entities->link, uid, TRP_SERVICE_ENTITY, entities->status.data,
+                                 entities->status.size);
+}
+
+/* Computes the status, and sends it to the peers that lack it. False: some still lack it.
+ * A link may renew a session without an event, and lose what was in flight. So a status is sent until it is heard. */
+static bool status_step(trp_entities_t *entities, uint64_t now)
+{
+    bool is_done = status_update(entities) == TROUPE_OK;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->needs_status && is_done && now >= peer->status_at) {
+            troupe_err_t err = status_send(entities, peer->uid);
+            /* Without a session, it gets the status when the next one begins. */
+            peer->needs_status = err != TROUPE_EUNREACHABLE && err != TROUPE_ENODE;
+            peer->status_at = now + STATUS_RESEND_NS;
+        }
+    }
+    bool has_untold_guest = false;
+    TRP_PEERS_FOREACH (peer, entities) {
+        is_done = is_done && !peer->needs_status;
+        has_untold_guest |= peer->needs_status && peer->is_guest && !peer->is_unreachable;
+    }
+    atomic_store(&entities->has_untold_guest, has_untold_guest && !entities->self.is_guest);
+    return is_done;
+}
+
+/* Tells the writer which other writers it must leave alone.
+ * Ending a writer is always safe. Members' writers are spared only so that an outage of the database moves no shard.
+ * A node that is not admitted ends none, because their rows show whether its database is a stale copy. */
+static void status_spare_writers(trp_entities_t *entities)
+{
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    uint64_t *nodes = entities->proof.is_admitted && entities->self.state == TROUPE_MEMBER_UP
+                          ? trp_calloc(trp_table_len(&entities->peers) + 1, sizeof(*nodes))
+                          : NULL;
+    if (nodes == NULL) {
+        return;
+    }
+    /* A member of release 0.4 stores no stop (fence/loss/losses.h), but its keys must wait for the operator too. */
+    const uint8_t spared =
+        TRP_STATUS_WRITES | (atomic_load(&entities->store.has_gone_back) ? TRP_STATUS_STOPPED : 0);
+    size_t len = 0;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (trp_peer_counts(entities, peer) && (!peer->is_heard || (peer->flags & spared) != 0)) {
+            nodes[len++] = peer->uid;
+        }
+    }
+    (void)!trp_writer_spare(writer, nodes, len); /* The next step tries again. */
+    trp_free(nodes);
+}
+
+/* ---- last writes ----------------------------------------------------------------------------- */
+
+/* Collects the members' last writes for this node's writer, which waits for them after an outage (fence/loss/recheck.h).
+ *
+ * Thread rule: the system dispatcher. */
+
+static bool last_writes_can_answer(const trp_entity_peer_t *peer)
+{
+    return peer->state != 0 && peer->has_session && !peer->is_unreachable &&
+           (peer->flags & TRP_STATUS_TELLS_WRITE) != 0;
+}
+
+/* Asks the members that have not answered yet. False: call it again soon, because a broken session loses messages. */
+static bool last_writes_step(trp_entities_t *entities)
+{
+    const uint64_t round = atomic_load(&entities->store.asked_round);
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    if (writer == NULL || round == atomic_load(&entities->store.answered_round)) {
+        return true;
+    }
+    trp_buf_t writes;
+    bool is_done = true;
+    trp_buf_init(&writes, UINT32_MAX);
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->last_write_round == round) {
+            is_done &=
+                trp_buf_append(&writes, &peer->last_write, sizeof(peer->last_write)) == TROUPE_OK;
+        } else if (last_writes_can_answer(peer)) {
+            is_done = false;
+            trp_peers_send(entities, peer->uid,
+                           &(trp_control_t){.kind = TRP_CONTROL_ASK_WRITE, .id = round});
+        }
+    }
+    if (is_done) {
+        trp_writer_take_last_writes(writer, round, writes);
+    } else {
+        trp_buf_fini(&writes);
+    }
+    return is_done;
+}
+
+static void last_writes_on_ask(trp_entities_t *entities, const trp_entity_peer_t *peer,
+                               uint64_t round)
+{
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    const trp_last_write_t write =
+        writer != NULL ? trp_writer_last_write(writer) : (trp_last_write_t){0};
+    trp_peers_send(entities, peer->uid,
+                   &(trp_control_t){.kind = TRP_CONTROL_LAST_WRITE,
+                                    .flags = write.is_active,
+                                    .id = round,
+                                    .writer = write.writer,
+                                    .serial = write.turn,
+                                    .mark_turn = write.mark_turn});
+}
+
+/* Only the last answer starts a step, because each step asks the other members again. */
+static void last_writes_on_answer(trp_entities_t *entities, trp_entity_peer_t *peer,
+                                  const trp_control_t *answer)
+{
+    peer->last_write =
+        (trp_last_write_t){answer->writer, answer->serial, answer->flags != 0, answer->mark_turn};
+    peer->last_write_round = answer->id;
+    TRP_PEERS_FOREACH (other, entities) {
+        if (other->last_write_round != answer->id && last_writes_can_answer(other)) {
+            return;
+        }
+    }
+    trp_entities_poke(entities);
+}
+
+/* ---- placement ------------------------------------------------------------------------------- */
 
 #define PLACEMENT_STEP_NS TRP_NS_PER_S /* The time between steps while the node offers any kind. */
 #define PLACEMENT_RETRY_NS (100 * TRP_NS_PER_MS)
@@ -194,9 +452,9 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     uint64_t next = trp_proof_step(entities, now);
     next = trp_min(next, trp_down_notice_step(entities, now));
     next = trp_min(next, trp_peers_check_links(entities, now));
-    is_done = trp_status_step(entities, now) && is_done;
-    is_done = trp_last_writes_step(entities) && is_done;
-    trp_status_spare_writers(entities);
+    is_done = status_step(entities, now) && is_done;
+    is_done = last_writes_step(entities) && is_done;
+    status_spare_writers(entities);
     next = trp_min(next, trp_peer_lease_step(entities, now));
     TRP_KINDS_FOREACH (kind, entities) {
         next = trp_min(next, placement_step_kind(entities, kind, now));
@@ -342,10 +600,10 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
             placement_resume(entities, peer->state != 0 ? control.flags : 0);
             break;
         case TRP_CONTROL_ASK_WRITE:
-            trp_last_writes_on_ask(entities, peer, control.id);
+            last_writes_on_ask(entities, peer, control.id);
             break;
         case TRP_CONTROL_LAST_WRITE:
-            trp_last_writes_on_answer(entities, peer, &control);
+            last_writes_on_answer(entities, peer, &control);
             break;
         case TRP_CONTROL_GRANT:
             trp_claim_on_grant(entities, peer, &control);

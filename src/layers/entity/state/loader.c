@@ -5,10 +5,10 @@
 
 #include "actor/api/mailbox.h"
 #include "entity/fence/rows.h"
-#include "entity/state/guard.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/timers.h"
+#include "entity/state/transaction.h"
 
 #define LOADER_LOADS_MAX 256u /* Entities of one dispatcher that are read at a time. */
 #define LOADER_PAGE_LEN 1000u

@@ -7,7 +7,6 @@
 #include "base/array.h"
 #include "base/memory.h"
 #include "base/number.h"
-#include "entity/state/guard.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"

@@ -7,7 +7,7 @@
 #include "base/sized.h"
 #include "base/text.h"
 #include "entity/kind.h"
-#include "entity/stripe/replace.h"
+#include "entity/stripe/instance.h"
 #include "entity/stripe/shard.h"
 
 #define HOST_IDLE_MS 300000u

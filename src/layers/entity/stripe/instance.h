@@ -60,9 +60,6 @@ troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_t
 /* Whether stopping the entity now would lose nothing. */
 bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity);
 
-/* Stops the entity, at once unless it has children. Outside callbacks. */
-void trp_instance_stop(trp_local_t *local, trp_entity_t *entity);
-
 /* Stops the entity after its running callback, unless it has work or state that a stop would lose. */
 void trp_instance_stop_unused(troupe_actor_t *self);
 
@@ -70,10 +67,27 @@ void trp_instance_stop_unused(troupe_actor_t *self);
 void trp_instance_stop_each(trp_local_t *local, trp_shard_t *shard,
                             bool (*must_stop)(const trp_local_t *local, trp_entity_t *entity));
 
-/* Removes an entity whose last transaction is settled. */
-void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
+/* ---- replace --------------------------------------------------------------------------------- */
 
-/* Serves the hook `settle`. */
-void trp_instance_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
+/* Replaces an entity that has failed, even if no mail comes, because its subscriptions, plain timers and consumers have
+ * ended with it. The stripe keeps a record for each such key:
+ *
+ *     failure --> waiting --the delay is over: start--> running --no failure for a while--> no record
+ *                    ^                                     |
+ *                    `------ failure: twice the delay -----'
+ *
+ * Work that succeeds resets the delay. The first mail and the first tick are no proof of work, because each `start` may
+ * cause them. Only the first message of each activation is looked at, so healthy entities pay nothing for each message.
+ *
+ * Mail starts the key at any time, as it starts any other. A singleton and a state in memory need no record.
+ *
+ * Thread rule: owner dispatcher. */
+
+/* The hooks `may_run`, `settle` and `ended`. */
+bool trp_replace_may_run(trp_dispatcher_t *d, troupe_actor_t *cell);
+void trp_replace_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
+void trp_replace_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
+
+void trp_replace_fini(trp_dispatcher_t *d, trp_kind_stripe_t *stripe);
 
 #endif

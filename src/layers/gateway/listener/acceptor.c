@@ -4,21 +4,59 @@
 #include "gateway/listener/acceptor.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
+#include <stdbool.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/assert.h"
 #include "base/attr.h"
+#include "gateway/gateway.h"
 #include "gateway/limits.h"
 #include "gateway/listener/handshake.h"
 #include "gateway/listener/listener.h"
-#include "gateway/listener/proxy_header.h"
-#include "gateway/listener/reserve.h"
+#include "gateway/listener/trusted_proxies.h"
 #include "gateway/shard.h"
 #include "gateway/stats/disconnect_log.h"
+
+/* ---- reserve --------------------------------------------------------------------------------- */
+
+/* Links and the store open connections at any time, and fail without a descriptor. So listeners leave the process's last
+ * descriptors to them. Thread rule: any. */
+
+#define RESERVE_BASE 32u     /* For the store, files, admin sessions and a member that joins. */
+#define RESERVE_PER_PEER 10u /* What a link opens beyond the descriptors of an idle one. */
+#define RESERVE_DIVISOR 4u   /* The reserve is at most this part of the limit. */
+/* A listener with fewer clients may use the reserve, so that the monitor still answers probes. */
+#define RESERVE_FEW_CLIENTS 4u
+
+/* Whether the next client of the listening socket `fd` would take a reserved descriptor. */
+static bool gateway_reserve_is_reached(const trp_gateway_listener_t *listener,
+                                       const trp_gateway_t *gateway, int fd)
+{
+    struct rlimit limit = {0, 0};
+    if (atomic_load_explicit(&listener->source.connections, memory_order_relaxed) <
+            RESERVE_FEW_CLIENTS ||
+        getrlimit(RLIMIT_NOFILE, &limit) != 0) {
+        return false;
+    }
+    const uint64_t peers = atomic_load_explicit(&gateway->peers, memory_order_relaxed);
+    const uint64_t reserve = trp_min(RESERVE_BASE + peers * RESERVE_PER_PEER,
+                                     (uint64_t)limit.rlim_cur / RESERVE_DIVISOR);
+    /* The kernel hands out the lowest free number, so a copy shows which one the client would get. */
+    const int next = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+    if (next < 0) {
+        return true;
+    }
+    (void)close(next);
+    return (uint64_t)next >= limit.rlim_cur - reserve;
+}
+
+/* ---- acceptor -------------------------------------------------------------------------------- */
 
 #define ACCEPT_FILTER_NOWHERE UINT32_MAX
 
@@ -437,8 +475,8 @@ static bool acceptor_can_go_on(int error)
 /* Accepts one connection. Returns 0 to continue, or an errno (EAGAIN if the backlog is empty). */
 static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
 {
-    if (trp_gateway_reserve_is_reached(acceptor->listener, acceptor->shard->gateway,
-                                       acceptor->poll.fd)) {
+    if (gateway_reserve_is_reached(acceptor->listener, acceptor->shard->gateway,
+                                   acceptor->poll.fd)) {
         return EMFILE;
     }
     acceptor_handoff_t handoff = {.listener = acceptor->listener,

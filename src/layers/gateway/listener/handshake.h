@@ -9,7 +9,7 @@
 #ifndef TROUPE_GATEWAY_LISTENER_HANDSHAKE_H
 #define TROUPE_GATEWAY_LISTENER_HANDSHAKE_H
 
-#include "gateway/listener/shared_rate.h"
+#include "gateway/listener/address_limit.h"
 #include "gateway/session/session.h"
 
 /* An acceptor's sessions that wait for the handshake rate limit. */

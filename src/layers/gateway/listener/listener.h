@@ -15,12 +15,34 @@
 #include <troupe/gateway.h>
 
 #include "base/list.h"
+#include "base/view.h"
 #include "gateway/listener/address_limit.h"
-#include "gateway/listener/peek_placement.h"
-#include "gateway/listener/shared_rate.h"
 #include "gateway/listener/trusted_proxies.h"
 #include "gateway/session_origin.h"
 #include "gateway/tls/tls_context.h"
+
+/* ---- peek placement -------------------------------------------------------------------------- */
+
+/* Chooses a dispatcher from a client's first bytes. They are peeked at before the client has an actor, and stay in
+ * the socket, so the connection can still move to another acceptor.
+ *
+ * Thread rule: see each function. */
+
+typedef struct trp_peek {
+    /* Chooses the client's dispatcher; `own` is the current one. Runs on any dispatcher. NULL: no peeking. */
+    uint32_t (*place)(void *context, trp_view_t first, uint32_t own);
+    void *context;            /* Lives as long as the listener. */
+    uint32_t connections_max; /* Above this many, peeking stops in favour of an even spread. */
+} trp_peek_t;
+
+/* Like troupe_node_listen. `peek` applies to unencrypted streams. `tls_greeting` is sent in the clear before each
+ * TLS handshake. It must outlive the listener, and have at most 1,024 bytes so that one write sends it. Either may
+ * be NULL. Any thread but a dispatcher's. */
+troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
+                                const trp_peek_t *peek, const char *tls_greeting,
+                                troupe_ref_t *ret_listener);
+
+/* ---- listener -------------------------------------------------------------------------------- */
 
 typedef struct trp_gateway trp_gateway_t;
 

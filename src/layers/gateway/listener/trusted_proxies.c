@@ -7,6 +7,7 @@
 
 #include "base/address.h"
 #include "base/text.h"
+#include "base/view.h"
 #include "gateway/websocket/http.h"
 
 #define PROXIES_TEXT_SIZE 64u /* Fits brackets, and a port or prefix length. */
@@ -123,4 +124,115 @@ bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies,
         }
     }
     return is_found;
+}
+
+/* ---- proxy header ---------------------------------------------------------------------------- */
+
+#define V1_SIGNATURE "PROXY "
+#define V1_SIZE_MAX 107u
+#define V1_WORDS 5u /* The family, two hosts and two ports. */
+
+/* signature (12) | version and command (1) | family and transport (1) | size of the rest (2) |
+ * source host | destination host | source port (2) | destination port (2) | extensions */
+#define V2_SIGNATURE "\r\n\r\n\0\r\nQUIT\n"
+#define V2_FIXED_SIZE 16u
+#define V2_LOCAL 0x20u
+#define V2_PROXY 0x21u
+#define V2_INET 1u
+#define V2_INET6 2u
+#define V2_UNIX 3u
+
+static bool header_may_begin_with(trp_view_t bytes, const char *signature, size_t size)
+{
+    return memcmp(bytes.data, signature, bytes.size < size ? bytes.size : size) == 0;
+}
+
+static troupe_err_t v1_parse_words(char *line, trp_gateway_address_t *ret_client)
+{
+    const char *words[V1_WORDS];
+    uint64_t port = 0;
+    for (size_t i = 0; i < V1_WORDS; i++) {
+        words[i] = line != NULL ? strsep(&line, " ") : "";
+    }
+    if (strcmp(words[0], "UNKNOWN") == 0) {
+        return TROUPE_OK;
+    }
+    const bool is_good = (strcmp(words[0], "TCP4") == 0 || strcmp(words[0], "TCP6") == 0) &&
+                         line == NULL && words[4][0] != '\0' &&
+                         trp_text_parse_u64(words[3], UINT16_MAX, &port) == TROUPE_OK &&
+                         trp_sockaddr_from_host(words[1], (uint16_t)port, ret_client);
+    return is_good ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+static troupe_err_t v1_parse(trp_view_t bytes, trp_proxy_header_t *header)
+{
+    char line[V1_SIZE_MAX];
+    const uint8_t *end =
+        memmem(bytes.data, bytes.size < V1_SIZE_MAX ? bytes.size : V1_SIZE_MAX, "\r\n", 2);
+    if (end == NULL) {
+        return bytes.size < V1_SIZE_MAX ? TROUPE_EAGAIN : TROUPE_EPROTOCOL;
+    }
+    const size_t size = (size_t)(end - bytes.data);
+    memcpy(line, bytes.data, size);
+    line[size] = '\0';
+    header->size = size + 2;
+    return v1_parse_words(line + strlen(V1_SIGNATURE), &header->client);
+}
+
+static troupe_err_t v2_parse_client(unsigned family, trp_view_t block,
+                                    trp_gateway_address_t *client)
+{
+    if (family != V2_INET && family != V2_INET6) {
+        return family <= V2_UNIX ? TROUPE_OK : TROUPE_EPROTOCOL;
+    }
+    const size_t host_size = family == V2_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr);
+    if (block.size < 2 * (host_size + sizeof(in_port_t))) {
+        return TROUPE_EPROTOCOL;
+    }
+    const in_port_t port = htons(trp_load_be16(block.data + 2 * host_size));
+    if (family == V2_INET) {
+        client->in = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = port};
+        memcpy(&client->in.sin_addr, block.data, sizeof(struct in_addr));
+    } else {
+        client->in6 = (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_port = port};
+        memcpy(&client->in6.sin6_addr, block.data, sizeof(struct in6_addr));
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t v2_parse(trp_view_t bytes, trp_proxy_header_t *header)
+{
+    if (bytes.size < V2_FIXED_SIZE) {
+        return TROUPE_EAGAIN;
+    }
+    const uint8_t *fields = bytes.data + sizeof(V2_SIGNATURE) - 1;
+    const trp_view_t block = {bytes.data + V2_FIXED_SIZE, trp_load_be16(fields + 2)};
+    header->size = V2_FIXED_SIZE + block.size;
+    if ((fields[0] != V2_LOCAL && fields[0] != V2_PROXY) ||
+        header->size > TRP_PROXY_HEADER_SIZE_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (bytes.size < header->size) {
+        return TROUPE_EAGAIN;
+    }
+    return fields[0] == V2_LOCAL ? TROUPE_OK
+                                 : v2_parse_client(fields[1] >> 4, block, &header->client);
+}
+
+troupe_err_t trp_proxy_header_parse(trp_view_t bytes, trp_proxy_header_t *ret_header)
+{
+    trp_proxy_header_t header = {.client.any.sa_family = AF_UNSPEC};
+    troupe_err_t err = TROUPE_EPROTOCOL;
+    if (bytes.size == 0) {
+        return TROUPE_EAGAIN;
+    }
+    if (header_may_begin_with(bytes, V1_SIGNATURE, strlen(V1_SIGNATURE))) {
+        err = v1_parse(bytes, &header);
+    } else if (header_may_begin_with(bytes, V2_SIGNATURE, sizeof(V2_SIGNATURE) - 1)) {
+        err = v2_parse(bytes, &header);
+    }
+    if (err == TROUPE_OK) {
+        *ret_header = header;
+    }
+    return err;
 }

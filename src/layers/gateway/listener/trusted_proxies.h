@@ -10,6 +10,7 @@
 
 #include <troupe/websocket.h>
 
+#include "base/view.h"
 #include "gateway/sockaddr.h"
 
 #define TRP_TRUSTED_PROXIES_MAX 256u
@@ -37,5 +38,22 @@ bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies,
 bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies,
                                      const troupe_http_request_t *request,
                                      trp_gateway_address_t *ret_client);
+
+/* ---- proxy header ---------------------------------------------------------------------------- */
+
+/* The header of the PROXY protocol, versions 1 and 2, with which a proxy names its client before any other byte.
+ *
+ * Thread rule: pure. */
+
+#define TRP_PROXY_HEADER_SIZE_MAX 4096u /* Version 2 may carry extensions, which are skipped. */
+
+typedef struct trp_proxy_header {
+    size_t size;
+    /* AF_UNSPEC for the proxy's own connection, such as a health check, or a client without an IP address. */
+    trp_gateway_address_t client;
+} trp_proxy_header_t;
+
+/* Reads the header at the front of `bytes`. EAGAIN: it is incomplete. EPROTOCOL. */
+troupe_err_t trp_proxy_header_parse(trp_view_t bytes, trp_proxy_header_t *ret_header);
 
 #endif

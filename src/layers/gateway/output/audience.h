@@ -23,7 +23,7 @@
 
 #include "base/counter.h"
 #include "base/list.h"
-#include "gateway/output/frame_batch.h"
+#include "gateway/output/writer.h"
 #include "gateway/shard.h"
 
 typedef struct trp_audience_part {

@@ -13,6 +13,10 @@
 
 #include <sys/socket.h>
 
+#include <troupe/traffic.h>
+
+#include "actor/api/dispatcher.h"
+#include "base/token_bucket.h"
 #include "gateway/session_origin.h"
 
 typedef struct trp_disconnect_log {
@@ -35,5 +39,27 @@ void trp_disconnect_log_refusal(trp_disconnect_log_t *log, const trp_session_ori
 /* A session's actor has ended. */
 void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_t *source,
                             const trp_disconnect_t *ended);
+
+/* ---- failure events -------------------------------------------------------------------------- */
+
+/* Raises events for single failed handshakes and connection attempts; listener_monitor.h reports totals. Each kind
+ * has its own rate limit, so that a flood of one does not hide another. Thread rule: the owner dispatcher. */
+
+/* The rate limit for one kind. Starts zeroed. */
+typedef struct trp_failure_events {
+    trp_token_bucket_fill_t fill;
+    uint64_t unreported; /* Suppressed since the last event. */
+} trp_failure_events_t;
+
+typedef struct trp_failure_events_item {
+    troupe_gateway_news_t kind;
+    uint64_t who;      /* The affected actor. */
+    const char *other; /* The address of the other side, */
+    const char *text;  /* and what is wrong. */
+} trp_failure_events_item_t;
+
+/* Raises the event, or counts it if over the limit. A NULL `limit` means no limit. */
+void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d,
+                              const trp_failure_events_item_t *item);
 
 #endif

@@ -7,7 +7,7 @@
 #include "base/assert.h"
 #include "base/number.h"
 #include "gateway/limits.h"
-#include "gateway/output/frame_batch.h"
+#include "gateway/output/writer.h"
 #include "gateway/udp/amplification.h"
 #include "gateway/udp/write.h"
 

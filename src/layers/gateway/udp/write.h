@@ -56,11 +56,7 @@ troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key,
                                         const trp_parts_t *parts);
 /* Moves about `size` bytes of the oldest conflated frames to the queue. After EOVERLOAD the rest stay conflated. */
 troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size);
-/* Moves one sendmmsg's worth of conflated frames from all peers. Returns false if the queue stays empty. */
-bool trp_datagram_join_next(trp_datagram_socket_t *udp_socket);
 /* Drops the peer's conflated frames. */
 void trp_datagram_forget(trp_datagram_peer_t *peer);
-/* Drops each peer's oldest conflated frame in turn, until at most `size` bytes remain. */
-void trp_datagram_shed_conflated(trp_datagram_socket_t *udp_socket, size_t size);
 
 #endif

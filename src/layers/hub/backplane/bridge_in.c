@@ -11,7 +11,7 @@
 #include "hub/backplane/bridge_out.h"
 #include "hub/backplane/inbound_actor.h"
 #include "hub/broadcast/send.h"
-#include "hub/presence/sync_message.h"
+#include "hub/presence/replication.h"
 
 #define HOST_WHY_SIZE 512u
 

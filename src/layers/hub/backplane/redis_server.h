@@ -8,7 +8,7 @@
 #ifndef TROUPE_HUB_BACKPLANE_REDIS_SERVER_H
 #define TROUPE_HUB_BACKPLANE_REDIS_SERVER_H
 
-#include "gateway/connector/resolve.h"
+#include "gateway/connector/connector.h"
 #include "gateway/tls/tls_client.h"
 
 /* Zeroed memory is a server without an address. */

@@ -16,8 +16,72 @@
 #ifndef TROUPE_HUB_BACKPLANE_REDIS_SESSION_H
 #define TROUPE_HUB_BACKPLANE_REDIS_SESSION_H
 
-#include "hub/backplane/redis_discovery.h"
-#include "hub/backplane/redis_outbox.h"
+#include <pthread.h>
+
+#include <troupe/redis.h>
+
+#include "base/buf.h"
+#include "hub/backplane/redis_connection.h"
+
+/* ---- redis discovery ------------------------------------------------------------------------- */
+
+/* Finds the server to talk to: by its name, or by asking Sentinels.
+ *
+ * The lookups block, and give up once `is_over` is true.
+ *
+ * Thread rule: one thread at a time. */
+
+#define TRP_REDIS_SENTINELS_MAX 8u
+
+typedef struct trp_redis_discovery {
+    trp_redis_server_t server; /* With Sentinels, the one that they named last. */
+    trp_redis_server_t sentinels[TRP_REDIS_SENTINELS_MAX];
+    uint32_t sentinels_len;
+    uint32_t sentinel_first; /* The one that answered last. */
+    char *master;            /* Owned. NULL: there are no Sentinels. */
+    uint32_t timeout_ms;
+    trp_tls_client_config_t tls;
+} trp_redis_discovery_t;
+
+/* `discovery` must be zeroed, and the options' defaults filled in. Call fini even after an error. The errors of
+ * troupe_redis_create. */
+troupe_err_t trp_redis_discovery_init(trp_redis_discovery_t *discovery,
+                                      const troupe_redis_options_t *options);
+void trp_redis_discovery_fini(trp_redis_discovery_t *discovery);
+
+/* Brings `server` up to date, and looks up its addresses. False: `ret_why` says why not. */
+bool trp_redis_discovery_find(trp_redis_discovery_t *discovery, const _Atomic bool *is_over,
+                              trp_resolve_t *ret_target, char ret_why[TRP_REDIS_WHY_SIZE]);
+
+/* ---- redis outbox ---------------------------------------------------------------------------- */
+
+/* The queue of PUBLISH commands for the Redis thread. That thread takes them all by swapping in an empty buffer, so
+ * the commands that arrive during a write form the next batch.
+ *
+ * Thread rule: any thread puts and wakes; the Redis thread does the rest. */
+
+typedef struct trp_redis_outbox {
+    int wake_fd; /* An eventfd that wakes the Redis thread. */
+    size_t size_max;
+    pthread_mutex_t mutex; /* Guards the rest. */
+    bool is_open;
+    trp_buf_t commands;
+    uint64_t len;
+} trp_redis_outbox_t;
+
+/* The outbox starts closed. ESYSTEM. */
+troupe_err_t trp_redis_outbox_init(trp_redis_outbox_t *outbox, size_t size_max);
+void trp_redis_outbox_fini(trp_redis_outbox_t *outbox);
+
+/* EUNREACHABLE: it is closed; EFULL; ENOMEM. */
+troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channel,
+                                  trp_view_t message);
+
+void trp_redis_outbox_wake(const trp_redis_outbox_t *outbox);
+/* Resets the eventfd. Call before checking for work, so that no wake-up is lost. */
+void trp_redis_outbox_clear_wake(const trp_redis_outbox_t *outbox);
+
+/* ---- redis session --------------------------------------------------------------------------- */
 
 /* The state that outlives sessions. */
 typedef struct trp_redis_client {

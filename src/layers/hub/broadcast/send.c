@@ -6,7 +6,7 @@
 #include "hub/backplane/bridge_out.h"
 #include "hub/broadcast/publish.h"
 #include "hub/broadcast/receipt.h"
-#include "hub/codec/envelope.h"
+#include "hub/codec/json.h"
 #include "hub/history/append.h"
 
 bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast)

@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "gateway/output/writer.h"
 #include "hub/client/client_events.h"
-#include "hub/codec/envelope.h"
+#include "hub/codec/json.h"
 #include "hub/codec/transcode.h"
 
 /* The data of `@join`: a group, an epoch and a number, of which the last two are short. */

@@ -9,6 +9,7 @@
 #define TROUPE_HUB_CONNECTION_AUTH_H
 
 #include "hub/connection/connection.h"
+#include "rpc/login.h"
 
 /* Asks the authenticator, if there is one, and opens the connection or refuses it. */
 void trp_hub_auth_upgrade(trp_hub_connection_t *connection);
@@ -25,5 +26,17 @@ void trp_hub_auth_refresh(trp_hub_connection_t *connection);
 
 /* If `err` is an error, logs it with `step`, closes the connection and returns false. */
 bool trp_hub_connection_check(trp_hub_connection_t *connection, const char *step, troupe_err_t err);
+
+/* ---- expiry ---------------------------------------------------------------------------------- */
+
+/* The expiry of a connection's login: first notices, and then the end of the connection. An alarm does both, because a
+ * timer's message would wait behind the connection's mail.
+ *
+ * Thread rule: the connection's dispatcher. */
+
+/* Notes the token of a login command. Returns true if it answers a notice, and was admitted at an earlier one. Another
+ * check could then only end the login early, for example if the authenticator's clock is ahead. */
+bool trp_hub_expiry_offer(trp_hub_connection_t *connection, troupe_text_t token);
+void trp_hub_expiry_cancel(trp_hub_connection_t *connection);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "hub/broadcast/membership.h"
 #include "hub/codec/json.h"
-#include "hub/history/resume.h"
+#include "hub/history/replays.h"
 #include "hub/presence/presence_state.h"
 
 #define BUILTIN_DATA_SIZE_MAX 4096u /* Anonymous clients can make the hub keep this. */

@@ -3,18 +3,318 @@
 
 #include "hub/connection/connection_actor.h"
 
+#include <troupe/timer.h>
+
+#include "gateway/limits.h"
 #include "gateway/websocket/websocket.h"
 #include "hub/broadcast/fanout.h"
 #include "hub/broadcast/membership.h"
+#include "hub/broadcast/publish.h"
 #include "hub/codec/transcode.h"
 #include "hub/connection/auth.h"
-#include "hub/connection/expiry.h"
+#include "hub/connection/call.h"
+#include "hub/connection/connection.h"
 #include "hub/connection/output.h"
 #include "hub/connection/pipeline.h"
-#include "hub/connection/request_queue.h"
-#include "hub/expose/proxies.h"
 #include "hub/expose/service.h"
-#include "hub/history/resume.h"
+#include "hub/history/replays.h"
+#include "hub/memory_account.h"
+
+/* ---- request queue --------------------------------------------------------------------------- */
+
+/* Bounds a connection's work (docs/reference/wire/hub.md). A request or command starts directly from the read buffer
+ * if it can. Otherwise it waits in one queue for both.
+ *
+ * Thread rule: in the connection's callbacks, outside the program's functions. */
+
+#define LOGIN_PREFIX "auth:"
+#define LOGIN_PREFIX_SIZE (sizeof(LOGIN_PREFIX) - 1)
+#define RENEW_PREFIX "renew:"
+#define RENEW_PREFIX_SIZE (sizeof(RENEW_PREFIX) - 1)
+
+#define OUTPUT_CHECK_NS (10 * TRP_NS_PER_MS)
+#define CANCEL_SIZE_MAX (2 * TRP_HUB_QUOTED_SIZE)
+
+typedef enum input_kind {
+    INPUT_REQUEST,
+    INPUT_PING,
+    INPUT_LOGIN,
+    INPUT_RENEW,
+    INPUT_LOGOUT
+} input_kind_t;
+
+typedef struct waiter {
+    trp_node_link_t link;
+    input_kind_t kind;
+    uint64_t due_ns;
+    troupe_text_t text;
+    troupe_text_t id; /* Raw JSON. NULL until a cancellation needs it. */
+    char buffer[];
+} waiter_t;
+
+static input_kind_t input_kind_of(troupe_text_t text)
+{
+    if (text.size >= LOGIN_PREFIX_SIZE && memcmp(text.data, LOGIN_PREFIX, LOGIN_PREFIX_SIZE) == 0) {
+        return INPUT_LOGIN;
+    }
+    if (text.size >= RENEW_PREFIX_SIZE && memcmp(text.data, RENEW_PREFIX, RENEW_PREFIX_SIZE) == 0) {
+        return INPUT_RENEW;
+    }
+    if (troupe_text_equal(text, TRP_HUB_TEXT("ping"))) {
+        return INPUT_PING;
+    }
+    return troupe_text_equal(text, TRP_HUB_TEXT("logout")) ? INPUT_LOGOUT : INPUT_REQUEST;
+}
+
+/* Whether at least 1/`part` of the queue's capacity is used. */
+static bool queue_fills(const trp_hub_connection_t *connection, uint32_t part)
+{
+    const troupe_hub_limits_t *limits = &connection->hub->options.limits;
+    const bool is_behind = connection->requests_len > limits->actions_max;
+    return (is_behind &&
+            connection->requests_len - limits->actions_max >= limits->intake_max / part) ||
+           connection->waiting_size > limits->message_size_max / part;
+}
+
+/* Whether the output might have no space for one more answer and a broadcast. A full queue does not wait, because its
+ * client may be writing all requests before it reads. */
+static bool output_is_behind(const trp_hub_connection_t *connection)
+{
+    const trp_gateway_session_t *socket = connection->socket;
+    return socket != NULL && TRP_UNLIKELY(socket->output.size > TRP_GATEWAY_BEHIND_SIZE) &&
+           socket->output.size + ((size_t)connection->running_len + 2) *
+                                     connection->hub->options.limits.message_size_max >
+               socket->source->rules.send_size_max &&
+           !socket->is_held && !queue_fills(connection, 1);
+}
+
+static bool input_may_begin(const trp_hub_connection_t *connection, input_kind_t kind)
+{
+    return !connection->is_authenticating && !connection->is_closing &&
+           !connection->shard->d->must_stop &&
+           connection->throttled_ns <= connection->shard->d->now &&
+           (kind != INPUT_REQUEST ||
+            (connection->running_len < connection->hub->options.limits.actions_max &&
+             !output_is_behind(connection)));
+}
+
+static void input_begin(trp_hub_connection_t *connection, input_kind_t kind, troupe_text_t text)
+{
+    if (TRP_LIKELY(kind == INPUT_REQUEST)) {
+        trp_hub_pipeline_run(connection, text);
+    } else if (kind == INPUT_LOGIN || kind == INPUT_RENEW) {
+        const size_t start = kind == INPUT_RENEW ? RENEW_PREFIX_SIZE : LOGIN_PREFIX_SIZE;
+        trp_hub_auth_login(connection, (troupe_text_t){text.data + start, text.size - start},
+                           kind == INPUT_RENEW);
+    } else {
+        trp_hub_auth_logout(connection);
+    }
+}
+
+static void request_queue_flood(trp_hub_connection_t *connection, const char *reason)
+{
+    trp_hub_count(connection->shard, TRP_HUB_FLOODS, 1);
+    TRP_HUB_LOG(connection->shard, TROUPE_LOG_INFO, "connection.floods", "connection=%s text=%s",
+                connection->id, reason);
+    trp_hub_output_close(connection, TROUPE_CLOSE_POLICY, reason);
+}
+
+/* ---- the queue ------------------------------------------------------------------------------- */
+
+static waiter_t *waiter_of(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, waiter_t, link);
+}
+
+static uint32_t *queue_len(trp_hub_connection_t *connection, input_kind_t kind)
+{
+    return kind == INPUT_REQUEST ? &connection->requests_len : &connection->commands_len;
+}
+
+static troupe_err_t queue_enter(trp_hub_connection_t *connection, input_kind_t kind,
+                                troupe_text_t text)
+{
+    trp_dispatcher_t *d = connection->shard->d;
+    waiter_t *waiter = trp_hub_charge(connection->hub, sizeof(*waiter) + text.size);
+    if (waiter == NULL) {
+        trp_hub_count(connection->shard, TRP_HUB_ABANDONED, kind == INPUT_REQUEST);
+        return TROUPE_EOVERLOAD;
+    }
+    char *cursor = waiter->buffer;
+    *waiter = (waiter_t){.kind = kind,
+                         .due_ns = trp_dispatcher_now_exact(d) +
+                                   trp_clock_from_ms(connection->hub->options.limits.wait_ms)};
+    waiter->text = trp_hub_text_keep(text, &cursor);
+    trp_list_push_back(&connection->waiting, &waiter->link);
+    *queue_len(connection, kind) += 1;
+    connection->waiting_size += text.size;
+    return TROUPE_OK;
+}
+
+static void queue_leave(trp_hub_connection_t *connection, waiter_t *waiter)
+{
+    trp_list_remove(&waiter->link);
+    *queue_len(connection, waiter->kind) -= 1;
+    connection->waiting_size -= waiter->text.size;
+    trp_hub_discharge(connection->hub, waiter, sizeof(*waiter) + waiter->text.size);
+}
+
+/* Starts the entries that can start, and refuses expired requests. Returns the next deadline. */
+static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
+{
+    TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
+        waiter_t *waiter = waiter_of(at);
+        if (at == trp_list_first(&connection->waiting) &&
+            input_may_begin(connection, waiter->kind)) {
+            input_begin(connection, waiter->kind, waiter->text);
+        } else if (waiter->kind != INPUT_REQUEST) {
+            continue; /* Commands never expire: they have no "busy" answer. */
+        } else if (waiter->due_ns > now) {
+            return waiter->due_ns;
+        } else {
+            if (queue_fills(connection, 1) && !connection->is_closing) {
+                request_queue_flood(connection, "too many requests");
+            }
+            trp_hub_pipeline_refuse(connection, waiter->text, TROUPE_HUB_BUSY);
+        }
+        queue_leave(connection, waiter);
+    }
+    return TRP_CLOCK_NEVER;
+}
+
+/* ---- polling ----------------------------------------------------------------------------- */
+
+/* A timer that fires early enough is left alone. */
+static void request_queue_arm(trp_hub_connection_t *connection, uint64_t due_ns, uint64_t now)
+{
+    troupe_actor_t *self = connection->self;
+    if (due_ns == TRP_CLOCK_NEVER ||
+        (due_ns >= connection->timer_ns && troupe_timer_is_active(self, TROUPE_HUB_TIMER_KEY))) {
+        return;
+    }
+    connection->timer_ns = due_ns;
+    (void)trp_hub_connection_check(
+        connection, "timer",
+        troupe_timer_once(self, TROUPE_HUB_TIMER_KEY, (due_ns - now) / TRP_NS_PER_MS + 1,
+                          connection->hub->types[TRP_HUB_MAIL_WAKE], NULL, 0));
+}
+
+static void request_queue_tell_socket(const trp_hub_connection_t *connection,
+                                      trp_gateway_session_t *socket)
+{
+    const bool is_full = queue_fills(connection, socket->is_held ? 2 : 1);
+    if (is_full != socket->is_held) {
+        trp_gateway_session_hold(socket, is_full);
+    }
+    socket->is_owing = connection->running_len > 0 || !trp_list_is_empty(&connection->waiting);
+}
+
+/* Starts the entries that can start, fails the expired ones, and sets the timer for the rest. */
+static void hub_request_queue_poll(trp_hub_connection_t *connection)
+{
+    const uint64_t now = trp_dispatcher_now(connection->shard->d);
+    uint64_t waiter_due = queue_advance(connection, now);
+    if (connection->throttled_ns > now && connection->throttled_ns < waiter_due) {
+        waiter_due = connection->throttled_ns;
+    }
+    if (connection->requests_len > 0 && output_is_behind(connection)) {
+        waiter_due = trp_min(waiter_due, now + OUTPUT_CHECK_NS);
+    }
+    const uint64_t call_due = trp_hub_calls_sweep(connection, now);
+    request_queue_arm(connection, waiter_due < call_due ? waiter_due : call_due, now);
+    if (connection->socket != NULL) {
+        request_queue_tell_socket(connection, connection->socket);
+    }
+}
+
+static troupe_text_t waiter_id(waiter_t *waiter)
+{
+    if (waiter->id.data == NULL) {
+        trp_hub_envelope_t envelope;
+        (void)trp_hub_envelope_parse(waiter->text, &envelope);
+        waiter->id = trp_hub_envelope_has_id(&envelope) ? envelope.id : TRP_HUB_TEXT("");
+    }
+    return waiter->id;
+}
+
+/* The work that a handler has started elsewhere may go on. So a client may cancel only `actions_max` running requests
+ * a second without a delay, or it could start any amount of work. */
+static void request_queue_cancel(trp_hub_connection_t *connection, troupe_text_t id)
+{
+    if (trp_hub_calls_cancel(connection, id)) {
+        trp_hub_pace_client(connection, TRP_NS_PER_S / connection->hub->options.limits.actions_max);
+        return;
+    }
+    TRP_LIST_FOREACH (at, &connection->waiting) {
+        waiter_t *waiter = waiter_of(at);
+        if (waiter->kind == INPUT_REQUEST && troupe_text_equal(waiter_id(waiter), id)) {
+            trp_hub_pipeline_refuse(connection, waiter->text, TROUPE_HUB_BUSY);
+            queue_leave(connection, waiter);
+            return;
+        }
+    }
+}
+
+/* A cancellation skips the queue. False: the text is something else. */
+static TRP_NOINLINE bool request_queue_take_cancel(trp_hub_connection_t *connection,
+                                                   troupe_text_t text)
+{
+    const troupe_text_t action = TROUPE_TEXT("\"" TRP_HUB_CANCEL "\"");
+    trp_hub_envelope_t envelope;
+    if (text.size > CANCEL_SIZE_MAX || memchr(text.data, '@', text.size) == NULL ||
+        !trp_hub_envelope_parse(text, &envelope) || !trp_hub_envelope_has_id(&envelope) ||
+        !troupe_text_equal(envelope.action, action)) {
+        return false;
+    }
+    trp_hub_count(connection->shard, TRP_HUB_SUCCEEDED, 1);
+    request_queue_cancel(connection, envelope.id);
+    hub_request_queue_poll(connection);
+    return true;
+}
+
+static TRP_NOINLINE void request_queue_keep(trp_hub_connection_t *connection, input_kind_t kind,
+                                            troupe_text_t text)
+{
+    if (request_queue_take_cancel(connection, text)) {
+        return;
+    }
+    if (kind != INPUT_REQUEST &&
+        connection->commands_len == connection->hub->options.limits.commands_max) {
+        request_queue_flood(connection, "too many commands");
+    } else if (trp_hub_connection_check(connection, "intake",
+                                        queue_enter(connection, kind, text))) {
+        hub_request_queue_poll(connection);
+    }
+}
+
+/* Starts or queues a command or a request, which must be UTF-8. */
+static void hub_request_queue_take(trp_hub_connection_t *connection, troupe_text_t text)
+{
+    const input_kind_t kind = input_kind_of(text);
+    trp_hub_count(connection->shard, TRP_HUB_REQUESTS, kind == INPUT_REQUEST);
+    if (TRP_UNLIKELY(kind == INPUT_PING)) {
+        trp_hub_output_pong(connection);
+    } else if (TRP_UNLIKELY(!trp_list_is_empty(&connection->waiting) ||
+                            !input_may_begin(connection, kind))) {
+        request_queue_keep(connection, kind, text);
+    } else if (TRP_LIKELY(connection->running_len == 0) ||
+               !request_queue_take_cancel(connection, text)) {
+        input_begin(connection, kind, text);
+        if (TRP_UNLIKELY(!trp_list_is_empty(&connection->calls))) {
+            hub_request_queue_poll(connection);
+        }
+    }
+}
+
+/* Drops the queue and the deferred calls when the connection ends. */
+static void hub_request_queue_abandon(trp_hub_connection_t *connection)
+{
+    trp_hub_count(connection->shard, TRP_HUB_ABANDONED, connection->requests_len);
+    TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
+        queue_leave(connection, waiter_of(at));
+    }
+    trp_hub_calls_abandon(connection);
+}
 
 /* ---- beginning ------------------------------------------------------------------------------- */
 
@@ -26,7 +326,7 @@ static void connection_open_socket(trp_hub_connection_t *connection)
         (is_packed ? TRP_HUB_FORM_MSGPACK : 0) | (terms->deflates ? TRP_HUB_FORM_DEFLATED : 0);
     connection->socket->tells_drain = true;
     trp_hub_auth_upgrade(connection);
-    trp_hub_request_queue_poll(connection);
+    hub_request_queue_poll(connection);
 }
 
 /* A sink is used only once. A restarted actor stops, as it would with a socket. */
@@ -82,7 +382,7 @@ static void connection_on_binary(trp_hub_connection_t *connection, trp_view_t pa
     if (json->size > connection->hub->options.limits.message_size_max) {
         trp_hub_output_close(connection, TROUPE_CLOSE_TOO_BIG, "too large as JSON");
     } else if (err == TROUPE_OK) {
-        trp_hub_request_queue_take(connection, trp_hub_text(trp_buf_view(json)));
+        hub_request_queue_take(connection, trp_hub_text(trp_buf_view(json)));
     } else if (err == TROUPE_EBODY) { /* The partial JSON may hold the request's id. */
         trp_hub_count(connection->shard, TRP_HUB_REQUESTS, 1);
         trp_hub_pipeline_refuse(connection, trp_hub_text(trp_buf_view(json)),
@@ -101,11 +401,11 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
         connection_on_binary(connection, body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WAKE)) {
         connection->is_woken = false;
-        trp_hub_request_queue_poll(connection);
+        hub_request_queue_poll(connection);
     } else if (trp_hub_is_resume(hub, message)) {
         trp_hub_resume_end(connection, message->body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_TEXT) && connection->sink != NULL) {
-        trp_hub_request_queue_take(connection, trp_hub_text(body));
+        hub_request_queue_take(connection, trp_hub_text(body));
     } else if (hub->options.hooks.message != NULL) {
         (void)trp_hub_connection_check(
             connection, "message",
@@ -126,7 +426,7 @@ static troupe_err_t connection_receive(troupe_actor_t *self, void *state,
         trp_hub_auth_refresh(connection);
     }
     if (TRP_LIKELY(message->is_frame && message->type.id == TROUPE_TYPE_TEXT.id)) {
-        trp_hub_request_queue_take(state, (troupe_text_t){message->body, message->size});
+        hub_request_queue_take(state, (troupe_text_t){message->body, message->size});
     } else {
         connection_on_other(state, message);
     }
@@ -152,7 +452,7 @@ static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reas
     const troupe_hub_options_t *options = &connection->hub->options;
     const bool was_open = connection->is_open;
     connection->is_open = false;
-    trp_hub_request_queue_abandon(connection);
+    hub_request_queue_abandon(connection);
     if (was_open && options->hooks.disconnected != NULL) {
         options->hooks.disconnected(self, options->context);
     }

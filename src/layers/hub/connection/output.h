@@ -9,7 +9,7 @@
 #ifndef TROUPE_HUB_CONNECTION_OUTPUT_H
 #define TROUPE_HUB_CONNECTION_OUTPUT_H
 
-#include "hub/codec/envelope.h"
+#include "hub/codec/json.h"
 #include "hub/connection/connection.h"
 
 /* Sends an envelope in the client's encoding. False: the connection is ending, possibly because of this send. */

@@ -15,10 +15,12 @@
 #include "contract/value.h"
 #include "hub/codec/json.h"
 #include "hub/connection/call.h"
-#include "hub/expose/proxies.h"
 #include "rpc/client/actor_call.h"
 #include "rpc/client/proxy.h"
 #include "rpc/exposure.h"
+
+static troupe_err_t hub_proxies_get(trp_hub_connection_t *connection,
+                                    const troupe_service_t *service, troupe_proxy_t **ret_proxy);
 
 /* Immutable once the hub has its routes. The node owns it. */
 typedef struct exposed_service {
@@ -76,7 +78,7 @@ static troupe_err_t service_call(trp_hub_call_t *call, const exposed_service_t *
 {
     const troupe_call_options_t options = {.size = sizeof(options), .key = key};
     troupe_request_t outgoing = {NULL, service_method_of(call), call->request.message, &options};
-    TROUPE_TRY(trp_hub_proxies_get(call->connection, exposed->rules.service, &outgoing.proxy));
+    TROUPE_TRY(hub_proxies_get(call->connection, exposed->rules.service, &outgoing.proxy));
     if (exposed->rules.user_is_key &&
         !trp_exposure_check_servant(&exposed->rules, trp_proxy_instances(outgoing.proxy, key),
                                     call->request.hub->runtime->log)) {
@@ -274,4 +276,54 @@ troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub, const troupe_service_t
     }
     trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
     return TROUPE_OK;
+}
+
+/* ---- proxies --------------------------------------------------------------------------------- */
+
+typedef struct trp_hub_proxy {
+    struct trp_hub_proxy *next;
+    const troupe_service_t *service;
+    troupe_proxy_t *proxy;
+} proxies_item_t;
+
+/* Finds or opens the proxy of the connection's current user. The errors of troupe_proxy_open. */
+static troupe_err_t hub_proxies_get(trp_hub_connection_t *connection,
+                                    const troupe_service_t *service, troupe_proxy_t **ret_proxy)
+{
+    for (const proxies_item_t *item = connection->proxies; item != NULL; item = item->next) {
+        if (item->service == service) {
+            *ret_proxy = item->proxy;
+            return TROUPE_OK;
+        }
+    }
+    const troupe_hub_session_t *session = trp_hub_identity_session(connection->identity);
+    char user[TROUPE_HUB_NAME_SIZE_MAX + 1] = "";
+    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+    options.service = service;
+    if (session != NULL && session->user.size > 0) {
+        TRP_ASSERT(session->user.size < sizeof(user));
+        options.principal = memcpy(user, session->user.data, session->user.size);
+    }
+    proxies_item_t *item = trp_alloc(sizeof(*item));
+    troupe_err_t err = item != NULL
+                           ? troupe_proxy_open(connection->hub->runtime->node, &options, ret_proxy)
+                           : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_free(item);
+        return err;
+    }
+    (*ret_proxy)->is_for_outside_user = options.principal != NULL;
+    *item = (proxies_item_t){connection->proxies, service, *ret_proxy};
+    connection->proxies = item;
+    return TROUPE_OK;
+}
+
+void trp_hub_proxies_close(trp_hub_connection_t *connection)
+{
+    while (connection->proxies != NULL) {
+        proxies_item_t *item = connection->proxies;
+        connection->proxies = item->next;
+        troupe_proxy_close(&item->proxy);
+        trp_free(item);
+    }
 }

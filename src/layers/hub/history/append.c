@@ -8,7 +8,7 @@
 #include "hub/broadcast/membership.h"
 #include "hub/broadcast/target_index.h"
 #include "hub/options.h"
-#include "pubsub/history/history_cursor.h"
+#include "pubsub/history/history_wire.h"
 
 /* A history's size limit: small enough for a socket's output to hold all of it in any encoding. */
 #define NUMBERED_SIZE_MAX (2u * 1024u * 1024u)

@@ -10,7 +10,6 @@
 
 #include "hub/backplane/bridge_state.h"
 #include "hub/broadcast/send.h"
-#include "hub/presence/notify.h"
 #include "hub/presence/presence_state.h"
 
 #define SYNC_ACTOR_TICK_KEY 1u

@@ -11,7 +11,6 @@
 #include "durable/durable.h"
 #include "durable/owner/topic.h"
 #include "durable/producer.h"
-#include "node/admin/admin_frame.h"
 #include "node/admin/admin_json.h"
 #include "node/admin/admin_session.h"
 #include "node/module.h"

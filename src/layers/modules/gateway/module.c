@@ -18,7 +18,6 @@
 #include "gateway/stats/top_sessions.h"
 #include "gateway/stats/traffic.h"
 #include "gateway/tls/tls_context.h"
-#include "node/admin/admin_frame.h"
 #include "node/admin/admin_session.h"
 #include "node/monitor/prometheus.h"
 

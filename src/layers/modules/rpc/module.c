@@ -20,7 +20,6 @@
 #include "gateway/sockaddr.h"
 #include "gateway/tls/tls_client.h"
 #include "modules/gateway/module.h"
-#include "node/admin/admin_frame.h"
 #include "node/admin/admin_session.h"
 #include "node/monitor/prometheus.h"
 #include "node/node_cluster.h"

@@ -9,7 +9,7 @@
 
 #include "base/memory.h"
 #include "contract/float_text.h"
-#include "gateway/connector/resolve.h"
+#include "gateway/connector/connector.h"
 #include "gateway/tls/tls_client.h"
 #include "modules/trace/export.h"
 #include "node/admin/admin_session.h"

@@ -14,9 +14,8 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "durable/client.h"
-#include "nats/jetstream/js_list.h"
 #include "nats/jetstream/js_reply.h"
-#include "nats/jetstream/js_rights.h"
+#include "nats/jetstream/js_request.h"
 
 /* The bounds of one connection. Consumers without pulls have places of their own, so a request that waits for room always gets it. */
 #define JETSTREAM_PULLED_MAX 1024u

@@ -47,7 +47,6 @@ void trp_js_reply_stream(trp_nats_client_t *client, trp_view_t reply, trp_js_cal
                          const trp_js_names_t *names, const trp_js_stream_t *stream);
 /* Opens the object of a reply, and writes its `type`. */
 void trp_js_write_begin(trp_json_t *json, trp_js_call_t call);
-void trp_js_write_page(trp_json_t *json, uint64_t total, uint64_t offset, uint64_t limit);
 
 /* Sends a status such as "404 No Messages" for a pull. `unsent`, unless 0, is the number of entries that the pull
  * did not get. */
@@ -57,5 +56,15 @@ void trp_js_reply_status(trp_nats_client_t *client, trp_view_t reply, const char
 bool trp_js_reply_entry(trp_nats_client_t *client, trp_nats_subscription_t *subscription,
                         const trp_js_names_t *names, const trp_durable_frame_t *answer,
                         const trp_durable_entry_t *entry);
+
+/* ---- js list --------------------------------------------------------------------------------- */
+
+/* Lists the durable topics as streams.
+ *
+ * Thread rule: in a callback of the client's actor. */
+
+/* Begins to answer STREAM_NAMES or STREAM_LIST. False: another list runs, so the request must be tried again. */
+bool trp_js_list(trp_nats_client_t *client, const trp_js_request_t *request, trp_view_t reply);
+bool trp_js_list_is_running(const trp_nats_client_t *client);
 
 #endif

@@ -11,6 +11,7 @@
 
 #include "durable/wire.h"
 #include "nats/protocol.h"
+#include "nats/users.h"
 
 #define TRP_JS_APPEND "troupe.append."
 #define TRP_JS_NAME_SIZE (TROUPE_DURABLE_NAME_SIZE_MAX + 1)
@@ -84,5 +85,24 @@ trp_view_t trp_js_subject_of(const char *topic, char room[TRP_JS_SUBJECT_SIZE]);
 /* Writes the reply subject for an entry of the answer to a PULL. */
 trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_frame_t *answer,
                               const trp_durable_entry_t *entry, char room[TRP_JS_SUBJECT_SIZE]);
+
+/* ---- js rights ------------------------------------------------------------------------------- */
+
+/* Applies a user's rules to JetStream's requests. A NULL user may do everything.
+ *
+ * Thread rule: pure functions. */
+
+/* Returns NULL if the request is allowed, and otherwise the reason, which is static. */
+const char *trp_js_check_request(const trp_nats_user_t *user, const trp_js_request_t *request,
+                                 trp_view_t subject);
+/* Whether a list may show the stream. */
+bool trp_js_may_see(const trp_nats_user_t *user, const trp_js_names_t *names);
+/* These two check work that is already open. The first returns as trp_js_check_request does. */
+const char *trp_js_check_call(const trp_nats_user_t *user, trp_js_call_t call,
+                              const trp_js_names_t *names);
+bool trp_js_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names);
+
+/* Writes the subject of the consumer's pulls, which rules and errors name. */
+trp_view_t trp_js_pull_subject(const trp_js_names_t *names, char room[TRP_JS_SUBJECT_SIZE]);
 
 #endif

@@ -8,7 +8,7 @@
 #ifndef TROUPE_RPC_CLIENT_ACTOR_CALL_H
 #define TROUPE_RPC_CLIENT_ACTOR_CALL_H
 
-#include "rpc/call_window.h"
+#include "rpc/call_pacer.h"
 #include "rpc/client/stream.h"
 
 /* The state of an actor's pending call. */

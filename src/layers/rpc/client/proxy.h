@@ -19,7 +19,7 @@
 #include <troupe/ref.h>
 
 #include "base/thread.h"
-#include "rpc/connection/connection.h"
+#include "rpc/connection/state.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
 

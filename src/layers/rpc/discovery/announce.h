@@ -58,4 +58,16 @@ uint8_t *trp_announcement_write(const trp_announcement_t *list, size_t *ret_size
 /* Decodes an announcement from node `uid`. The caller frees `servants`. EPROTOCOL, ENOMEM. */
 troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announcement_t *ret_list);
 
+/* ---- drain ack ------------------------------------------------------------------------------- */
+
+/* Notifies a stopping peer when this node has no more calls in flight to it. The peer has already withdrawn its
+ * services, so no new call chooses it.
+ *
+ *     STOPS --> each dispatcher: any actor calls? --> the pending table: any thread calls? --> QUIET
+ *                   ^------------- poll until there are none -------------'
+ *
+ * Thread rule: the system dispatcher. */
+
+void trp_drain_ack_init(trp_drain_ack_t *drain_ack);
+
 #endif

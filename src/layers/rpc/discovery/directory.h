@@ -21,7 +21,7 @@
 
 #include "base/list.h"
 #include "base/view.h"
-#include "contract/compatible.h"
+#include "contract/compare.h"
 #include "rpc/discovery/balancer.h"
 
 #define TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX 255u

@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "contract/compatible.h"
+#include "contract/compare.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
 #include "rpc/server/servant.h"

@@ -20,7 +20,7 @@
 #include "base/text.h"
 #include "base/view.h"
 #include "gateway/limits.h"
-#include "gateway/listener/peek_placement.h"
+#include "gateway/listener/listener.h"
 #include "gateway/session/bytes_readable.h"
 #include "gateway/session/session.h"
 #include "rpc/endpoint/exposed.h"

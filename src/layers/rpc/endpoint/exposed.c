@@ -3,7 +3,12 @@
 
 #include "rpc/endpoint/exposed.h"
 
+#include <string.h>
+
+#include "actor/api/actor.h"
+#include "base/buf.h"
 #include "base/memory.h"
+#include "rpc/internal.h"
 #include "rpc/server/servant.h"
 
 typedef struct exposed_item {
@@ -29,7 +34,8 @@ static void exposed_destroy(trp_node_cleanup_t *cleanup)
     trp_free(exposed);
 }
 
-const trp_exposure_t *trp_exposed_find(const trp_exposed_t *exposed, trp_view_t name)
+/* NULL: the service is not listed. */
+static const trp_exposure_t *exposed_find(const trp_exposed_t *exposed, trp_view_t name)
 {
     for (size_t i = 0; i < exposed->len; i++) {
         if (trp_view_equal_string(name, exposed->items[i].name)) {
@@ -46,7 +52,7 @@ static troupe_err_t exposed_add(trp_exposed_t *exposed, const troupe_endpoint_se
     const trp_exposure_t rules = {service, given->methods, given->user_is_key,
                                   given->client_names_key, given->is_anonymous};
     const char *problem = "service: is NULL, or is listed twice";
-    if (service != NULL && trp_exposed_find(exposed, trp_view_from_string(service->name)) == NULL) {
+    if (service != NULL && exposed_find(exposed, trp_view_from_string(service->name)) == NULL) {
         problem = trp_exposure_validate(&rules);
     }
     if (problem != NULL) {
@@ -106,7 +112,7 @@ troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t
                                const trp_request_t *head, trp_view_t body, troupe_text_t *key)
 {
     if (head->method == TRP_METHOD_DESCRIBE) {
-        return trp_exposed_find(client->exposed, body) != NULL ? TROUPE_OK : TROUPE_ENOENT;
+        return exposed_find(client->exposed, body) != NULL ? TROUPE_OK : TROUPE_ENOENT;
     }
     if (client->exposure == NULL || client->exposure_contract != head->contract) {
         client->exposure = exposed_find_version(self, client->exposed, head->contract);
@@ -123,4 +129,67 @@ troupe_err_t trp_exposed_admit(const troupe_actor_t *self, trp_endpoint_client_t
                    trp_exposure_bind_key(rules, client->principal, key)
                ? TROUPE_OK
                : TROUPE_EPERM;
+}
+
+/* ---- service list ---------------------------------------------------------------------------- */
+
+#define LIST_SIZE_MAX 60000u
+
+typedef struct list_writer {
+    const trp_exposed_t *exposed; /* May be NULL. */
+    trp_buf_t rows;
+    troupe_err_t error;
+} list_writer_t;
+
+static troupe_err_t list_add(trp_buf_t *rows, const troupe_service_info_t *info, size_t name_size)
+{
+    uint8_t head[TRP_OFFER_SIZE];
+    trp_store_le64(head, info->hash);
+    head[8] = (uint8_t)info->instances;
+    head[9] = (uint8_t)name_size;
+    TROUPE_TRY(trp_buf_append(rows, head, sizeof(head)));
+    return trp_buf_append(rows, info->name, name_size);
+}
+
+/* Several servants of one version are one row. */
+static bool list_has(const trp_buf_t *rows, const troupe_service_info_t *info, size_t name_size)
+{
+    for (size_t at = 0; at < rows->size; at += TRP_OFFER_SIZE + rows->data[at + 9]) {
+        if (trp_load_le64(rows->data + at) == info->hash && rows->data[at + 9] == name_size &&
+            memcmp(rows->data + at + TRP_OFFER_SIZE, info->name, name_size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void list_visit(void *context, const troupe_service_info_t *info)
+{
+    list_writer_t *writer = context;
+    size_t size = strlen(info->name);
+    if (writer->exposed != NULL &&
+        exposed_find(writer->exposed, trp_view_make(info->name, size)) == NULL) {
+        return;
+    }
+    if (writer->error == TROUPE_OK && info->is_reachable && !list_has(&writer->rows, info, size)) {
+        writer->error = list_add(&writer->rows, info, size);
+    }
+}
+
+troupe_err_t trp_service_list_send(troupe_actor_t *self, void *state,
+                                   const trp_endpoint_client_t *client, uint64_t id)
+{
+    list_writer_t writer = {.exposed = client->exposed};
+    trp_forward_answer_t answer = {.headers = {NULL, 0}};
+    trp_buf_init(&writer.rows, LIST_SIZE_MAX);
+    trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit,
+                                &writer);
+    const trp_answer_t head = {.status = (uint16_t)writer.error, .id = id};
+    trp_answer_put(answer.head, &head);
+    if (writer.error == TROUPE_OK) {
+        answer.rest = trp_buf_view(&writer.rows);
+    }
+    troupe_err_t err = client->on_answer(self, state, &answer);
+    trp_buf_fini(&writer.rows);
+    return err;
 }

@@ -16,8 +16,8 @@
 #include "rpc/cancel.h"
 #include "rpc/client/result.h"
 #include "rpc/client/session_window.h"
+#include "rpc/endpoint/exposed.h"
 #include "rpc/endpoint/forward_select.h"
-#include "rpc/endpoint/service_list.h"
 #include "rpc/internal.h"
 
 #define FORWARD_TIMEOUT_NS (UINT64_C(60) * TRP_NS_PER_S) /* If the client gives no timeout. */

@@ -28,4 +28,17 @@ void trp_instance_router_release(troupe_actor_t *self, void *state, const troupe
 /* Ends the per-caller instances whose callers were on a lost node. Any thread. */
 void trp_instance_routers_node_down(const trp_rpc_t *rpc, uint64_t node);
 
+/* ---- key front ------------------------------------------------------------------------------- */
+
+/* The front of a service whose instances are entities. It passes each request to the entity of its key, on this node or
+ * through the front of the node that owns the key. The entity answers the caller itself.
+ *
+ * Thread rule: the front's dispatcher, unless a function says otherwise. */
+
+/* Takes the place of the program's behavior in a front. */
+extern const troupe_behavior_t trp_key_front_behavior;
+
+/* Makes the kind whose entities are instances of `front->worker`. The errors of troupe_kind_offer. Any thread. */
+troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_options_t *options);
+
 #endif

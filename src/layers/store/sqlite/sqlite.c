@@ -10,15 +10,50 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include <troupe/error.h>
+
 #include "base/assert.h"
 #include "base/file_path.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "store/engine.h"
 #include "store/rows.h"
-#include "store/sqlite/errors.h"
 #include "store/sqlite/file.h"
 #include "store/sqlite/statements.h"
+
+static inline troupe_err_t trp_sqlite_error_of(int code, int system_error)
+{
+    switch (code) {
+    case SQLITE_FULL:
+        return TROUPE_EFULL;
+    case SQLITE_READONLY:
+    case SQLITE_PERM:
+        return TROUPE_EPERM;
+    case SQLITE_BUSY:
+        return TROUPE_EBUSY;
+    case SQLITE_NOMEM:
+        return TROUPE_ENOMEM;
+    case SQLITE_CORRUPT:
+    case SQLITE_NOTADB:
+    case SQLITE_CONSTRAINT:
+    case SQLITE_ERROR: /* The SQL is fixed, so the tables are not what it expects. */
+        return TROUPE_EBODY;
+    default:
+        break;
+    }
+    switch (system_error) {
+    case ENOENT:
+        return TROUPE_ENOENT;
+    case EACCES:
+    case EROFS:
+        return TROUPE_EPERM;
+    case ENOSPC:
+    case EDQUOT:
+        return TROUPE_EFULL;
+    default:
+        return TROUPE_ESYSTEM;
+    }
+}
 
 #define SQLITE_WAIT_MS 1000 /* For another program's lock. */
 /* In pages. The WAL is checkpointed at half the database's size, within these bounds. */

@@ -11,14 +11,18 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "net/link/dial/dialler.h"
+#include "net/link/direct/direct.h"
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
 #include "net/link/receive/receive.h"
 #include "net/link/relay/way.h"
+#include "net/link/socket/curve.h"
 #include "net/link/socket/names.h"
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
+
+static void outbound_advance(trp_link_t *link, trp_outbound_t *conn);
 
 #define OUTBOUND_LOOKUP_POLL_MS 50u /* The longest time between two checks of a lookup. */
 /* A handshake step gets this multiple of the elapsed time as extra timeout, since it needs more round trips than the
@@ -54,7 +58,7 @@ static troupe_err_t outbound_connect(trp_link_t *link, trp_outbound_t *conn)
     conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS);
     trp_timer_set(link, &conn->deadline, conn->due_ns - link->now);
     if (!trp_way_dials(conn->way)) {
-        trp_outbound_advance(link, conn);
+        outbound_advance(link, conn);
     }
     trp_way_hurry(link, conn);
     return TROUPE_OK;
@@ -149,7 +153,8 @@ static void outbound_on_deadline(trp_link_t *link, void *owner)
     }
 }
 
-void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn)
+/* The attempt has its TCP connection, or has passed ZeroMQ's handshake: the next step gets its own deadline. */
+static void outbound_advance(trp_link_t *link, trp_outbound_t *conn)
 {
     if (conn->is_session) {
         return;
@@ -316,7 +321,8 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
     }
 }
 
-bool trp_outbound_reopen_lane(trp_link_t *link, trp_socket_t *socket)
+/* After a failure or a refusal on an unconfirmed lane, tries another connection. False: the session must end. */
+static bool outbound_reopen_lane(trp_link_t *link, trp_socket_t *socket)
 {
     if (!socket->is_unconfirmed || ++socket->misses > OUTBOUND_MISSES_MAX) {
         return false;
@@ -436,7 +442,7 @@ bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
         }
         if (++socket->replies > TRP_LINK_REPLIES_MAX) {
             trp_outbound_fail(link, conn, TROUPE_EPROTOCOL, "the peer sends on this node's lane");
-        } else if (!trp_outbound_reopen_lane(link, socket)) {
+        } else if (!outbound_reopen_lane(link, socket)) {
             trp_handshake_refused(link, conn,
                                   trp_view_make(zmq_msg_data(&message), zmq_msg_size(&message)));
         }
@@ -465,4 +471,114 @@ bool trp_outbound_read_sent(trp_link_t *link)
         }
     }
     return has_done;
+}
+
+/* ---- monitor --------------------------------------------------------------------------------- */
+
+/* Reads the events of ZeroMQ's socket monitor, which tell why an outbound connection has failed. */
+
+#define OUTBOUND_KEYS_AT_ONCE 16u       /* Keys tried between back-offs. */
+#define OUTBOUND_LAST_BUDGET (1u << 20) /* Bytes read before a broken session is ended. */
+
+/* Returns OK if the connection survives the event. */
+static troupe_err_t outbound_event_error(const trp_link_t *link, const trp_monitor_event_t *event,
+                                         const char **ret_text)
+{
+    switch (event->event) {
+    case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
+        *ret_text = "the peer does not allow this node's key";
+        return TROUPE_EAUTH;
+    case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
+        if (event->value != ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH) {
+            *ret_text = "the peer is not a Troupe node; check the address";
+            return TROUPE_EPROTOCOL;
+        }
+        *ret_text = link->has_curve ? "the peer uses no keys" : "the peer requires a key";
+        return TROUPE_EAUTH;
+    case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
+        /* Not necessarily a refusal. A proxy without a backend does the same, and so does a node without descriptors. */
+        *ret_text = link->has_curve
+                        ? "the peer ended the handshake: it is not ready, or its key is not among "
+                          "this node's allowed keys"
+                        : "the peer ended the handshake: it is not ready, or it requires a key";
+        return TROUPE_EUNREACHABLE;
+    case ZMQ_EVENT_DISCONNECTED:
+        *ret_text = "the connection was closed";
+        return TROUPE_EUNREACHABLE;
+    case ZMQ_EVENT_CLOSED:
+    case ZMQ_EVENT_CONNECT_RETRIED:
+        *ret_text = "the address can't be reached";
+        return TROUPE_EUNREACHABLE;
+    default:
+        return TROUPE_OK;
+    }
+}
+
+/* A handshake that closes without a reason may have used the wrong server key, so all keys are tried before a
+ * failure is reported. A late close is the peer's timeout, and does not rule the key out. */
+static bool outbound_try_next_key(trp_link_t *link, trp_outbound_t *conn)
+{
+    trp_dial_t *dial = conn->dial;
+    if (!link->has_curve || conn->is_session || dial == NULL ||
+        link->now - conn->begun_ns >= trp_clock_from_ms(TRP_LINK_ACCEPT_MS)) {
+        return false;
+    }
+    trp_curve_skip(link, dial, conn->server_key.text);
+    if (dial->keys_failed + 1 >= trp_curve_turns(link, conn->address)) {
+        return false;
+    }
+    dial->keys_failed += 1;
+    trp_outbound_abandon(link, conn);
+    if (dial->keys_failed % OUTBOUND_KEYS_AT_ONCE == 0) {
+        trp_dial_later(link, dial);
+    } else {
+        trp_dial_start(link, dial);
+    }
+    return true;
+}
+
+/* Beside a direct lane, a data connection can be open for relayed frames. A proxy may close it for its silence. */
+static bool outbound_is_unused(const trp_socket_t *socket)
+{
+    return socket->conn->is_session && socket->lane != TRP_LANE_CONTROL &&
+           trp_socket_is_own(socket) &&
+           trp_direct_is_carrying(socket->conn->peer, (trp_lane_t)socket->lane);
+}
+
+void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
+{
+    trp_outbound_t *conn = socket->conn;
+    trp_monitor_event_t event;
+    while (!conn->is_closed && trp_monitor_next(socket->monitor, &event)) {
+        const char *text = "";
+        troupe_err_t reason = outbound_event_error(link, &event, &text);
+        if (event.event == ZMQ_EVENT_CONNECTED) {
+            socket->fd = (int)event.value;
+        }
+        if (event.event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
+            trp_list_unlink(&socket->queued);
+        }
+        if (reason == TROUPE_OK) {
+            socket->steps++;
+            outbound_advance(link, conn);
+        }
+        if (reason != TROUPE_OK && outbound_is_unused(socket)) {
+            trp_socket_close(link, socket);
+            return;
+        }
+        if (reason != TROUPE_OK && outbound_reopen_lane(link, socket)) {
+            return;
+        }
+        if (reason != TROUPE_OK && conn->is_session) {
+            /* First read the peer's last frames, which may include a BYE. */
+            (void)trp_receive_run(link, OUTBOUND_LAST_BUDGET);
+            if (conn->way == TRP_WAY_DUPLEX) {
+                (void)trp_outbound_on_reply(link, &conn->lanes[TRP_LANE_CONTROL]);
+            }
+        }
+        bool is_silent = event.event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
+        if (reason != TROUPE_OK && !(is_silent && outbound_try_next_key(link, conn))) {
+            trp_outbound_fail(link, conn, reason, text);
+        }
+    }
 }

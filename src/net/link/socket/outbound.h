@@ -37,8 +37,6 @@ void trp_outbound_free_closed(trp_link_t *link);
  * be static. */
 void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reason,
                        const char *text);
-/* After a failure or a refusal on an unconfirmed lane, tries another connection. False: the session must end. */
-bool trp_outbound_reopen_lane(trp_link_t *link, trp_socket_t *socket);
 /* Fails an attempt that has had no answer. */
 void trp_outbound_time_out(trp_link_t *link, trp_outbound_t *conn);
 
@@ -59,9 +57,6 @@ void trp_outbound_close_duplicates(trp_link_t *link, const trp_outbound_t *excep
 
 /* Restarts the attempts to `address` that expect a key other than `key`. */
 void trp_outbound_change_key(trp_link_t *link, const char *address, const char *key);
-
-/* The attempt has its TCP connection, or has passed ZeroMQ's handshake: the next step gets its own deadline. */
-void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn);
 
 void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket);
 /* Reads a DEALER, on which refusals arrive, and on a guest the frames of a reverse session. Returns whether it read a

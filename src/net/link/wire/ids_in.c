@@ -14,7 +14,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "contract/compatible.h"
+#include "contract/compare.h"
 #include "net/link/limits.h"
 
 /* Only a hung dispatcher causes this many retired names. Further ones are released at once. */

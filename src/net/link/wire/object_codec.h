@@ -15,7 +15,7 @@
 #include <troupe/events.h>
 
 #include "actor/api/memory.h"
-#include "actor/api/types.h"
+#include "actor/api/message.h"
 #include "base/view.h"
 
 #define TRP_OBJECT_LOCKS 16u

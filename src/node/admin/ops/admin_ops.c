@@ -10,7 +10,7 @@
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"
-#include "node/admin/admin_frame.h"
+#include "node/admin/admin_session.h"
 
 static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_request_t *request)
 {

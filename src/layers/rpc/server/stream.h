@@ -9,8 +9,8 @@
  *
  * Thread rule: the servant's dispatcher. */
 
-#ifndef TROUPE_RPC_SERVER_STREAM_REST_H
-#define TROUPE_RPC_SERVER_STREAM_REST_H
+#ifndef TROUPE_RPC_SERVER_STREAM_H
+#define TROUPE_RPC_SERVER_STREAM_H
 
 #include "rpc/server/servant.h"
 
@@ -28,13 +28,5 @@ typedef struct trp_stream_answer {
 
 void trp_stream_rests_init(trp_rpc_shard_t *shard);
 void trp_stream_rests_fini(trp_rpc_shard_t *shard);
-
-/* Takes over the buffers of both answers on success. A stateful entity must be in a callback. EFULL, ENOMEM,
- * EOVERLOAD. */
-troupe_err_t trp_stream_rest_keep(const trp_due_t *due, trp_stream_answer_t replies,
-                                  trp_stream_answer_t end);
-/* Handles a pull or a cancel that was sent to `servant`. False: no rest of that stream is kept. */
-bool trp_stream_rest_serve(trp_rpc_shard_t *shard, uint64_t servant, troupe_ref_t caller,
-                           const trp_request_t *request);
 
 #endif

@@ -10,8 +10,8 @@
  *
  * Thread rule: any thread, without the depot's mutex. */
 
-#ifndef TROUPE_ACTOR_MEMORY_SHARED_BLOCK_H
-#define TROUPE_ACTOR_MEMORY_SHARED_BLOCK_H
+#ifndef TROUPE_ACTOR_MEMORY_BODY_H
+#define TROUPE_ACTOR_MEMORY_BODY_H
 
 #include "actor/memory/pool.h"
 
@@ -21,7 +21,6 @@
 
 /* As trp_depot_take_large. Also returns NULL without readers, and at the bounds. */
 void *trp_shared_block_take(trp_depot_t *depot, size_t size);
-void trp_shared_block_put(trp_depot_t *depot, trp_large_t *large);
 /* Moves the lent blocks that nobody reads any more to the cache. */
 void trp_shared_block_reclaim(trp_depot_t *depot);
 
