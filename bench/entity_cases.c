@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The benchmarks of entities. docs/internals/benchmarks.md has their methods. */
+/* The benchmarks of entities. bench/README.md has their methods. */
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The libraries that Troupe stands on; docs/internals/dependencies.md says why each. scripts/bootstrap installs
+# The libraries that Troupe stands on; src/README.md says why each. scripts/bootstrap installs
 # their packages. TroupeParts.cmake finds those of the optional parts.
 
 # From its cache, CMake 3.25 gives libzmq's -isystem flags in another form, and a second configure would rebuild all.

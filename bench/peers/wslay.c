@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* What it takes to make a message of a masked text frame: wslay beside Troupe's own decoder, which
- * is there for this reason (docs/internals/dependencies.md). With libwslay-dev, after scripts/test:
+ * is there for this reason (src/README.md). With libwslay-dev, after scripts/test:
  *
  *     cc -O2 -D_GNU_SOURCE -Iinclude -Isrc bench/peers/wslay.c build/release/libtroupe.a \
  *         -lwslay -lz -o build/wslay && build/wslay */

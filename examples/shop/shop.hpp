@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The shop's actors. Every node runs all of them. docs/guide/shop.md walks through this file. */
+/* The shop's actors. Every node runs all of them. examples/shop/README.md walks through this file. */
 
 #ifndef TROUPE_SHOP_SHOP_HPP
 #define TROUPE_SHOP_SHOP_HPP

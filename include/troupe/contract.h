@@ -7,7 +7,7 @@
  *
  * `message` is always a struct of the layout. Input is checked against the layout's limits before
  * memory is allocated. Output is checked too, so a peer never gets a message that it would refuse.
- * docs/reference/wire/contract.md specifies the MessagePack and JSON encodings.
+ * spec/contract.md specifies the MessagePack and JSON encodings.
  *
  * Thread rule: any thread; what is passed belongs to the caller. Since 0.1. */
 

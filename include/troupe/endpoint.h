@@ -8,7 +8,7 @@
  *     err = troupe_endpoint_open(node, TROUPE_WITH(endpoint, .listener.address = "*:7000"), &endpoint);
  *
  * Clients open a proxy (<troupe/call.h>) to "troupe+tcp://host:7000" or "troupe+tls://...", and
- * need no node. docs/reference/wire/rpc.md specifies the protocol. Any client that may connect can list the
+ * need no node. spec/rpc.md specifies the protocol. Any client that may connect can list the
  * exposed services and read their whole contracts. Without the option `services`, all are exposed.
  *
  * The listener's limits and `calls_max` apply to each client. A request or reply above

@@ -3,7 +3,7 @@
 
 /* The hub: browsers and apps connect to any node by WebSocket, call actions
  * (<troupe/hub_request.h>), and get broadcasts from any node (<troupe/hub_broadcast.h>).
- * docs/guide/hub.md shows how, docs/reference/wire/hub.md what is said on the wire.
+ * docs/guide/hub.md shows how, spec/hub.md what is said on the wire.
  *
  *     static const troupe_hub_action_t actions[] = {{.name = "say", .run = on_say}};
  *     static const troupe_hub_handler_t chat = {"chat", actions, .action_len = 1};
@@ -86,7 +86,7 @@ typedef enum troupe_hub_error {
     TROUPE_HUB_ERROR_LEN
 } troupe_hub_error_t;
 
-/* Limits per connection; see "Bounded work" in docs/reference/wire/hub.md. Zero means the default. */
+/* Limits per connection; see "Bounded work" in spec/hub.md. Zero means the default. */
 typedef struct troupe_hub_limits {
     uint32_t message_size_max; /* As JSON, both ways; 1 MiB, at most 16 MiB. */
     uint32_t actions_max;      /* Deferred requests, and as many waiting ones. 16. */

@@ -156,7 +156,7 @@ typedef enum troupe_hub_call_kind {
     TROUPE_HUB_CALL_LOGOUT,   /* However it ends, later sockets are logged out. */
     TROUPE_HUB_CALL_JOIN,     /* Joins `group` and, on success, rejoins when needed. */
     TROUPE_HUB_CALL_LEAVE,    /* However it ends, `group` is not joined again. */
-    TROUPE_HUB_CALL_PRESENCE, /* Lists the members of `group`; see docs/reference/wire/hub.md. */
+    TROUPE_HUB_CALL_PRESENCE, /* Lists the members of `group`; see spec/hub.md. */
     TROUPE_HUB_CALL_CONNECT,  /* Ends when the client is CONNECTED. */
     /* Skips the queue, and ends other calls with ECANCELED. Token and groups are kept. */
     TROUPE_HUB_CALL_DISCONNECT,

@@ -19,7 +19,7 @@ import sys
 from layers import BELOW, MODULE_TABLE, find_cycles, layer_of
 
 CYCLE_FILES_MAX = 8
-# Delivery, supervision and flow control call one another by nature (docs/internals/actor.md).
+# Delivery, supervision and flow control call one another by nature (src/actor/README.md).
 CORE_CYCLE_FILES_MAX = 37
 # A failed connection ends its session, which has the dialler open the next connection. A tunnel is a session whose frames
 # travel in another session, so sending and receiving belong to that cycle too.

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs ordinary programs in ordinary trouble, and judges flow control by the results (docs/internals/judge.md)."""
+"""Runs ordinary programs in ordinary trouble, and judges flow control by the results (tests/simulator/judge.md)."""
 
 import argparse
 import hashlib

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The descriptor of a module: all that the node knows of an optional layer. docs/internals/node.md has the design.
+/* The descriptor of a module: all that the node knows of an optional layer. src/node/README.md has the design.
  *
  * Each callback may be NULL. Thread rule: each callback says; by default, any thread but a dispatcher's. */
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Messages at random, in the JSON of docs/reference/wire/contract.md, for a contract as `troupec json` describes it. They keep
+"""Messages at random, in the JSON of spec/contract.md, for a contract as `troupec json` describes it. They keep
 within the smallest limit that author.py sets: 7."""
 
 import base64

@@ -133,7 +133,7 @@ def test_replies_have_the_members_of_nats_servers(owner, _):
                      "CONSUMER.DELETE.form.c", "CONSUMER.DELETE.form.none", "CONSUMER.INFO.form.none"):
             got[call] = worker.api(call)
         return {(call, *member) for call, reply in got.items() for member in members(reply)}
-    # docs/reference/wire/jetstream.md says why these are left out.
+    # spec/jetstream.md says why these are left out.
     absent = r"\.(last_active|cluster|config\.(compression|consumer_limits|metadata))\b"
     missing = replies(jetstream_server()) - replies(owner)
     equal(sorted(member for member in missing if not re.search(absent, member[1])), [])

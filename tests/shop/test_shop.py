@@ -72,7 +72,7 @@ def replace(path, old, new):
 
 
 def write_version_2():
-    """As docs/guide/shop.md describes it."""
+    """As examples/shop/README.md describes it."""
     folder = BUILD / "shop-2"
     shutil.copytree(EXAMPLE, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("build"))
     replace(folder / "shop.troupe", "revision 1", "revision 2")

@@ -5,7 +5,7 @@
 
 A case runs Troupe and its peers in turn, in new processes, for several rounds. Every other round has the
 opposite order. A ratio is the median of the rounds' ratios, and its spread is their range. harness.c describes the
-programs that this script starts, and docs/internals/benchmarks.md the loads.
+programs that this script starts, and bench/README.md the loads.
 """
 
 import argparse

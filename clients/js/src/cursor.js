@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Where the client stands in the history of a group: the rules of docs/reference/wire/hub.md, "History",
+// Where the client stands in the history of a group: the rules of spec/hub.md, "History",
 // by which each broadcast is seen once and in order.
 
 import { isPosition } from "./envelope.js";

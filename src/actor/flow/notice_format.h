@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Flow-control notices between a congested receiver and the nodes of its senders. docs/reference/wire/link.md
+/* Flow-control notices between a congested receiver and the nodes of its senders. spec/link.md
  * specifies them. Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_FLOW_NOTICE_FORMAT_H

@@ -8,7 +8,7 @@
  * Every node reads the record, and replaces it only by compare-and-swap. One member, the *holder*, rewrites it each
  * second. A member that became a voter by `epoch` and is not listed is down, and never writes again. So a verdict is
  * one write, and only one side of a split can make it. A seeker founds a cluster only by replacing a record that has
- * stood still. docs/internals/cluster.md has the reasons.
+ * stood still. src/cluster/README.md has the reasons.
  *
  * Thread rule: the core's thread. */
 

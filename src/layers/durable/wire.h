@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The frames of durable topics. docs/reference/wire/durable.md specifies them.
+/* The frames of durable topics. spec/durable.md specifies them.
  *
  *     frame    op | name | 12 numbers | items
  *     items    entries, the verdicts of a FETCH, or the settlements of a SETTLE_MANY

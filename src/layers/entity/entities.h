@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The entity module as a node sees it. docs/internals/entity.md has the design.
+/* The entity module as a node sees it. src/layers/entity/README.md has the design.
  *
  * Thread rule: each function says. */
 

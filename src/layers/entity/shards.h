@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Shards: which one a key has, which node wants it, and sets of them. The two hashes are part of the wire format and of
- * the stored data (docs/reference/wire/entities.md).
+ * the stored data (spec/entities.md).
  *
  * Thread rule: pure functions. */
 

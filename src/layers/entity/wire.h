@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bytes of the entity module's messages (docs/reference/wire/entities.md).
+/* The bytes of the entity module's messages (spec/entities.md).
  *
  * Mail goes from dispatcher to dispatcher in an envelope. Its fields follow the body, so that a receiver opens it
  * without a copy:

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The state of a hub, and of its shard on each dispatcher. See docs/internals/hub.md.
+/* The state of a hub, and of its shard on each dispatcher. See src/layers/hub/README.md.
  *
  * Thread rule: an open hub is immutable except for its atomics; a shard belongs to its dispatcher. */
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The listeners for NATS clients, as the node uses them. docs/internals/nats.md has the design.
+/* The listeners for NATS clients, as the node uses them. src/layers/nats/README.md has the design.
  *
  * Thread rule: any thread but a dispatcher's. */
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Request and answer frames, which are the same on every transport (docs/reference/wire/rpc.md).
+/* Request and answer frames, which are the same on every transport (spec/rpc.md).
  *
  *     request: kind | flags | method | headers size | time left | contract | call id    32 bytes, headers, body
  *     answer:  1    | flags | status | headers size | call id   | detail                24 bytes, headers, body

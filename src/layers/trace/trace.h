@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Trace contexts and spans. docs/internals/trace.md has the design.
+/* Trace contexts and spans. src/layers/trace/README.md has the design.
  *
  *     00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01
  *        ^ the trace's id                 ^ a span's id     ^ bit 0: sampled; bit 1: the trace's id is random

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The view of the whole cluster: the members, each with its report. Nodes exchange reports over the link's control
- * lane, which overload does not block (docs/reference/wire/link.md). */
+ * lane, which overload does not block (spec/link.md). */
 
 #ifndef TROUPE_NODE_MONITOR_CLUSTER_VIEW_H
 #define TROUPE_NODE_MONITOR_CLUSTER_VIEW_H

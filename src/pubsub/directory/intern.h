@@ -90,7 +90,7 @@ void trp_intern_fini(trp_intern_t *names);
 /* Hash of a name, as its entry has it. Takes no lock. */
 uint64_t trp_intern_hash(const trp_intern_t *names, trp_space_t space, trp_view_t bytes);
 
-/* A hash that all nodes compute alike (docs/reference/wire/pubsub.md). */
+/* A hash that all nodes compute alike (spec/pubsub.md). */
 uint64_t trp_intern_wire_hash(trp_view_t bytes);
 
 /* Finds or creates the name, and adds a reference. EINVAL: 0 or more than TRP_ATOM_SIZE_MAX bytes; EFULL; ENOMEM. */

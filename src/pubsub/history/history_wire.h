@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* A *note* is any message about histories, local or remote. All notes have one layout, which
- * docs/reference/wire/pubsub.md specifies:
+ * spec/pubsub.md specifies:
  *
  *     head | topic | entry | entry | ...        entry = head | name of its type | body
  *

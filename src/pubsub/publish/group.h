@@ -17,7 +17,7 @@
  *
  * A choice by key uses rendezvous hashing: the candidate with the highest score wins. The score depends only on the
  * key's hash, and on the candidate's identity and weight. So all nodes choose alike, and a departure moves only that
- * candidate's keys. docs/reference/wire/pubsub.md specifies the score.
+ * candidate's keys. spec/pubsub.md specifies the score.
  *
  * Thread rule: the shard's dispatcher. */
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The examples of docs/reference/wire/cluster.md: a member understands the one, and computes the other. */
+/* The examples of spec/cluster.md: a member understands the one, and computes the other. */
 
 #include <string.h>
 
@@ -13,7 +13,7 @@
 #include "support/cluster_core.h"
 #include "support/document.h"
 
-#define DOCUMENT (TROUPE_SOURCE_DIR "/docs/reference/wire/cluster.md")
+#define DOCUMENT (TROUPE_SOURCE_DIR "/spec/cluster.md")
 
 #define SELF UINT64_C(0x1122334455667788)
 #define SEEKER UINT64_C(0x99aabbccddeeff00)

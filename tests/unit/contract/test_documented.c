@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The examples of docs/reference/wire/contract.md are what the library writes. */
+/* The examples of spec/contract.md are what the library writes. */
 
 #include <stdio.h>
 #include <string.h>
@@ -12,7 +12,7 @@
 #include "support/check.h"
 #include "support/document.h"
 
-#define DOCUMENT (TROUPE_SOURCE_DIR "/docs/reference/wire/contract.md")
+#define DOCUMENT (TROUPE_SOURCE_DIR "/spec/contract.md")
 #define EXAMPLE_SIZE_MAX 256u
 
 /* The contract of the document. */

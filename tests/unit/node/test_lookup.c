@@ -78,7 +78,7 @@ static void messages_are_read_and_odd_ones_refused(void)
 
 static void the_documented_messages_are_understood(void)
 {
-    static const char document[] = TROUPE_SOURCE_DIR "/docs/reference/wire/link.md";
+    static const char document[] = TROUPE_SOURCE_DIR "/spec/link.md";
     uint8_t bytes[64];
     trp_lookup_message_t message;
     size_t size = document_example(document, "look-up request", bytes, sizeof(bytes));

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The examples of docs/reference/wire/pubsub.md are what a node says, and what it understands. */
+/* The examples of spec/pubsub.md are what a node says, and what it understands. */
 
 #include <string.h>
 
@@ -12,7 +12,7 @@
 #include "support/check.h"
 #include "support/document.h"
 
-#define DOCUMENT (TROUPE_SOURCE_DIR "/docs/reference/wire/pubsub.md")
+#define DOCUMENT (TROUPE_SOURCE_DIR "/spec/pubsub.md")
 #define EXAMPLE_SIZE_MAX 1024u
 
 /* The nodes of the examples. */

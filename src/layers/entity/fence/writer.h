@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The writer: the one thread of a node that uses the store. It commits what entities write, keeps the lease, and runs
- * their reads. docs/internals/entity.md has the rules of the fence.
+ * their reads. src/layers/entity/README.md has the rules of the fence.
  *
  *     dispatchers --append--> queue --one batch at a time--> store
  *                 <--task---- confirmed position

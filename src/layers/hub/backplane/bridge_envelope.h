@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A cast as it crosses a backplane: the JSON envelope of docs/reference/wire/backplane.md.
+/* A cast as it crosses a backplane: the JSON envelope of spec/backplane.md.
  *
  *     {"origin":"9f3c2a7be01d4c55","target":3,"targetId":"room:7","action":"chat:said","data":1}
  *     '----------- head -----------'

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A client's groups, and its position in each history. The rules of docs/reference/wire/hub.md, "History", make it
+/* A client's groups, and its position in each history. The rules of spec/hub.md, "History", make it
  * see each broadcast once and in order.
  *
  * Thread rule: one thread. */

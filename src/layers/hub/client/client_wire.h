@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Encodes a client's calls and decodes the hub's messages: docs/reference/wire/hub.md. MessagePack is transcoded
+/* Encodes a client's calls and decodes the hub's messages: spec/hub.md. MessagePack is transcoded
  * here, so that the rest of the client knows JSON alone.
  *
  * Thread rule: sending, the client's dispatcher; reading is pure. */

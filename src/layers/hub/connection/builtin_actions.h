@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The built-in actions `@join`, `@leave` and `@presence` (docs/reference/wire/hub.md). */
+/* The built-in actions `@join`, `@leave` and `@presence` (spec/hub.md). */
 
 #ifndef TROUPE_HUB_CONNECTION_BUILTIN_ACTIONS_H
 #define TROUPE_HUB_CONNECTION_BUILTIN_ACTIONS_H

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The replication: the pure core of presence. It keeps a node's presence table equal to that of the others, by sync
- * messages that may be lost, duplicated or late (docs/internals/presence.md).
+ * messages that may be lost, duplicated or late (src/layers/hub/README.md).
  *
  *     enter, exit --> unsent --write--> unreported --> the driver reports and retires them
  *     read, tick, dismiss ------------> unreported

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* JetStream's requests as text: the subjects under `$JS.`, and the settings in their bodies.
- * docs/reference/wire/jetstream.md specifies them.
+ * spec/jetstream.md specifies them.
  *
  * Thread rule: pure functions. */
 

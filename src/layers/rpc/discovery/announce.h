@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Announces this node's servants. A peer gets the full list when its session begins, and after each change
- * (docs/reference/wire/rpc.md has the bytes).
+ * (spec/rpc.md has the bytes).
  *
  *     servants of this node --own--> system dispatcher --control service--> peers --> their directory
  *

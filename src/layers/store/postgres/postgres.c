@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The PostgreSQL engine (docs/internals/store.md). A batch is the fence, one statement for each kind of change, and
+/* The PostgreSQL engine (src/layers/store/README.md). A batch is the fence, one statement for each kind of change, and
  * one Sync. A statement gets its rows as one array for each column. */
 
 #include "base/attr.h"

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The SQLite engine (docs/internals/store.md). It keeps other nodes out of its file, and lets other programs read. */
+/* The SQLite engine (src/layers/store/README.md). It keeps other nodes out of its file, and lets other programs read. */
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The records of a RELAY frame (docs/reference/wire/relay.md).
+/* The records of a RELAY frame (spec/relay.md).
  *
  *     record:  uid 8 | tag 8 | taken 8 | size 4 | kind | lane | flags | 0 | [key 40] | data | [bytes]
  *
