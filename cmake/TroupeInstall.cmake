@@ -68,7 +68,8 @@ foreach(file IN LISTS troupe_pc_files)
     install(FILES "${PROJECT_BINARY_DIR}/${file}" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
 endforeach()
 
-install(DIRECTORY "${PROJECT_SOURCE_DIR}/docs/" DESTINATION "${CMAKE_INSTALL_DOCDIR}/manual" OPTIONAL)
+install(CODE "include([[${PROJECT_SOURCE_DIR}/cmake/InstallManual.cmake]])
+              troupe_install_manual([[${PROJECT_SOURCE_DIR}]] [[${CMAKE_INSTALL_DOCDIR}/manual]])")
 # The manual links to these.
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/examples" "${PROJECT_SOURCE_DIR}/deploy" DESTINATION "${CMAKE_INSTALL_DOCDIR}"
         OPTIONAL USE_SOURCE_PERMISSIONS PATTERN node_modules EXCLUDE PATTERN "*.key" EXCLUDE

@@ -3,8 +3,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Builds the site of scripts/docs, and checks its navigation and its links.
 
+    manual.py           builds the site in build/docs/site
+    manual.py FOLDER    writes the Markdown pages that `cmake --install` installs
+
 MkDocs reads one folder, but the manual also links to examples and other files of the repository. So the pages are first
-staged in build/docs/pages. The target of a link that leaves docs/ is staged under source/, and the link is rewritten.
+staged, together with the generated API pages. A link to a public header then leads to its API page. The target of any
+other link that leaves docs/ is staged under source/, and the link is rewritten.
+
+The installed manual has examples/ and deploy/ beside it, and no source code, so a link to code keeps only its text.
 """
 
 import functools
@@ -16,24 +22,19 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import reference
+
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
+API = "reference/api"
 PAGES = ROOT / "build/docs/pages"  # mkdocs.yml names these two folders too.
 SITE = ROOT / "build/docs/site"
 
 # The first two alternatives skip code, in which brackets are no link.
-LINK = re.compile(r"^```(?s:.*?)^```|`[^`\n]*`|(?<=\]\()(?!\w+:)([^)#\s]+)(?=[)#])", re.M)
+LINK = re.compile(r"^```(?s:.*?)^```|`[^`\n]*`"
+                  r"|\[(?P<text>(?:`[^`\n]*`|[^][`])*)\]\((?!\w+:)(?P<path>[^)#\s]+)(?P<fragment>#[^)\s]*)?\)", re.M)
 UNLISTED = re.compile(r"\..*|build|node_modules|__pycache__|.*\.(key|token)")
-
-
-def staged_path(path: Path) -> Path:
-    """A folder becomes a page that lists it. Source files end in .txt, so that a browser shows them."""
-    staged = PAGES / path.relative_to(DOCS) if path.is_relative_to(DOCS) else PAGES / "source" / path.relative_to(ROOT)
-    if path.is_dir():
-        return staged / "files.md"
-    if path.is_relative_to(DOCS) or path.suffix in (".md", ".svg", ".png", ".txt"):
-        return staged
-    return staged.with_name(staged.name + ".txt")
+READABLE = (".md", ".svg", ".png")
 
 
 def listing(folder: Path) -> str:
@@ -41,25 +42,61 @@ def listing(folder: Path) -> str:
     return f"# {folder.relative_to(ROOT)}\n\n" + "".join(f"- [`{name}`]({name})\n" for name in names)
 
 
-def stage(path: Path, staged: set[Path]) -> None:
-    """Stages the file or folder, and all that it links to."""
-    if path in staged:
-        return
-    staged.add(path)
-    copy = staged_path(path)
-    copy.parent.mkdir(parents=True, exist_ok=True)
-    if copy.suffix != ".md":
-        shutil.copyfile(path, copy)
-        return
+class Stage:
+    """One copy of the manual, in `folder`."""
 
-    def rewrite(link: re.Match[str]) -> str:
-        target = ((path if path.is_dir() else path.parent) / link[0]).resolve() if link[1] else None
+    def __init__(self, folder: Path, is_installed: bool) -> None:
+        self.folder = folder
+        self.is_installed = is_installed
+        self.staged: set[Path] = set()
+
+    def fill(self) -> None:
+        (self.folder / API).mkdir(parents=True)
+        for name, text in reference.generate().items():
+            (self.folder / API / name).write_text(text)
+        for page in DOCS.rglob("*.md"):
+            self.add(page)
+
+    def copy_of(self, path: Path) -> Path:
+        """A folder becomes a page that lists it. Source files end in .txt, so that a browser shows them."""
+        if path.is_relative_to(DOCS):
+            copy = self.folder / path.relative_to(DOCS)
+        else:
+            copy = self.folder / "source" / path.relative_to(ROOT)
+        if path.is_dir():
+            return copy / "files.md"
+        if path.is_relative_to(DOCS) or path.suffix in (*READABLE, ".txt"):
+            return copy
+        return copy.with_name(copy.name + ".txt")
+
+    def add(self, path: Path) -> Path:
+        """Stages the file or folder, and all that it links to. Returns its copy."""
+        copy = self.copy_of(path)
+        if path not in self.staged:
+            self.staged.add(path)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            if copy.suffix == ".md":
+                text = listing(path) if path.is_dir() else path.read_text()
+                copy.write_text(LINK.sub(functools.partial(self.rewrite, path), text))
+            else:
+                shutil.copyfile(path, copy)
+        return copy
+
+    def rewrite(self, page: Path, link: re.Match[str]) -> str:
+        target = ((page if page.is_dir() else page.parent) / link["path"]).resolve() if link["path"] else None
         if target is None or not target.exists():  # MkDocs reports a missing target.
             return link[0]
-        stage(target, staged)
-        return os.path.relpath(staged_path(target), copy.parent)
-
-    copy.write_text(LINK.sub(rewrite, listing(path) if path.is_dir() else path.read_text()))
+        fragment = link["fragment"] or ""
+        if target.is_relative_to(reference.HEADERS):
+            name, fragment = reference.place_of(target)
+            copy = self.folder / API / name
+        elif not self.is_installed or target.suffix in READABLE or target == ROOT / "spec":
+            copy = self.add(target)
+        elif target.is_relative_to(ROOT / "examples") or target.is_relative_to(ROOT / "deploy"):
+            copy = self.folder.parent / target.relative_to(ROOT)
+        else:
+            return link["text"]
+        return f"[{link['text']}]({os.path.relpath(copy, self.copy_of(page).parent)}{fragment})"
 
 
 def missing_from_nav() -> Iterator[str]:
@@ -83,10 +120,13 @@ def broken_anchors() -> Iterator[str]:
 
 
 def main() -> int:
+    if len(sys.argv) == 2:
+        Stage(Path(sys.argv[1]).resolve(), is_installed=True).fill()
+        return 0
     shutil.rmtree(PAGES, ignore_errors=True)
-    staged: set[Path] = set()
-    for page in [*DOCS.rglob("*.md"), DOCS / "site.css"]:
-        stage(page, staged)
+    stage = Stage(PAGES, is_installed=False)
+    stage.fill()
+    stage.add(DOCS / "site.css")
     # With --quiet, --strict would not see the warnings.
     built = subprocess.run(["mkdocs", "build", "--strict"], cwd=ROOT, capture_output=True, text=True, check=False)
     problems = [*missing_from_nav(), *([built.stdout + built.stderr] if built.returncode else broken_anchors())]

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
-"""Checks that docs/reference/api says what the public headers say. With --write, generates it.
+"""Generates the API pages from the public headers, for manual.py. As a program, checks that they omit no symbol.
 
 A comment at the left margin describes the declarations that follow it, up to the next such comment or empty line.
 """
 
+import functools
 import pathlib
 import re
 import sys
@@ -14,8 +15,7 @@ from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HEADERS = ROOT / "include/troupe"
-FOLDER = ROOT / "docs/reference/api"
-NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write. -->"
+NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py. -->"
 
 SUBJECTS = {
     "Nodes": "main join node node_options config settings cluster lookup",
@@ -71,8 +71,7 @@ Include `<troupe/troupe.hpp>`, and not the parts by which this page is ordered. 
 A failed call throws `troupe::error`. The thread rules are those of the [C functions](README.md).
 
 Names in `troupe::detail` are internal. Of these, `handler_context`, `meter` and `scoped` are listed, because public
-types have their members. The [guide](../../guide/cpp.md) shows the header in use, and the [reference](../cpp.md) lists
-the members that an actor's class may have."""
+types have their members. The [guide](../../guide/cpp.md) shows the header in use."""
 
 FRAME = re.compile(r"^(#include .*|#ifndef TROUPE_\w+_H|#define TROUPE_\w+_H|TROUPE_(BEGIN|END)_DECLS"
                    r"|/\* (---- |clang-format |NOLINT).*)\n|^#endif\n\Z", re.M)
@@ -181,16 +180,33 @@ def cpp_section(header: str) -> Iterator[str]:
 
 def cpp_page() -> str:
     parts = re.findall(r"<troupe/cpp/(\S+)>", (HEADERS / "troupe.hpp").read_text())
-    blocks = [NOTICE, "# API: C++", CPP_INTRODUCTION, *(block for part in parts for block in cpp_section(part))]
+    _, opening, *_ = re.findall(r"^/\*(.*?)\*/", (HEADERS / "troupe.hpp").read_text(), re.M | re.S)
+    blocks = [NOTICE, "# API: C++", CPP_INTRODUCTION, "## troupe.hpp", *prose(opening),
+              *(block for part in parts for block in cpp_section(part))]
     return "\n\n".join(blocks) + "\n"
 
 
+def page_name(subject: str) -> str:
+    return subject.split()[0].lower() + ".md"
+
+
+def place_of(header: pathlib.Path) -> tuple[str, str]:
+    """The page and the fragment that show a file or folder of include/troupe."""
+    if header.suffix == ".hpp" or header.name == "cpp":
+        return "cpp.md", f"#{header.stem}hpp" if f"\n## {header.name}\n" in generate()["cpp.md"] else ""
+    for subject, headers in SUBJECTS.items():
+        if header.stem in headers.split():
+            return page_name(subject), f"#{header.stem}h"
+    return "README.md", ""
+
+
+@functools.cache
 def generate() -> dict[str, str]:
     pages = {}
     links: dict[str, str] = {}
     index = [NOTICE, "# API reference", INTRODUCTION, "[API: C++](cpp.md) covers `<troupe/troupe.hpp>`."]
     for subject, headers in SUBJECTS.items():
-        name = subject.split()[0].lower() + ".md"
+        name = page_name(subject)
         blocks = [NOTICE, f"# API: {subject}", "[Index and conventions](README.md)"]
         index.append(f"## {subject}")
         for header in headers.split():
@@ -213,23 +229,7 @@ def problems(pages: dict[str, str]) -> Iterator[str]:
     for symbol in re.findall(r"^troupe_(?!detail_)\w+", (ROOT / "cmake/symbols.txt").read_text(), re.M):
         if f"[{symbol}]" not in pages["README.md"]:
             yield f"{symbol} has no entry"
-    if pages != {path.name: path.read_text() for path in FOLDER.iterdir()}:
-        yield "docs/reference/api is out of date; run scripts/lib/reference.py --write"
-
-
-def main() -> int:
-    pages = generate()
-    if sys.argv[1:] == ["--write"]:
-        for name, text in pages.items():
-            (FOLDER / name).write_text(text)
-    elif sys.argv[1:]:
-        print("usage: scripts/lib/reference.py [--write]", file=sys.stderr)
-        return 2
-    found = list(problems(pages))
-    for problem in found:
-        print(problem, file=sys.stderr)
-    return int(bool(found))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit("\n".join(problems(generate())) or 0)
