@@ -13,10 +13,12 @@
  * member responds again. *Down* is final. A member is downed by the split-brain strategy, by an
  * operator, or by a restart at its address.
  *
- * A *guest* (the option cluster.guest) has no vote, so it stays weakly up until it leaves.
+ * A new server is *weakly up* while some member is unreachable: it can work, but does not count in
+ * a split. A *guest* (the option cluster.guest) has no vote, so it stays weakly up until it leaves.
+ * An actor that waits for guests must therefore subscribe to TROUPE_MEMBER_EVENT_WEAKLY_UP.
  *
- * Each node reports its own view. Views converge a few gossip rounds after the last change. Since
- * 0.1. */
+ * Each node reports its own view, and reports events in the order in which it saw them, which may
+ * differ between nodes. Views converge a few gossip rounds after the last change. Since 0.1. */
 
 #ifndef TROUPE_CLUSTER_H
 #define TROUPE_CLUSTER_H
