@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The HAProxy configuration of docs/operate/cluster.md carries guests through a server's restart.
+"""HAProxy with deploy/haproxy-guests.cfg carries guests through a server's restart.
 
 Three servers, the balancer and two guests each have a network namespace. The guests reach only the balancer."""
 
@@ -26,7 +26,7 @@ JOBS_PER_PHASE = 160  # At 20 a second, a phase is longer than servers take to d
 
 @contextlib.contextmanager
 def balancer(network, folder):
-    shown = (SOURCE / "docs/operate/cluster.md").read_text().split("```haproxy\n")[1].split("```")[0]
+    shown = (SOURCE / "deploy/haproxy-guests.cfg").read_text()
     for index in [*SERVERS, BALANCER]:
         shown = shown.replace(f"10.0.0.{index + 1}:", f"{network.host(index)}:")
     (config := Path(folder, "haproxy.cfg")).write_text(shown)

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Listeners behind proxies: real nginx and HAProxy configured as in docs/operate/proxies.md, and what else a proxy
+"""Listeners behind proxies: real nginx and HAProxy with the configurations of deploy/, and what else a proxy
 or a client may send."""
 
 import contextlib
@@ -26,7 +26,7 @@ from mirror import MIRROR, mirror  # noqa: E402
 from rawsocket import RawSocket, check, upgrade  # noqa: E402
 from skips import Skip, need  # noqa: E402
 
-PAGE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"], "docs", "operate", "proxies.md").read_text()
+DEPLOY = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"], "deploy")
 STREAM_MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so"
 SIGNATURE = b"\r\n\r\n\0\r\nQUIT\n"
 HEALTH = b"GET /healthz HTTP/1.0\r\n\r\n"
@@ -72,7 +72,8 @@ def shown_as(gate, sent, **options):
 def proxy(folder, ports, kind, is_tcp, check_flags=""):
     port = free_port()
     addresses = {"8000": port, "8080": ports[0], "8081": ports[1]}
-    text = re.findall(rf"```{kind}\n(.*?)```", PAGE, re.S)[is_tcp]
+    (shipped,) = DEPLOY.glob(f"{kind}-{'tcp' if is_tcp else 'http'}.*")
+    text = shipped.read_text()
     text = re.sub(r"[\d.]*:?(8000|808[01])", lambda old: f"127.0.0.1:{addresses[old[1]]}", text)
     path = pathlib.Path(folder, "proxy.conf")
     if kind == "haproxy":
