@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The rules of docs/reference/cluster.md, where a random plan cannot tell what is right. */
+/* The rules of src/cluster/README.md, where a random plan cannot tell what is right. */
 
 #include <string.h>
 
