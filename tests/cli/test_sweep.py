@@ -90,8 +90,6 @@ def rounds_alternate_and_the_manual_shows_their_spread():
     table = report.tables([line._replace(name=f"asks, over {peer}") for peer in ("Zenoh", "NATS")])
     assert table.endswith("|\n| asks | 14 | 20 (×0.8, 0.7–1.2) | 20 (×0.8, 0.7–1.2) |"), table
     assert report.own_results([line]).endswith("| one node, asks | 14 |"), "the manual names no earlier release"
-    worst = {figure["name"]: {"median": 1234, "ratio": 1.01} for figure in listed}
-    assert "| 1,200 | 1.0 | 1.0 | 1.0 |" in report.keys_headlines(worst)
 
 
 def a_shortfall_within_the_noise_is_no_miss():

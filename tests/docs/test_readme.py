@@ -5,8 +5,8 @@
 """Types the README from top to bottom into one shell, and looks for the output that it shows.
 
 In an indented block that begins with `$ `, the other lines are output. Any other indented block has only commands. A
-fenced block is saved under the last file name before it. The commands that would build Troupe again are left out, and
-this build is installed instead. The ports are replaced, and the benchmark's runs are shorter.
+fenced block is saved under the last file name before it, if there is one. The commands that would build Troupe again
+are left out, and this build is installed instead. The ports are replaced, and the benchmark's runs are shorter.
 """
 
 import re
@@ -26,8 +26,8 @@ def steps(text):
     """Yields each command with the lines that it prints."""
     for block in BLOCK.finditer(text):
         if block["program"]:
-            name = re.findall(r"`(\w+\.(?:c|py))`", text[:block.start()])[-1]
-            yield f"cat >{name} <<'END'\n{block['program']}END", []
+            if names := re.findall(r"`(\w+\.(?:c|py))`", text[:block.start()]):
+                yield f"cat >{names[-1]} <<'END'\n{block['program']}END", []
         elif block["lines"].startswith("    $ "):
             for step in block["lines"].split("    $ ")[1:]:
                 command, *shown = step.splitlines()
