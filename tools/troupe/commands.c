@@ -254,8 +254,9 @@ const tool_command_t tool_commands[] = {
     {"stats", "", "counters, and the law of conservation", 0, 0, 0, tool_stats_flags, TOOL_ONE_NODE,
      false, tool_run_stats},
     {"top", "", "a live view of the cluster: load, slow subscribers, busy topics, drops",
-     "Shows what the dashboard shows, once a second. It needs no monitor.address. q quits.\n", 0, 0,
-     tool_top_flags, TOOL_ANY_MEMBER, false, tool_run_top},
+     "Shows what the dashboard shows, once a second. It needs no monitor.address. q quits.\n"
+     "Space turns the page, and h and l scroll sideways.\n",
+     0, 0, tool_top_flags, TOOL_ANY_MEMBER, false, tool_run_top},
     {"sessions", "[LISTENER]", "clients of the node's gateways",
      "LISTENER is its address, as `troupe stats` shows it.\n", 0, 1, tool_sessions_flags,
      TOOL_ONE_NODE, false, tool_run_sessions},
@@ -273,7 +274,7 @@ const tool_command_t tool_commands[] = {
      1, 2, tool_pub_flags, TOOL_PUBLISHER, false, tool_run_pub},
     {"sub", "TOPIC", "subscribe and print what comes",
      "Ends after --count messages, or by SIGINT; with --count or --timeout also when none came\n"
-     "for so long, with exit code 4.\n",
+     "for so long, with exit code 4. Without --drop, a slow pipe or file slows the publishers.\n",
      1, 1, tool_sub_flags, TOOL_ANY_MEMBER, false, tool_run_sub},
     {"replay", "[FILE]", "publish recorded messages again",
      "FILE is the output of `troupe sub --json`; without it, or when it is -, standard input.\n"
