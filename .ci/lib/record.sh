@@ -24,7 +24,7 @@ inputs_of() {
     analysis | core | compat) echo .clang-tidy .cppcheck tests bench clients examples ;;
     memory | threads | arm64) # Some of their tests take programs, bytes or options from a page.
         echo tests bench clients deploy examples
-        echo docs/guide/jetstream.md docs/operate/proxies.md docs/reference/options.md spec
+        echo docs/guide/hub.md docs/guide/nats.md docs/reference/options.md spec
         ;;
     *) echo . ;;
     esac
