@@ -1,7 +1,21 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* All public headers at once, for programs; inside the library each file includes what it uses. */
+/* <troupe/troupe.h> includes every public header. Each header also compiles by itself, in C and in
+ * C++. All of them follow these conventions:
+ *
+ * - A function that can fail returns troupe_err_t. Errors below 100 are *conditions*, which the
+ *   function lists (without their `TROUPE_`) and its caller handles. Errors from 100 on are
+ *   *faults*, which the caller passes on.
+ * - Outputs come last, and are named `ret_...`. Unless a function says otherwise, they are written
+ *   only on success.
+ * - Options are structs whose first field is their `sizeof`. Zero means the default. Write them in
+ *   place with TROUPE_WITH, or start from their `_INIT` macro, which sets only the sizes.
+ * - Names that begin with troupe_detail or TROUPE_DETAIL are internal.
+ * - A `T **` argument gives the object away. The pointer is set to NULL once the function has taken
+ *   or freed the object.
+ * - Call a function that takes `troupe_actor_t *self` only in that actor's callbacks. Unless it
+ *   says otherwise, a function that takes a `troupe_node_t *` may be called on any thread. */
 
 #ifndef TROUPE_TROUPE_H
 #define TROUPE_TROUPE_H

@@ -52,23 +52,10 @@ VARIANTS = {
 }
 SPECIAL = {f"troupe_{variant}" for variants in VARIANTS.values() for variant in variants.split()}
 
-INTRODUCTION = """\
-`<troupe/troupe.h>` includes every header. Each header also compiles by itself, in C and in C++.
-
-- A function that can fail returns `troupe_err_t`. Errors below 100 are *conditions*, which the function lists (without
-  their `TROUPE_`) and its caller handles. Errors from 100 on are *faults*, which the caller passes on.
-- Outputs come last, and are named `ret_...`. Unless a function says otherwise, they are written only on success.
-- Options are structs whose first field is their `sizeof`. Zero means the default. Write them in place with
-  `TROUPE_WITH`, or start from their `_INIT` macro, which sets only the sizes.
-- Names that begin with `troupe_detail` or `TROUPE_DETAIL` are internal. These pages leave out padding, and show `...`
-  for an internal definition.
-- A `T **` argument gives the object away. The pointer is set to NULL once the function has taken or freed the object.
-- Call a function that takes `troupe_actor_t *self` only in that actor's callbacks. Unless it says otherwise, a function
-  that takes a `troupe_node_t *` may be called on any thread."""
+INTRODUCTION = "These pages leave out padding, and show `...` for an internal definition."
 
 CPP_INTRODUCTION = """\
-Include `<troupe/troupe.hpp>`, and not the parts by which this page is ordered. All names are in the namespace `troupe`.
-A failed call throws `troupe::error`. The thread rules are those of the [C functions](README.md).
+This page is ordered by the parts of `<troupe/troupe.hpp>`. All names are in the namespace `troupe`.
 
 Names in `troupe::detail` are internal. Of these, `handler_context`, `meter` and `scoped` are listed, because public
 types have their members. The [guide](../../guide/cpp.md) shows the header in use."""
@@ -135,6 +122,11 @@ def prose(comment: str) -> Iterator[str]:
             yield escape(paragraph)
 
 
+def opening(header: str) -> Iterator[str]:
+    """The comment that follows a header's licence."""
+    return prose(re.findall(r"^/\*(.*?)\*/", (HEADERS / header).read_text(), re.M | re.S)[1])
+
+
 def declarations(code: str) -> str:
     for pattern, replacement in REDUCTIONS:
         code = re.sub(pattern, replacement, code, flags=re.M)
@@ -180,8 +172,7 @@ def cpp_section(header: str) -> Iterator[str]:
 
 def cpp_page() -> str:
     parts = re.findall(r"<troupe/cpp/(\S+)>", (HEADERS / "troupe.hpp").read_text())
-    _, opening, *_ = re.findall(r"^/\*(.*?)\*/", (HEADERS / "troupe.hpp").read_text(), re.M | re.S)
-    blocks = [NOTICE, "# API: C++", CPP_INTRODUCTION, "## troupe.hpp", *prose(opening),
+    blocks = [NOTICE, "# API: C++", CPP_INTRODUCTION, "## troupe.hpp", *opening("troupe.hpp"),
               *(block for part in parts for block in cpp_section(part))]
     return "\n\n".join(blocks) + "\n"
 
@@ -204,7 +195,8 @@ def place_of(header: pathlib.Path) -> tuple[str, str]:
 def generate() -> dict[str, str]:
     pages = {}
     links: dict[str, str] = {}
-    index = [NOTICE, "# API reference", INTRODUCTION, "[API: C++](cpp.md) covers `<troupe/troupe.hpp>`."]
+    index = [NOTICE, "# API reference", *opening("troupe.h"), INTRODUCTION,
+             "[API: C++](cpp.md) covers `<troupe/troupe.hpp>`."]
     for subject, headers in SUBJECTS.items():
         name = page_name(subject)
         blocks = [NOTICE, f"# API: {subject}", "[Index and conventions](README.md)"]
