@@ -90,9 +90,12 @@ TROUPE_API void troupe_config_set_log(troupe_config_t *config, troupe_log_fn log
 TROUPE_API void troupe_config_set_on_state(troupe_config_t *config, troupe_node_state_fn on_state,
                                            void *user);
 
-/* Checks the configuration, and creates a node with all of its options, also those that are newer than the program.
- * The node keeps no pointer into the configuration. ECONFIG: troupe_config_errors says why. Also the errors of
- * troupe_node_create. Since 0.5. */
+/* Checks the configuration, and creates a node with all of its options, also those that are newer
+ * than the program. The node keeps no pointer into the configuration. ECONFIG: troupe_config_errors
+ * says why. Also the errors of troupe_node_create.
+ *
+ * It needs no struct, so it suits a binding for another language. Call troupe_node_start next. A
+ * later chdir does not change what a relative path names, in a reload or in a rejoin. Since 0.5. */
 TROUPE_API troupe_err_t troupe_node_create_from_config(troupe_config_t *config,
                                                        troupe_node_t **ret_node);
 /* As troupe_node_recreate, with the options of the configuration. Since 0.5. */

@@ -86,7 +86,10 @@ TROUPE_API void troupe_letter_free(troupe_letter_t **letter);
 TROUPE_API void troupe_letters_free(troupe_letter_t **letters, size_t len);
 
 /* Takes the next message, waiting up to `timeout_ms`. EAGAIN when none waits and timeout_ms is 0,
- * ETIMEOUT, ESTOPPED when the node has stopped. */
+ * ETIMEOUT, ESTOPPED when the node has stopped.
+ *
+ * An actor's callback may receive only with a timeout of 0. An inbox slows its senders as an actor
+ * does, so a thread that fills its own inbox without reading it waits. */
 TROUPE_API troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
                                              troupe_letter_t **ret_letter);
 
@@ -114,9 +117,12 @@ TROUPE_API troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to
                                           troupe_type_t type, const void *body, size_t size,
                                           uint32_t timeout_ms);
 
-/* Answers `to`, the sender of a received message, at once or later. It never waits for `to`, so a client that reads
- * slowly does not hold up the others. `timeout_ms` is for a dispatcher or a link that is behind. Errors as
- * troupe_port_tell. Since 0.3. */
+/* Answers `to`, the sender of a received message, at once or later. It never waits for `to`, so a
+ * client that reads slowly does not hold up the others. `timeout_ms` is for a dispatcher or a link
+ * that is behind. Errors as troupe_port_tell.
+ *
+ * While a thread works off a batch of letters, its replies to other nodes leave together. If the
+ * thread is held up, they leave within about 2 ms. Since 0.3. */
 TROUPE_API troupe_err_t troupe_inbox_reply(troupe_inbox_t *inbox, troupe_ref_t to,
                                            troupe_type_t type, const void *body, size_t size,
                                            uint32_t timeout_ms);

@@ -49,13 +49,14 @@ typedef struct troupe_joined {
     troupe_inbox_t *inbox;
 } troupe_joined_t;
 
-/* Starts a node, and waits until it is up. `options` may be NULL. With seeds and without a fixed port, the node is a
- * guest, unless `cluster.guest` is set. With neither seeds nor `node.bind`, it runs alone. Two defaults differ from
- * those of `troupe node`: `log.level` is warn, and `node.join_timeout_ms` is 20 s. `log.file` and `log.format` are
- * ignored.
+/* Starts a node, and waits until it is up. `options` may be NULL. With seeds and without a fixed
+ * port, the node is a guest, unless `cluster.guest` is set. With neither seeds nor `node.bind`, it
+ * runs alone. Two defaults differ from those of `troupe node`: `log.level` is warn, and
+ * `node.join_timeout_ms` is 20 s. `log.file` and `log.format` are ignored. The node opens an admin
+ * socket, so the commands can inspect it.
  *
- * EINVAL for the arguments; ENOMEM. Any other failure is logged as `node.join_failed`, with its reason. ECONFIG; the
- * errors of troupe_node_start and troupe_node_wait_up. */
+ * EINVAL for the arguments; ENOMEM. Any other failure is logged as `node.join_failed`, with its
+ * reason. ECONFIG; the errors of troupe_node_start and troupe_node_wait_up. */
 TROUPE_API troupe_err_t troupe_join(const troupe_join_options_t *options,
                                     troupe_joined_t **ret_joined);
 

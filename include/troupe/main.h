@@ -1,8 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A main function for a program that is one node. It has what `troupe node` has: flags, a configuration file and
- * variables, logging, the admin socket, signals, an orderly stop, and rejoining after the cluster has downed the node.
+/* A main function for a program that is one node. It has what `troupe node` has: flags, a
+ * configuration file and variables, logging, the admin socket, signals, an orderly stop, and
+ * rejoining after the cluster has downed the node.
  *
  *     static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
  *     {
@@ -14,8 +15,13 @@
  *         return troupe_main(argc, argv, setup, NULL);
  *     }
  *
- * Unlike the rest of the library, it owns the process: it takes SIGTERM, SIGINT and SIGHUP, prints to standard error,
- * raises the limit of open files, and ends the process at a second signal. Call it before creating threads. Since 0.2. */
+ * Unlike the rest of the library, it owns the process: it takes SIGTERM, SIGINT and SIGHUP, prints
+ * to standard error, raises the limit of open files, and ends the process at a second signal. Call
+ * it before creating threads.
+ *
+ * SIGHUP reloads the keys. The node also passes it on to a thread that has unblocked it for the
+ * program's handler, or that is in sigwait at that moment and keeps SIGTERM blocked. To get SIGHUP
+ * instead of the node, install a handler in `setup`, and unblock the signal there. Since 0.2. */
 
 #ifndef TROUPE_MAIN_H
 #define TROUPE_MAIN_H
@@ -46,7 +52,11 @@ typedef struct troupe_main_options {
     /* The program's own settings. Their variables are set before `setup`. Since 0.4. */
     const troupe_setting_t *settings;
     size_t setting_len;
-    /* The program's version, for --version and as the default of `node.program_version`; may be NULL. Since 0.4. */
+    /* The program's version, for --version and as the default of `node.program_version`; may be
+     * NULL.
+     *
+     * It also appears in `troupe members`, `troupe top`, the dashboard and the metric
+     * troupe_program_info. Since 0.4. */
     const char *version;
     /* The default of the option node.reconnect. With it, a guest keeps its actors in an outage, and `setup` runs only
      * once. Since 0.8. */

@@ -5,11 +5,48 @@
  *
  * Most programs leave the start and the stop to troupe_main, or to troupe_join and troupe_leave.
  *
- * A node without a bind address has no links: it is a plain local actor system. Several nodes may live
- * in one process; they share nothing. A node installs no signal handler, never exits, prints nothing
- * (give it a log sink) and raises no SIGPIPE; only an assertion that fails, which is a fault of the
- * library's own, writes to standard error and aborts. Every option is described in
- * docs/reference/options.md, under the name of its key in configuration files. Since 0.1. */
+ * A node without a bind address has no links: it is a plain local actor system. Several nodes may
+ * live in one process; they share nothing. A node installs no signal handler, never exits, prints
+ * nothing (give it a log sink) and raises no SIGPIPE; only an assertion that fails, which is a
+ * fault of the library's own, writes to standard error and aborts. Every option is described in
+ * docs/reference/options.md, under the name of its key in configuration files.
+ *
+ * The process. The library has no mutable process-wide state other than a count of forks.
+ * Assertions stay on in release builds, but wrong arguments, a peer's input and a shortage of
+ * resources only return errors. The library does not handle SIGHUP (call troupe_node_reload_keys),
+ * and does not raise RLIMIT_NOFILE, but logs `node.few_descriptors` when its members may need more.
+ *
+ * Signals. The node's threads block asynchronous signals, so these go to the program's threads.
+ * They do not block SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP or SIGSYS, so a crash handler
+ * also runs for a fault in a callback. Only libzmq's threads block every signal, and they run no
+ * code of the program. Offloaded jobs have another mask (<troupe/offload.h>).
+ *
+ * Fork. The child has none of a running node's threads. There, the node and its ports, inboxes,
+ * proxies, producers and hubs act like NULL: calls return EINVAL or ENOTREADY, and closing them
+ * leaves the parent undisturbed. Calls that take `self` return ETHREAD. The child may start a node
+ * of its own, or one that the parent had created but not started. It keeps the parent's sockets
+ * open until it calls exec or exits.
+ *
+ * Cancellation. A program may end its own threads with pthread_cancel, of the default, deferred
+ * type. The thread's ports, inboxes and proxies stay usable, and another thread can close them.
+ * troupe_inbox_receive, troupe_inbox_run and a producer's calls are cancelled while they wait.
+ * troupe_consumer_run is cancelled in its callback or before its next fetch, and other workers get
+ * its unhandled entries. Asks, requests, service calls, confirmed publishes, troupe_port_flush and
+ * a hub client's waits are cancelled only at their start, and otherwise end by their timeout. All
+ * other calls return first.
+ *
+ * Exit and unloading. When the library is loaded, it asks OpenSSL not to clean up at exit, so a
+ * node may outlive main. A program that needs that clean-up, or its OPENSSL_atexit handlers, calls
+ * OPENSSL_cleanup after its nodes have stopped. OpenSSL still cleans up if the program has used it
+ * before it loads Troupe. A stop does not wait for name lookups, whose threads end when the
+ * resolver gives up, so dlclose leaves libtroupe.so loaded. Link a plugin that contains the static
+ * library with -Wl,-z,nodelete. If it is the first user of OpenSSL 3, it stays loaded anyway,
+ * because OpenSSL keeps a pointer into it.
+ *
+ * Sanitizers. Build the program with -fsanitize=address or -fsanitize=thread, and link the ordinary
+ * library. It tells ThreadSanitizer where a message passes memory to another thread, so a pointer
+ * in a message is not reported as a race. Races in a log function, or in a call's callback that
+ * runs on the link thread, are not seen. Since 0.1. */
 
 #ifndef TROUPE_NODE_H
 #define TROUPE_NODE_H
@@ -29,26 +66,30 @@ TROUPE_BEGIN_DECLS
 TROUPE_API troupe_err_t troupe_node_create(const troupe_node_options_t *options,
                                            troupe_node_t **ret_node);
 
-/* Starts the dispatchers, the links, the cluster and the admin socket. EADDRINUSE, EBUSY when it was
- * started before, ESTOPPED when it was stopped or asked to leave before, ESYSTEM, ENOMEM. After an error the node
- * can only be destroyed. */
+/* Starts the dispatchers, the links, the cluster and the admin socket. EADDRINUSE, EBUSY when it
+ * was started before, ESTOPPED when it was stopped or asked to leave before, ESYSTEM, ENOMEM. After
+ * an error the node can only be destroyed.
+ *
+ * The node's threads inherit the priority of the calling thread. */
 TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
 
 /* Waits until the node is up. ETIMEOUT; ECLUSTER, EVERSION or EAUTH when every seed refused it;
  * EUNREACHABLE when it was downed; ESTOPPED. Not on a dispatcher. */
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
-/* Stops in order: ends the sessions of clients, withdraws the node's subscriptions, finishes accepted work, stops /user,
- * leaves the cluster, and joins the threads (docs/reference/stopping.md). Accepted work is mail, offloads, holds, stashes,
- * open asks, inbox queues and declared work. After that work, the sends of threads fail with ESTOPPED. What a `stop`
- * callback sends still reaches other nodes.
+/* Stops in order: ends the sessions of clients, withdraws the node's subscriptions, finishes
+ * accepted work, stops /user, leaves the cluster, and joins the threads (src/node/README.md).
+ * Accepted work is mail, offloads, holds, stashes, open asks, inbox queues and declared work. After
+ * that work, the sends of threads fail with ESTOPPED. What a `stop` callback sends still reaches
+ * other nodes.
  *
- * Each step has its share of `timeout_ms` (0: no step waits). ETIMEOUT: a step was cut short, or accepted work made no
- * progress and was given up, or a group's jobs were lost for want of a member, or another node has not confirmed messages
- * that were sent to it. The node is stopped all the same, and the mail that is left is counted as dropped. A
- * callback or an offloaded job that has begun is waited for, however long it takes. A second call waits for the first.
- * A start on another thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a callback
- * of the node. */
+ * Each step has its share of `timeout_ms` (0: no step waits). ETIMEOUT: a step was cut short, or
+ * accepted work made no progress and was given up, or a group's jobs were lost for want of a
+ * member, or another node has not confirmed messages that were sent to it. The node is stopped all
+ * the same, and the mail that is left is counted as dropped. A callback or an offloaded job that
+ * has begun is waited for, however long it takes. A second call waits for the first. A start on
+ * another thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a
+ * callback of the node. */
 TROUPE_API troupe_err_t troupe_node_stop(troupe_node_t *node, uint32_t timeout_ms);
 
 /* Declares work that the node cannot see, such as a job in the program's own thread pool. A stop or a leave waits
@@ -65,7 +106,9 @@ TROUPE_API void troupe_node_destroy(troupe_node_t **node);
  * TROUPE_NODE_DOWN, and call troupe_node_stop first to give the old node time. The new node knows
  * the old one's peers. If the old one lost a split, the new one founds no cluster while the other
  * side may be alive. Errors as troupe_node_create, and then *node is NULL; ETHREAD on a dispatcher.
- * Since 0.2. */
+ *
+ * A program that destroys the node and creates another, or exits to be restarted, needs a
+ * `peers_file` for the same safety. Since 0.2. */
 TROUPE_API troupe_err_t troupe_node_recreate(const troupe_node_options_t *options,
                                              troupe_node_t **node);
 
@@ -83,10 +126,13 @@ TROUPE_API uint64_t troupe_node_uid(const troupe_node_t *node);
 TROUPE_API const char *troupe_node_address(const troupe_node_t *node);
 TROUPE_API const char *troupe_node_cluster(const troupe_node_t *node);
 
-/* Asks the node to leave its cluster, without waiting and without stopping it. The node first finishes accepted work as
- * troupe_node_stop does, for at most `leave_timeout_ms`. TROUPE_NODE_LEFT follows, with the reason ETIMEOUT if work was
- * cut short. From shortly before that, publishes through ports and all sends to other nodes fail with ESTOPPED.
- * ESYSTEM: no thread can be started. Any thread. */
+/* Asks the node to leave its cluster, without waiting and without stopping it. The node first
+ * finishes accepted work as troupe_node_stop does, for at most `leave_timeout_ms`. TROUPE_NODE_LEFT
+ * follows, with the reason ETIMEOUT if work was cut short. From shortly before that, publishes
+ * through ports and all sends to other nodes fail with ESTOPPED. ESYSTEM: no thread can be started.
+ * Any thread.
+ *
+ * The actors and their clients stay. Under troupe_main and in `troupe node`, a leave is a stop. */
 TROUPE_API troupe_err_t troupe_node_leave(troupe_node_t *node);
 
 /* ---- keys ------------------------------------------------------------------------------------- */

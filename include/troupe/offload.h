@@ -12,8 +12,19 @@
 TROUPE_BEGIN_DECLS
 
 /* Runs on a pool thread, and must not use the actor. Give every wait a deadline: the node's stop
- * waits for running work, even beyond its timeout. It has the signal mask of the program's own
- * threads, which a child process inherits (docs/reference/process.md). */
+ * waits for running work, even beyond its timeout. A stop that waits for it logs `offload.awaited`.
+ * To run another program, start it from here, because a child inherits the signal mask of its
+ * thread.
+ *
+ * During a job, the thread blocks only SIGPIPE and SIGXFSZ, so that a failed write returns its
+ * error, and the signals that the caller of troupe_node_start blocked or that the main thread
+ * blocks when the job begins. So a program that uses sigwait or signalfd keeps its signals, if it
+ * blocks them before a job begins. It must then clear the mask for a child, with
+ * POSIX_SPAWN_SETSIGMASK.
+ *
+ * Of the signals that troupe_main takes, a job blocks only SIGINT, which would otherwise be lost
+ * while the job is in `system`. The main thread waits for the others, so a job sees EINTR only if a
+ * signal arrives during `setup` or a reload. */
 typedef troupe_err_t (*troupe_work_fn)(void *context);
 /* Runs on the actor's dispatcher, exactly once per accepted offload. If the actor has stopped or
  * restarted, `self` and `state` are NULL: only free the context. */

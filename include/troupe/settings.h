@@ -1,15 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A program's own settings. They come from the same file, flags and environment as the node's options, by the same
- * rules (<troupe/config.h>):
+/* A program's own settings. They come from the same file, flags and environment as the node's
+ * options, by the same rules (<troupe/config.h>):
  *
  *     static const char *web = "127.0.0.1:8080";
  *     static const troupe_setting_t settings[] = {
  *         {.key = "shop.web", .kind = TROUPE_SETTING_ADDRESS, .value = &web, .help = "Where browsers connect."},
  *     };
  *
- * Pass them to troupe_main_with, or to troupe_config_declare. Thread rule: that of the configuration. Since 0.4. */
+ * Pass them to troupe_main_with, or to troupe_config_declare. Thread rule: that of the
+ * configuration.
+ *
+ * The `troupe` command does not know these keys, so check such a file with the program. To keep the
+ * blanks around a text or a secret, put it in quotes in the file. Since 0.4. */
 
 #ifndef TROUPE_SETTINGS_H
 #define TROUPE_SETTINGS_H
