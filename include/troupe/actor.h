@@ -237,7 +237,10 @@ TROUPE_API troupe_err_t troupe_unbecome(troupe_actor_t *self);
 /* Sets the current message aside. It still counts as in flight, and against the mailbox's limits.
  * EAGAIN: outside receive; EFULL: the mailbox is full; EBUSY: already forwarded or stashed. A
  * client's frame that is stashed or forwarded is copied after `receive` returns. At the node's
- * memory limit it becomes a dead letter instead (TROUPE_DROP_OVERLOAD). */
+ * memory limit it becomes a dead letter instead (TROUPE_DROP_OVERLOAD).
+ *
+ * A stash counts as backlog, so it slows the senders. If the actor makes no progress for 0.5 s, and
+ * no timer or ask is about to end the stash, the limit rises to 65,536 messages. */
 TROUPE_API troupe_err_t troupe_stash(troupe_actor_t *self);
 /* Puts all stashed messages back in front of the mailbox, oldest first. */
 TROUPE_API void troupe_unstash_all(troupe_actor_t *self);

@@ -56,9 +56,12 @@ typedef enum troupe_event_kind {
     TROUPE_EVENT_LINK = 1 << 5,         /* A link changed; `reason` is a troupe_link_change_t. */
     /* A listener, its clients, or a connector; `reason` is a troupe_gateway_news_t of <troupe/traffic.h>. */
     TROUPE_EVENT_GATEWAY = 1 << 6,
-    /* A receiver has made no progress for flow.stall_ms. It no longer slows its senders, and what its
-     * mailbox cannot hold is dropped. Raised once on its node, and on each node that had to wait. `text`
-     * has its path and the topic. If a whole dispatcher hangs, `target` is none. Since 0.2. */
+    /* A receiver has made no progress for flow.stall_ms. It no longer slows its senders, and what
+     * its mailbox cannot hold is dropped. Raised once on its node, and on each node that had to
+     * wait. `text` has its path and the topic. If a whole dispatcher hangs, `target` is none.
+     *
+     * Waiting for another receiver's credit counts as progress, and so does freeing a letter.
+     * Since 0.2. */
     TROUPE_EVENT_STALLED = 1 << 7,
 } troupe_event_kind_t;
 

@@ -95,7 +95,7 @@ typedef enum troupe_routing {
     TROUPE_ROUTING_DEFAULT = 0, /* The node's setting: random, unless configured otherwise. */
     TROUPE_ROUTING_RANDOM = 1,
     TROUPE_ROUTING_ROUND_ROBIN = 2,
-    /* By `key`: while the members are unchanged, all nodes send a key to the same member. */
+    /* By `key`: while the members stay, all nodes send a key to one member, at its pace. */
     TROUPE_ROUTING_HASH = 3,
 } troupe_routing_t;
 
