@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* <troupe/troupe.h> includes every public header. Each header also compiles by itself, in C and in
+/* The header troupe.h includes every other public header. Each header also compiles by itself, in C and in
  * C++. All of them follow these conventions:
  *
  * - A function that can fail returns troupe_err_t. Errors below 100 are *conditions*, which the
