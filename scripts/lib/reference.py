@@ -108,7 +108,7 @@ def escape(text: str) -> str:
     """Leaves `code` and *terms* alone, and keeps Markdown from reading the rest as markup."""
     parts = re.split(r"(`[^`]*`)", text)
     for i in range(0, len(parts), 2):
-        plain = re.sub(r"([*<\[\\]|^[>#])", r"\\\1", parts[i], flags=re.M)
+        plain = re.sub(r"([*\[\\]|^[>#])", r"\\\1", parts[i], flags=re.M).replace("<", "&lt;")
         plain = re.sub(r"\\\*(\w[\w ]*\w)\\\*", r"*\1*", plain)
         parts[i] = re.sub(r"\b(troupe|TROUPE)_\w+", r"`\g<0>`", plain)
     return "".join(parts)
