@@ -64,8 +64,9 @@ typedef struct troupe_proxy_options {
     /* Endpoints: */
     const struct troupe_tls_client_options *tls; /* <troupe/client.h>; NULL: defaults. */
     uint32_t connect_timeout_ms;                 /* For other members, too; 0: 10,000. */
-    /* An idle connection closes after this time, and the next call reopens it; 0: never.
-     * A connection to a service with per-caller sessions stays open. */
+    /* An idle connection closes after this time, and the next call reopens it; 0: never. A
+     * connection to a service with per-caller sessions stays open, and so does one whose one-way
+     * calls still wait at the endpoint. */
     uint32_t idle_ms;
 } troupe_proxy_options_t;
 
@@ -81,12 +82,24 @@ typedef struct troupe_proxy_options {
  *
  * A proxy of an endpoint has one connection for all threads. It connects on first use, and
  * reconnects after a loss. Calls wait up to `dispatch_timeout_ms` for the connection, and then fail
- * with EUNREACHABLE, or with EAUTH if the server's certificate was rejected. */
+ * with EUNREACHABLE, or with EAUTH if the server's certificate was rejected.
+ *
+ * While the service has no servant, calls fail at once with ENOENT, and the next call finds a new
+ * one, even of another version. A caller that must not wait behind others needs its own proxy of an
+ * endpoint, because calls within a cluster share a link. A member may call through an endpoint too.
+ * To separate callers at the servant, use `instances`, or serve the service under two names. */
 TROUPE_API troupe_err_t troupe_proxy_open(troupe_node_t *node,
                                           const troupe_proxy_options_t *options,
                                           troupe_proxy_t **ret_proxy);
 /* Pending calls end with ESTOPPED, but one-way calls are still sent. No thread may be using the
- * proxy. Call it before the node is destroyed. */
+ * proxy. Call it before the node is destroyed.
+ *
+ * The calls of a client's next connection could overtake one-way calls that still wait at an
+ * endpoint, so the close waits until the endpoint has passed them on. It gives up if the endpoint
+ * takes no bytes for 30 s. Once the endpoint has all calls, it waits for at most 30 s more, or
+ * until none has been passed on for 5 s. In an actor, a thread sends the rest instead, so the next
+ * proxy's calls can overtake it. troupe_node_destroy waits up to 30 s for such threads, and one
+ * that gives up logs `proxy.unsent`. */
 TROUPE_API void troupe_proxy_close(troupe_proxy_t **proxy);
 /* Waits for a servant with a compatible version. ETIMEOUT; EVERSION: only incompatible servants
  * exist. For endpoints also EUNREACHABLE and EAUTH. */

@@ -16,7 +16,10 @@
  * does not read its replies, is slowed. When a client disconnects, its calls and its sessions end.
  *
  * A drain (troupe_listener_drain, or the node's stop) loses no call. Started calls are answered,
- * and clients resend the others on a new connection. Since 0.1. */
+ * and clients resend the others on a new connection.
+ *
+ * If the endpoint's host name has another address, they connect to that one. No call is duplicated,
+ * and only one-way calls in flight can be lost. Since 0.1. */
 
 #ifndef TROUPE_ENDPOINT_H
 #define TROUPE_ENDPOINT_H
@@ -47,21 +50,43 @@ TROUPE_API troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const 
  * `greet`, as is the next function. Since 0.5. */
 TROUPE_API troupe_text_t troupe_guest_principal(const troupe_guest_t *guest);
 
-/* Lets the login expire at that time, in milliseconds since 1970; 0: never. Shortly before, `greet` gets the client's
- * calls again, and renews the login by admitting the same principal. After the expiry, calls that it refuses fail, and
- * streams end with EAUTH. Since 0.5. */
+/* Lets the login expire at that time, in milliseconds since 1970; 0: never. Shortly before, `greet`
+ * gets the client's calls again, and renews the login by admitting the same principal. After the
+ * expiry, calls that it refuses fail, and streams end with EAUTH.
+ *
+ * The renewal begins in the last minute, or in the second half of a shorter login. Calls that were
+ * accepted before the expiry still run. A token is checked when its call is read, so it must
+ * outlast the call's wait in the socket. Since 0.5. */
 TROUPE_API void troupe_guest_expire(const troupe_guest_t *guest, uint64_t expires_ms);
 
 /* Authenticates a client. `ret_principal` starts empty (anonymous), is copied, and applies to all
  * of the client's calls (troupe_call_principal). An error fails this call, and the next call is
- * checked again. EAGAIN and the errors of an overload or outage do not count as refusals.
- * If a client with a principal sends another value in a header that this function has read, the
- * function runs again. That call passes only if it is admitted with the same principal.
- * Runs concurrently on any dispatchers, and must not block. */
+ * checked again. EAGAIN and the errors of an overload or outage do not count as refusals. If a
+ * client with a principal sends another value in a header that this function has read, the function
+ * runs again. That call passes only if it is admitted with the same principal. Runs concurrently on
+ * any dispatchers, and must not block.
+ *
+ * A refused one-way call closes the connection, with all that is unread. After an error that is no
+ * refusal, the proxy does not repeat the call, and a first one-way call is a dead letter.
+ *
+ * A changed header, even an empty one, renews the login if the principal is the same. For another
+ * principal, the call gets EAUTH. If the function fails, the call gets that error, because the
+ * token may be another user's. The login stays in both cases. If the error means "try later", a
+ * one-way call waits instead, with all calls behind it, also after the client has closed or during
+ * a drain. The function is then asked twice a second until it decides, the login ends, or `idle_ms`
+ * has passed.
+ *
+ * A call without these headers runs as the connection's principal. A connection that was admitted
+ * as anonymous stays so, whatever tokens it sends. */
 typedef troupe_err_t (*troupe_greet_fn)(void *context, const troupe_guest_t *guest,
                                         troupe_text_t *ret_principal);
 
-/* A service that clients may call, as in troupe_hub_service_options_t. Since 0.5. */
+/* A service that clients may call, as in troupe_hub_service_options_t.
+ *
+ * A service that is not listed gives ENOENT, as if nobody served it. Without `is_anonymous`, a call
+ * without a principal gets EPERM. If a service with `user_is_key` has only a single instance, a
+ * call gets ECONFIG, and the log has `service.not_keyed`. A refused one-way call is a dead letter.
+ * The option `endpoint.services` exposes all methods and keys of its services. Since 0.5. */
 typedef struct troupe_endpoint_service {
     const troupe_service_t *service; /* Must outlive the node. */
     /* Names of methods, separated by spaces; others get EMETHOD. NULL: all, also those that the contract gains later. */

@@ -17,7 +17,11 @@
  *
  * A function returns OK after it has replied or deferred (troupe_call_defer). For a method without
  * a reply, OK is the reply. An error goes to the caller. After a condition (below 100) the servant
- * continues. A fault also fails the actor, and its supervisor decides. Since 0.1. */
+ * continues. A fault also fails the actor, and its supervisor decides.
+ *
+ * A servant never starts a queued call that was cancelled or has timed out, or whose caller has
+ * ended. If an instance stops or fails for good, a new instance takes its queued calls.
+ * Since 0.1. */
 
 #ifndef TROUPE_SERVICE_H
 #define TROUPE_SERVICE_H
@@ -43,7 +47,7 @@ typedef troupe_err_t (*troupe_method_fn)(troupe_actor_t *self, void *state, trou
 /* `reply` has the method's layout, or is NULL if the method has none. On a stream it sends one more
  * reply. EFULL: the stream's caller is behind; retry after TROUPE_DUE_ROOM. */
 TROUPE_API troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply);
-/* Ends a stream. */
+/* Ends a stream. The servant may then stop, and the caller still gets all replies. */
 TROUPE_API troupe_err_t troupe_call_end(troupe_call_t *call);
 /* Replies with a declared error, and returns OK. EINVAL: the method does not declare it. */
 TROUPE_API troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error,
@@ -58,8 +62,10 @@ typedef struct troupe_due {
     uint64_t id;
 } troupe_due_t;
 
-/* Keeps the call open after the function has returned, with its headers; the request is not kept. A stream must be kept
- * open to go on. EFULL past the servant's `due_max`; ENOMEM. */
+/* Keeps the call open after the function has returned, with its headers; the request is not kept. A
+ * stream must be kept open to go on. EFULL past the servant's `due_max`; ENOMEM.
+ *
+ * The call ends at its deadline, so a handler can still make calls that undo its work. */
 TROUPE_API troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret_due);
 /* Returns the deferred call, in any callback of the same servant; NULL if it has ended. */
 TROUPE_API troupe_call_t *troupe_call_due(troupe_actor_t *self, troupe_due_t due);
@@ -108,7 +114,21 @@ typedef struct troupe_servant {
     troupe_due_fn on_due; /* May be NULL. */
 } troupe_servant_t;
 
-/* Which actor handles a call. Further instances live below the spawned servant. */
+/* Which actor handles a call. Further instances live below the spawned servant.
+ *
+ * An instance of TROUPE_INSTANCE_CALLER is a *session*, and belongs to one principal. Without a
+ * key, it also ends when its connection closes, an actor closes the proxy, or the caller's node is
+ * gone. With a key, that principal reaches it from any connection, also after the restart of an
+ * endpoint's node. If only the servant's interceptor names the principal, the first one keeps the
+ * session, and others get EPERM. One outside user, or all anonymous clients of endpoints together,
+ * may have twice as many sessions with keys as instances are still free, and at least 16, unless
+ * the endpoint has `unbounded_pacing`.
+ *
+ * With TROUPE_INSTANCE_KEY, nodes with compatible contracts share the keys. A call that reaches
+ * another node than the key's owner is forwarded, and the version that the caller reached decides
+ * whether it may be retried. Under keep-all, the kind must be durable. A service with `is_private`
+ * shares its keys with no other node, and cannot have a `kind`. If a durable service sets neither
+ * `idle_ms` nor a limit, idle instances stop early once a node has 57,344 of them. */
 typedef enum troupe_instances {
     TROUPE_INSTANCE_SINGLE = 0, /* One for all calls, which it takes one after the other. */
     TROUPE_INSTANCE_CALL,       /* A new one for each call; it ends with the answer. */
@@ -120,8 +140,14 @@ typedef enum troupe_instances {
 /* Whether the principal may call a method with that permission. On the servant's dispatcher. */
 typedef bool (*troupe_permit_fn)(void *context, troupe_text_t principal, const char *permission);
 
-/* The same with the call's key. It is asked for every call; `permission` is "" if the method has none. A session
- * whose caller has named no key has a random one. Since 0.5. */
+/* The same with the call's key. It is asked for every call; `permission` is "" if the method has
+ * none. A session whose caller has named no key has a random one.
+ *
+ * Both checks run in the call's instance, after its `init` and the interceptors. An instance that
+ * has only refused calls stops at once. It stays if a method has run or it has had another message,
+ * also from its own timer. An entity also stays if its start has left an ask, an offloaded job, a
+ * hold, a write or a consumer open, or if it has a saved state without a store. A subscription or a
+ * timer does not keep it. Since 0.5. */
 typedef bool (*troupe_permit_key_fn)(void *context, troupe_text_t principal, const char *permission,
                                      troupe_text_t key);
 
@@ -154,9 +180,13 @@ typedef struct troupe_serve_options {
             0, 0, 0                                                                                \
     }
 
-/* Spawns a servant, and tells the cluster of it once its init has run. It serves until it ends: stop it as any actor.
- * The same service may be served several times, under different names. `options` and `ret_ref` may be NULL. Any
- * thread but a dispatcher's. EINVAL; the errors of troupe_node_spawn and troupe_kind_offer. */
+/* Spawns a servant, and tells the cluster of it once its init has run. It serves until it ends:
+ * stop it as any actor. The same service may be served several times, under different names.
+ * `options` and `ret_ref` may be NULL. Any thread but a dispatcher's. EINVAL; the errors of
+ * troupe_node_spawn and troupe_kind_offer.
+ *
+ * One-way calls exceed the default `queue_len_max` while the servant makes progress. If you set
+ * that option, the excess is dropped. */
 TROUPE_API troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
                                      const troupe_serve_options_t *options, troupe_ref_t *ret_ref);
 

@@ -80,7 +80,9 @@ TROUPE_API void troupe_proxy_stats(troupe_node_t *node, troupe_proxy_stats_fn fn
 /* Turns logging of a service's calls on or off ("bank.teller"; NULL: all services). Records have
  * level info and module rpc, and show messages as troupe_layout_print does. Servants log `call` and
  * `answer`, and proxies `called` and `result`. ENOENT: this node has no servant or proxy for the
- * service. */
+ * service.
+ *
+ * Texts are cut at 64 bytes, and lists at eight elements. */
 TROUPE_API troupe_err_t troupe_service_dump(troupe_node_t *node, const char *service, bool is_on);
 
 TROUPE_END_DECLS
