@@ -11,7 +11,7 @@
 
 #include "generate_ts.h"
 
-/* Documented in docs/reference/contracts.md; scripts rely on them. */
+/* Documented in the help; scripts rely on them. */
 typedef enum trc_exit {
     TRC_EXIT_OK = 0,
     TRC_EXIT_NO = 1,    /* The answer is no: not formatted, can't be rolled over. */

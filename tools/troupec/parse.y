@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The grammar of contracts, as docs/reference/contracts.md describes it. What the rules do stands in build.c, and the
+/* The grammar of contracts, as spec/contract.md describes it. What the rules do stands in build.c, and the
  * words about wrong syntax in syntax.c. After an error parsing goes on behind the next `;` or `}`. */
 
 %code top {
