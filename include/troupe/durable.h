@@ -8,12 +8,14 @@
  *
  *     err = troupe_consumer_run(node, TROUPE_WITH(consumer, .topic = "orders", .name = "billing"), 60000, bill, NULL);
  *
- * At least one node needs the option `store.url`. Any node can publish and consume. A durable topic has nothing to do
- * with a plain topic of the same name. docs/reference/durable-topics.md has the guarantees and the limits.
+ * At least one node needs the option `store.url`. Any node can publish and consume. A durable topic
+ * has nothing to do with a plain topic of the same name. docs/guide/durable-topics.md has the
+ * guarantees.
  *
- * A function that takes `self` is for that actor's callbacks. The others block, and return ETHREAD on a dispatcher.
- * They retry while the topic moves or its store is away, until `timeout_ms` has passed. Errors of all functions: EINVAL,
- * also for an empty name; ETOOBIG: a name has more than 255 bytes; ETIMEOUT; ESTOPPED; ENOMEM. Since 0.2. */
+ * A function that takes `self` is for that actor's callbacks. The others block, and return ETHREAD
+ * on a dispatcher. They retry while the topic moves or its store is away, until `timeout_ms` has
+ * passed. Errors of all functions: EINVAL, also for an empty name; ETOOBIG: a name has more than
+ * 255 bytes; ETIMEOUT; ESTOPPED; ENOMEM. Since 0.2. */
 
 #ifndef TROUPE_DURABLE_H
 #define TROUPE_DURABLE_H

@@ -1,17 +1,20 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Entities: actors that are addressed by kind and key, and of which the cluster runs one for each key.
+/* Entities: actors that are addressed by kind and key, and of which the cluster runs one for each
+ * key.
  *
  *     err = troupe_kind_offer(node, TROUPE_WITH(kind, .name = "cart", .behavior = &cart_behavior), &carts);
  *
  *     err = troupe_entity_tell(self, troupe_entity(carts, "ann"), TROUPE_TYPE_TEXT, "tea", 3);
  *
- * An entity starts with its first message, stops when it is idle, and moves when nodes join or leave. An entity of a
- * durable kind keeps its state in the node's store. docs/reference/entities.md has the guarantees and the limits.
+ * An entity starts with its first message, stops when it is idle, and moves when nodes join or
+ * leave. An entity of a durable kind keeps its state in the node's store. docs/guide/entities.md
+ * has the guarantees.
  *
- * Wherever a function takes a type, a body and a size, the type may be an object type, such as a contract's message.
- * `body` then points to the object, which stays the caller's, and `size` is ignored. Since 0.2. */
+ * Wherever a function takes a type, a body and a size, the type may be an object type, such as a
+ * contract's message. `body` then points to the object, which stays the caller's, and `size` is
+ * ignored. Since 0.2. */
 
 #ifndef TROUPE_ENTITY_H
 #define TROUPE_ENTITY_H
@@ -43,11 +46,14 @@ typedef struct troupe_kind_options {
     /* The kind has one entity, with the empty key. It runs on the oldest node that offers the kind, starts at once,
      * and starts again whenever it stops. */
     bool is_singleton;
-    /* An entity stops after this time without mail. Its timers do not count. 0: 300,000. */
+    /* An entity stops after this time without mail. Mail to its reference or from a subscription
+     * counts, but its timers do not. 0: 300,000. */
     uint32_t idle_ms;
     uint32_t entities_max; /* On this node. Mail for further ones is dropped. 0: 4,194,304. */
-    /* An entity starts with the behavior's `init`, then `restore` if it has a saved state, `apply` for each later
-     * event, and `start`. All may be NULL. If one fails, the entity does not start, and its mail is dropped. */
+    /* An entity starts with the behavior's `init`, then `restore` if it has a saved state, `apply`
+     * for each later event, and `start`. All may be NULL. If one fails, the entity does not start,
+     * and its mail is dropped. That also holds if `start` fails after a wait. The next message
+     * tries again. */
     troupe_receive_fn restore;
     troupe_receive_fn apply; /* Also called by troupe_entity_append. Must only change the state. */
     troupe_err_t (*start)(troupe_actor_t *self, void *state);
@@ -61,13 +67,16 @@ typedef struct troupe_kind_options {
         sizeof(troupe_kind_options_t), 0, 0, false, false, 0, 0, 0, 0, 0, 0                        \
     }
 
-/* Offers to run entities of a kind on a started node. They live below the actor /user/NAME, and the offer ends with
- * that actor. `ret_kind` may be NULL. For entities that serve calls, see `kind` in troupe_serve_options_t.
+/* Offers to run entities of a kind on a started node. They live below the actor /user/NAME, and the
+ * offer ends with that actor. `ret_kind` may be NULL. For entities that serve calls, see `kind` in
+ * troupe_serve_options_t.
  *
- * ECONFIG: the node is a guest, a durable kind has no store, or another kind has `cluster.split_brain: keep-all`; the
- * log says which.
- * EEXIST: the node offers the kind, or has offered it with other flags. EINVAL, EFULL, and the errors of
- * troupe_node_spawn. Not on a dispatcher. */
+ * ECONFIG: the node is a guest, a durable kind has no store, or another kind has
+ * `cluster.split_brain: keep-all`; the log says which. EEXIST: the node offers the kind, or has
+ * offered it with other flags. EINVAL, EFULL, and the errors of troupe_node_spawn. Not on a
+ * dispatcher.
+ *
+ * A body is stored with the name and version of its type, so register types before this call. */
 TROUPE_API troupe_err_t troupe_kind_offer(troupe_node_t *node, const troupe_kind_options_t *options,
                                           troupe_kind_t **ret_kind);
 
@@ -118,13 +127,15 @@ TROUPE_API uint64_t troupe_entity_seq(const troupe_actor_t *self);
 
 /* ---- state, from `start` on ------------------------------------------------------------------ */
 
-/* All writes of one callback are stored together, or not at all if the callback fails. The entity goes on at once, but
- * its replies, tells, asks and calls leave only when its writes so far are committed. So does troupe_entity_publish of
- * <troupe/durable.h>, and troupe_publish_committed.
- * For other effects, tell the entity itself a message, which arrives after the commit.
+/* All writes of one callback are stored together, or not at all if the callback fails. The entity
+ * goes on at once, but its replies, tells, asks and calls leave only when its writes so far are
+ * committed. So does troupe_entity_publish of <troupe/durable.h>, and troupe_publish_committed. For
+ * other effects, tell the entity itself a message, which arrives after the commit. If the entity
+ * fails meanwhile, its successor gets that message.
  *
- * EPERM: the kind lacks the store or the callback that the write needs. EAGAIN: the entity is loading. ESTOPPED: it has
- * failed. ETOOBIG: the body, or more than 8 MiB in one callback. EINVAL, ETYPE, EBODY, ENOMEM, ETHREAD. */
+ * EPERM: the kind lacks the store or the callback that the write needs. EAGAIN: the entity is
+ * loading. ESTOPPED: it has failed. ETOOBIG: the body, or more than 8 MiB in one callback. EINVAL,
+ * ETYPE, EBODY, ENOMEM, ETHREAD. */
 
 /* Saves the state, which then stands for all events so far. Needs `restore`. If the kind is not durable, the state
  * survives a move and a failure but no crash, and the entity does not stop when it is idle. EVERSION: the save would
@@ -140,9 +151,19 @@ TROUPE_API troupe_err_t troupe_entity_compact(troupe_actor_t *self, troupe_type_
 /* Removes the state, the events and the timers, and stops the entity. The numbers of its events are not used again. */
 TROUPE_API troupe_err_t troupe_entity_delete(troupe_actor_t *self);
 
-/* Durable timers work as those of <troupe/timer.h> do, but have keys of their own, follow the wall clock, and start
- * their entity if it has stopped. A timer's message overtakes the mailbox, and cannot be stashed or forwarded. It comes
- * again if its handler fails, also after a hold, or is not committed. EFULL: the entity has 1,024. */
+/* Durable timers work as those of <troupe/timer.h> do, but have keys of their own, follow the wall
+ * clock, and start their entity if it has stopped. A timer's message overtakes the mailbox, and
+ * cannot be stashed or forwarded. It comes again if its handler fails, also after a hold, or is not
+ * committed. EFULL: the entity has 1,024.
+ *
+ * After a failure, it fires again after 1 s, then 2 s, and so on up to 64 s, while mail and other
+ * timers go on. A due timer waits for an open handler. A periodic timer that has missed several
+ * periods fires once. Overdue timers start their entities a few hundred at a time, and requests
+ * take turns with them.
+ *
+ * `start` may set its timers each time. A periodic timer with an unchanged period then keeps its
+ * stored time. So does a single timer that is due, if its message is unchanged and the entity would
+ * stop as idle within the new delay. */
 TROUPE_API troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key,
                                                  uint64_t delay_ms, troupe_type_t type,
                                                  const void *body, size_t size);
@@ -215,9 +236,10 @@ TROUPE_API troupe_err_t troupe_entities_resume(troupe_node_t *node);
 /* Takes a row, which is valid for the call. An error ends the walk, which returns it. */
 typedef troupe_err_t (*troupe_stored_fn)(void *user, const troupe_store_row_t *row);
 
-/* The next two read this node's store, and start no entity. They read page by page, so the result is no snapshot.
- * `timeout_ms` is for each page. ENOENT: the node has no store; EUNREACHABLE: its store has failed or was refused;
- * EBODY: a page is corrupt; ETIMEOUT, ESTOPPED, ETHREAD, ETOOBIG, EINVAL, ENOMEM. */
+/* The next two read this node's store, so they need a server, and start no entity. They read page
+ * by page, so the result is no snapshot. `timeout_ms` is for each page. ENOENT: the node has no
+ * store; EUNREACHABLE: its store has failed or was refused; EBODY: a page is corrupt; ETIMEOUT,
+ * ESTOPPED, ETHREAD, ETOOBIG, EINVAL, ENOMEM. */
 
 /* Gives each stored key of the kind that begins with the key of `prefix`, by shard. A row has only its shard and its key.
  * A deleted entity that has had events is listed too, because their number is kept. EVERSION: the engine cannot list. */

@@ -108,7 +108,7 @@ static bool is_reason(const char *text, troupe_drop_t reason)
     return strcmp(text, troupe_drop_text(reason)) == 0;
 }
 
-/* The cases of docs/reference/entities.md: no owner for 30 s, a guest without servers, mail that comes back after later mail has
+/* The cases of src/layers/entity/README.md: no owner for 30 s, a guest without servers, mail that comes back after later mail has
  * left, a state that comes too late, and an entity that has lost its lease. */
 static bool tracking_reason_holds(const life_t *life, uint32_t stream, const char *reason)
 {
