@@ -18,8 +18,15 @@
  * function that is given NULL or the number of no node returns TROUPE_EINVAL. If memory runs out,
  * or the test waits for a virtual hour in a call that has no timeout, the program aborts.
  *
- * Thread rule: a program has one simulation at a time, and uses it and all of Troupe from one
- * real thread. A call from another one aborts: use troupe_sim_thread. Since 0.2. */
+ * The address 10.1.0.1 leads to any node, and the name "cluster" has the addresses of all nodes,
+ * for `seeds_dns`. Neither leads to a node behind NAT. A connection has no source address.
+ *
+ * Do not call a node that is paused or has crashed. The test has the simulation's clock, so it must
+ * not make service calls on a node whose clock drifts. A simulated thread has a stack of about
+ * 1 MiB.
+ *
+ * Thread rule: a program has one simulation at a time, and uses it and all of Troupe from one real
+ * thread. A call from another one aborts: use troupe_sim_thread. Since 0.2. */
 
 #ifndef TROUPE_TESTKIT_H
 #define TROUPE_TESTKIT_H
@@ -196,8 +203,36 @@ TROUPE_API troupe_err_t troupe_sim_store_restore(troupe_sim_t *sim);
 
 /* ---- random plans of faults ------------------------------------------------------------------ */
 
-/* A plan is a text with up to 32 faults, such as "crash@9000+500:2/=0 delay@4200+15000:0/12=40". docs/guide/testing.md
- * explains it. Since 0.3. */
+/* A plan is a text with up to 32 faults, such as "crash@9000+500:2/=0 delay@4200+15000:0/12=40".
+ * Since 0.3.
+ *
+ * A fault is written KIND@BEGIN+DURATION:FROM/TO=VALUE. Times are milliseconds, and FROM and TO
+ * have one digit for each node.
+ *
+ *   partition      drops packets between FROM and TO
+ *   cut            drops them only from FROM to TO
+ *   delay          delays both ways by VALUE milliseconds
+ *   bandwidth      limits one way to VALUE bytes a second
+ *   break, silence resets or silences one connection of each pair
+ *   pause, crash, stop  the nodes of FROM continue or restart at the fault's end
+ *   loss           a crash without a restart
+ *   late           the node first starts at the fault's end
+ *   replace, scale the machine vanishes, or stops in order, and returns at a new address,
+ *                  without files
+ *   swap           a crash, after which the nodes have one another's addresses
+ *   readdress      the same without a crash
+ *   blackout       the nodes of FROM reach no node
+ *   slow-cpu       threads wait up to VALUE milliseconds for a processor
+ *   drift          the clock runs fast or slow by VALUE parts per million
+ *   dns-stale      FROM keeps its old answers
+ *   dns-missing    for FROM, the names of TO do not exist
+ *   dns-slow, dns-fail  lookups take VALUE milliseconds, or fail
+ *   store-delay    the store is slower by VALUE milliseconds
+ *   store-outage   the store is out
+ *   store-loss     the store loses VALUE answers
+ *   store-full     the store is full for all nodes
+ *   store-copy     the nodes of FROM reach a copy
+ *   store-restore  a backup is taken at the fault's beginning, and restored at its end */
 #define TROUPE_SIM_PLAN_SIZE 2048u
 
 /* Draws 1 to 8 faults for 2 to 10 nodes. `kinds` lists names, such as "crash partition"; NULL: the faults of the
