@@ -179,8 +179,18 @@ template <class M> borrowed_<M>::operator M() const
 
 } // namespace detail::inline v0_4
 
-/* A handler may take this in place of the contract's message M. It has the members of M, with views for texts, bytes,
- * lists and maps. They are valid until the handler returns. It can be sent as an M, and `M(message)` copies it. */
+/* A handler may take this in place of the contract's message M. It has the members of M, with views
+ * for texts, bytes, lists and maps. They are valid until the handler returns. It can be sent as an
+ * M, and `M(message)` copies it.
+ *
+ * The protocol still lists M. Texts are std::string_view. Bytes, and lists of numbers, bools or
+ * references, are std::span. Other lists and maps are ranges with `size`, `empty` and `[index]`,
+ * and a map's elements are pairs in the sender's order. An inner message is borrowed too, and an
+ * optional one has `*`, `->` and a conversion to bool.
+ *
+ * A handler that returns a task cannot borrow, and neither can a service's method. If another
+ * handler accepts M, that one is called. Each subscriber unpacks a packed message, but if the node
+ * has the C struct, they share one copy. */
 template <detail::generated M> using borrowed = detail::borrowed_<M>;
 
 } // namespace troupe

@@ -1,7 +1,16 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Messages that have no encoding, and stay within their node. Any thread. Since 0.4. */
+/* Messages that have no encoding, and stay within their node. Any thread.
+ *
+ * Publishes, requests and periodic timers always copy. A second reader of a moved message gets
+ * EBUSY. A mailbox counts the struct's size, plus the result of an optional member `size_t
+ * heap_size()`.
+ *
+ * Sending such a message to an entity, saving it or appending it fails to compile. A send to
+ * another node's actor throws ETYPE. The copy for another node's subscriber is dropped as "bad
+ * body", and logged as `message.cannot_leave_node`. If an instance of a template passes between
+ * code of gcc and of clang, both need RTTI. Since 0.4. */
 
 #ifndef TROUPE_CPP_LOCAL_HPP
 #define TROUPE_CPP_LOCAL_HPP

@@ -28,7 +28,9 @@ template <class F> struct permit {
     F function;
 };
 
-/* A node has a port and an inbox of its own, so a thread can send through it. */
+/* A node has a port and an inbox of its own, so a thread can send through it. Ports, inboxes,
+ * letters and proxies keep an owned node's memory, so they may be destroyed after it. Those of a
+ * borrowed node must be destroyed first, and the destructor does not stop that node. */
 class node : port, inbox, detail::pinned
 {
 public:

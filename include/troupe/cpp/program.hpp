@@ -28,8 +28,10 @@ class program : detail::pinned
 public:
     explicit program(std::string version = "") : version_(std::move(version)) {}
 
-    /* The variable holds the default, and is set before `setup` runs. It is a string, a vector of strings, a bool, a
-     * number or a troupe::duration. The key of a duration ends in _ms. <troupe/settings.h> has the other rules. */
+    /* The variable holds the default, and is set before `setup` runs. It is a string, a vector of
+     * strings, a bool, a number or a troupe::duration. The key of a duration ends in _ms. A number
+     * whose key ends in _ms or _us takes a unit, as in 5s, and a 64-bit integer takes a size such
+     * as 64MiB. <troupe/settings.h> has the other rules. */
     template <class T>
     void setting(std::string key, T &variable, std::string help, setting_options options = {})
     {

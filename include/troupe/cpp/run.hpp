@@ -39,9 +39,13 @@ template <class F> struct running {
 
 } // namespace detail::inline v0_4
 
-/* troupe_main_with: flags, a log, signals and rejoining. Calls `setup(node &)` for each new node, and returns the exit
- * code. The reference, and the result of `setup`, live until that node has stopped. If the result has a member
- * `before_stop()`, that runs before the stop. The callbacks of `options` enclose these. Since 0.4. */
+/* troupe_main_with: flags, a log, signals and rejoining. Calls `setup(node &)` for each new node,
+ * and returns the exit code. The reference, and the result of `setup`, live until that node has
+ * stopped. If the result has a member `before_stop()`, that runs before the stop. The callbacks of
+ * `options` enclose these.
+ *
+ * So let `setup` return the object that owns your threads and proxies. For a guest that outlives an
+ * outage, set `options.reconnect`. Since 0.4. */
 template <class F, size_t = sizeof(troupe_main_options_t)>
 int run(int argc, char **argv, troupe_main_options_t options, F setup)
 {
