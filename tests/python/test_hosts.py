@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The programs and commands of docs/guide/python-hosts.md, while clients leave and processes restart."""
+"""The programs and commands of docs/guide/python.md, while clients leave and web servers restart."""
 
 import contextlib
 import http.client
@@ -25,12 +25,13 @@ class Page:
 
     def __init__(self):
         self.port = free_port()
-        self.text = (SOURCE / "docs/guide/python-hosts.md").read_text()
+        self.text = (SOURCE / "docs/guide/python.md").read_text()
         self.text = re.sub(r"\b8000\b", str(self.port), self.text).replace("127.0.0.1:7001", SEED)
         self.save("")
 
     def save(self, folder):
-        for name, code in re.findall(r"^<!-- file: (\S+) -->\n```python\n(.*?)^```", self.text, re.M | re.S):
+        files = re.findall(r"^<!-- (?:project )?file: (\S+) -->\n```python\n(.*?)^```", self.text, re.M | re.S)
+        for name, code in files:
             if name.startswith(folder):
                 Path(name).parent.mkdir(parents=True, exist_ok=True)
                 Path(name).write_text(code)

@@ -12,7 +12,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import textwrap
 import threading
 import time
 from pathlib import Path
@@ -500,8 +499,8 @@ def a_node_reloads_its_keys():
 
 @case
 def the_guides_handler_of_sighup_survives_a_wrong_key_file():
-    item = (SOURCE / "docs/guide/python.md").read_text().split("- **Keys.**")[1].split("\n- ")[0]
-    code = textwrap.dedent(item.split("```")[1].removeprefix("python"))
+    item = (SOURCE / "docs/guide/python.md").read_text().split("## Options and keys")[1]
+    code = item.split("```")[1].removeprefix("python")
     subprocess.run(["troupe", "keygen", "--out", "a"], check=True, capture_output=True)
     with troupe.Node({"security.secret_key_file": "a", "security.allowed_keys_file": "a.pub"},
                      bind="127.0.0.1:0") as node:

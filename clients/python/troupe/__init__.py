@@ -5,6 +5,9 @@
 
     with troupe.Node(seeds="127.0.0.1:7001", reconnect=True) as node:
         node.publish("orders", {"item": "tea"})
+
+The node logs to the logger `troupe`, and a record's attribute `troupe` has its fields. If Python falls behind,
+`log.dropped` counts the lost records. With the option `admin.socket`, the commands can inspect the node.
 """
 
 import contextlib as _contextlib
