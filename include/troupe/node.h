@@ -60,9 +60,11 @@ TROUPE_BEGIN_DECLS
 
 /* ---- life ------------------------------------------------------------------------------------- */
 
-/* Makes a node that does not run yet: types may be registered, sockets are not open. EINVAL: the size
- * or a value of the options; ECONFIG: options that don't go together, keys or files that can't be read
- * (the log says which); EPERM: it would listen beyond loopback without keys; ENOMEM. */
+/* Makes a node that does not run yet: types may be registered, sockets are not open. EINVAL: the
+ * size or a value of the options; ECONFIG: options that don't go together, keys or files that can't
+ * be read (the log says which); EPERM: it would listen beyond loopback without keys; ENOMEM.
+ *
+ * A guest without `bind` gets ECONFIG until a seed's name resolves and has a route. */
 TROUPE_API troupe_err_t troupe_node_create(const troupe_node_options_t *options,
                                            troupe_node_t **ret_node);
 
@@ -141,13 +143,16 @@ TROUPE_API troupe_err_t troupe_node_leave(troupe_node_t *node);
 TROUPE_API troupe_err_t troupe_key_generate(char ret_public[TROUPE_KEY_SIZE],
                                             char ret_secret[TROUPE_KEY_SIZE]);
 
-/* Reads `secret_key_file` and `allowed_keys_file` again, and returns when their keys are in force. Peers whose key is
- * no longer allowed are disconnected. If the node's own key has changed, all links reconnect, and no message to an
- * actor is lost. Also reads `nats_users_file` again. A node without these files does nothing.
+/* Reads `secret_key_file` and `allowed_keys_file` again, and returns when their keys are in force.
+ * Peers whose key is no longer allowed are disconnected. If the node's own key has changed, all
+ * links reconnect, and no message to an actor is lost. Also reads `nats_users_file` again. A node
+ * without these files does nothing, so keys that stand in the configuration itself are not
+ * reloaded.
  *
- * ECONFIG: a file is missing, malformed or empty; the log says which. ENOMEM. ESYSTEM: no descriptor is left. After
- * these errors the old keys stay in force. ETIMEOUT: the link is busy, and takes the keys later. ESTOPPED: the node
- * does not run. Any thread, but the call blocks: not in a callback or a signal handler. Since 0.2. */
+ * ECONFIG: a file is missing, malformed or empty; the log says which. ENOMEM. ESYSTEM: no
+ * descriptor is left. After these errors the old keys stay in force. ETIMEOUT: the link is busy,
+ * and takes the keys later. ESTOPPED: the node does not run. Any thread, but the call blocks: not
+ * in a callback or a signal handler. Since 0.2. */
 TROUPE_API troupe_err_t troupe_node_reload_keys(troupe_node_t *node);
 
 TROUPE_END_DECLS

@@ -25,8 +25,7 @@ OWN_CONTRACT = re.compile(r"^<!-- file: (\w+\.troupe) -->\n```\n(.*?)^```", re.M
 CONTRACTS = {
     "contracts.md": ["tests/contracts/bank.troupe", "tests/contracts/market.troupe"],
     "durable-topics.md": ["examples/orders/shop.troupe"],
-    "hub.md": ["examples/bank/bank.troupe"],
-    "hub-clients.md": ["examples/hubclient/talk.troupe"],
+    "hub.md": ["examples/bank/bank.troupe", "examples/hubclient/talk.troupe"],
     "services.md": ["examples/bank/bank.troupe", "examples/quotes/market.troupe"],
 }
 
@@ -67,7 +66,7 @@ def compiles(page, program):
 
 def every_example_compiles():
     programs = {page: program for page in sorted(SOURCE.glob("docs/*/*.md")) if (program := program_of(page))}
-    assert len(programs) > 10, programs.keys()
+    assert CONTRACTS.keys() <= {page.name for page in programs}, programs.keys()
     failed = [page.name for page, program in programs.items() if not compiles(page, program)]
     assert not failed, failed
 
