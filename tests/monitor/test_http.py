@@ -5,6 +5,7 @@
 """The monitor's probes, its metrics, and who may read them."""
 
 import base64
+import difflib
 import os
 import re
 import signal
@@ -21,6 +22,7 @@ from gate import certificate
 from skips import need
 
 DEPLOY = os.path.join(os.environ["TROUPE_SOURCE_DIR"], "deploy")
+METRICS = os.path.join(os.environ["TROUPE_SOURCE_DIR"], "spec", "metrics.md")
 
 
 def a_node_is_unready_while_it_joins_while_a_check_fails_and_while_it_drains():
@@ -107,6 +109,17 @@ def the_alerts_fire_when_they_should_and_use_metrics_that_exist():
         names = {series.split("{")[0] for series in fleet[0].metrics() | node.metrics()}
         used = set(re.findall(r"\btroupe_\w+", file.read()))
         assert used and used <= names, used - names
+
+
+def the_list_of_metrics_has_what_nodes_serve():
+    options = {"nats.address": "127.0.0.1:0", "trace.enabled": "true"}
+    with cluster(2) as fleet, node_with_store(**options) as node, open(METRICS, encoding="utf-8") as file:
+        node.tool("call", "bank.teller.deposit", '{"cents": 1}')
+        text = fleet[0].get("/metrics")[1] + node.get("/metrics")[1]
+        families = re.findall(r"^# HELP (troupe_\w+) (.*)\n# TYPE \1 (\w+)", text, re.M)
+        served = sorted({f"| `{name}` | {kind} | {meaning} |\n" for name, meaning, kind in families})
+        listed = [line for line in file if line.startswith("| `troupe_")]
+        assert served == listed, "".join(difflib.unified_diff(listed, served, METRICS, "/metrics"))
 
 
 def a_token_guards_all_but_the_probes():
@@ -196,6 +209,7 @@ sys.exit(run([
     a_node_whose_store_is_away_stays_ready_and_shows_no_password,
     the_metrics_count_what_happened,
     the_alerts_fire_when_they_should_and_use_metrics_that_exist,
+    the_list_of_metrics_has_what_nodes_serve,
     a_token_guards_all_but_the_probes,
     a_client_certificate_guards_all_but_the_probes,
     options_that_would_expose_the_node_or_cannot_work_are_refused,
