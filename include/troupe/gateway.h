@@ -66,7 +66,7 @@ typedef struct troupe_listener_options {
      * begin; other clients have to send again. 0: no bound. */
     uint32_t accepts_per_second_max;
     /* TLS handshakes begun in a second, over all dispatchers, which cost far more than a connection. More
-     * wait, within their `handshake_ms`, and are counted. 0: no bound. */
+     * wait, within their `handshake_ms`, and are counted. The newest goes first. 0: no bound. */
     uint32_t handshakes_per_second_max;
     troupe_spread_t spread; /* STREAM. */
     troupe_usher_fn usher;  /* NULL: accept all. DATAGRAM: can refuse, but not place. */
@@ -142,8 +142,9 @@ TROUPE_API troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_re
                                                   const troupe_tls_options_t *options);
 
 /* Stops a listener gracefully, and waits until it has ended. The port refuses new clients at once.
- * Each session handles the complete frames received so far, and waits for its asks and its hold. It
- * then stops with TROUPE_SESSION_DRAINED, and the connection closes after its output is written.
+ * Each session handles the complete frames received so far, gets TROUPE_SIGNAL_DRAINED, and waits
+ * for its asks and its hold. It then stops with TROUPE_SESSION_DRAINED, and the connection closes
+ * after its output is written.
  * ETIMEOUT: sessions were cut off after `timeout_ms`; ENOENT; ESTOPPED: the node ended; ETHREAD: on
  * a dispatcher (use troupe_offload). `ret_info`, which may be NULL, gets the final counters. */
 TROUPE_API troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t listener,

@@ -13,6 +13,12 @@
  * middleware sees an unchecked body. Each kind of failure has a policy (`troupe_policy_t`) and a
  * counter. Only cJSON, and contract messages above 16 KiB as a struct, allocate memory.
  *
+ * If the key is a member of a JSON object, the body is parsed before any other check. JSON is
+ * refused if it contains an escaped zero, or a number of more than 63 characters. For a contract's
+ * message, the contract's limits replace `depth_max` and `values_max`, and the message takes at
+ * most 16 MiB. If it does not fit the contract, the error frame gives the cause, such as "owner:
+ * 80 bytes, at most 64".
+ *
  * Everything that handlers, middleware and options point to is borrowed, and must outlive the protocol. Thread rule:
  * one thread until it is built, then any. Call functions that take `self` in that actor's callbacks. Since 0.1. */
 

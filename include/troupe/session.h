@@ -9,7 +9,8 @@
  * TROUPE_TYPE_BYTES message with `is_frame` and without a sender. It also gets messages from other
  * actors. Reading pauses while the mailbox is half full or holds more than 1,024 messages or 1 MiB,
  * so TCP slows the client and nothing is dropped. Stashed frames count too, so do not stash that
- * much while waiting for a later frame.
+ * much while waiting for a later frame. Time in which reading pauses counts towards no timeout. A
+ * session ends if the node is out of message memory for 30 s.
  *
  * With TROUPE_TRANSPORT_DATAGRAM (UDP), each sent frame is one datagram of at most 65,507 bytes.
  * Without framing, each received datagram is a frame, even if empty. With framing, it holds one or
@@ -55,7 +56,8 @@ typedef enum troupe_slow_client {
 #define TROUPE_HEARTBEAT_SIZE_MAX 64
 
 /* A frame that probes a silent client. STREAM: if the frame is queued behind other output, reading
- * some of that output counts as an answer.
+ * some of that output counts as an answer. Make `answer_ms` long enough for the client to read what
+ * is buffered before the heartbeat.
  *
  * DATAGRAM: the frame is sent, and repeated, whenever nothing was received or nothing was sent for
  * `after_ms` (or half of it). This resets the peer's `idle_ms`, and keeps NATs and firewalls open;
@@ -122,12 +124,21 @@ typedef struct troupe_session_options {
             0, TROUPE_SLOW_CLIENT_REFUSE, 0, 0, 0, 0, 0, 0, 0, {0, 0, 0, 0}, 0, 0, 0, 0, 0         \
     }
 
-/* Why a session ended. */
+/* Why a session ended. The cause also decides what happens to unhandled input:
+ *
+ * - If the client closes in order, the session handles all of it.
+ * - If the connection breaks, the session handles all that has arrived. Its sends return ESTOPPED,
+ *   so an actor that wants the rest must not fail for that.
+ * - If this side ends the session, it handles its mailbox. Frames that were read but are not yet
+ *   in the mailbox become dead letters. After a poison from another actor or a thread, the session
+ *   has at most a second for that, unless it is trusted.
+ * - If the session is killed, all input becomes dead letters, and output that the kernel does not
+ *   take at once is dropped. */
 typedef enum troupe_session_end {
     TROUPE_SESSION_OPEN = 0,    /* Still open. */
     TROUPE_SESSION_BY_ACTOR,    /* Its actor stopped, or was stopped. */
     TROUPE_SESSION_BY_CLIENT,   /* The client closed the connection normally. */
-    TROUPE_SESSION_LOST,        /* The connection broke. */
+    TROUPE_SESSION_LOST,        /* The connection broke, or TLS ended without close_notify. */
     TROUPE_SESSION_BAD_FRAME,   /* The input violates the framing. */
     TROUPE_SESSION_FRAME_LARGE, /* A frame larger than `frame_size_max`. */
     TROUPE_SESSION_OVERLOAD,    /* No memory for what the client sent. */
@@ -240,7 +251,8 @@ TROUPE_API troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_
 /* A name for the owner of the peer's certificate, which a renewed certificate keeps: its subject, or without one its
  * alternative name, such as "URI:spiffe://shop/ann", or else its fingerprint. A hash at the end stands for further names,
  * and for what does not fit. Beside a SPIFFE ID, a subject with only O, L, ST and C counts as none, and then
- * only URIs count.
+ * only URIs count, because issuers such as SPIRE give all workloads one subject. If there is no
+ * subject at all, every alternative name counts.
  * ENOENT: there is no certificate; EINVAL, ENOMEM. Since 0.5. */
 TROUPE_API troupe_err_t troupe_session_get_principal(troupe_actor_t *self,
                                                      char ret_principal[TROUPE_TLS_SUBJECT_SIZE]);

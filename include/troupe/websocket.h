@@ -13,6 +13,41 @@
  * that is not UTF-8 is EINVAL. Pings are answered automatically, and a `heartbeat` is a ping. When
  * a session ends, a close frame follows its output. `half_closed_ms` is not supported.
  *
+ * A client's close frame is answered with the same code, after the actor has handled the earlier
+ * messages. troupe_session_shut sends 1000, and the session goes on receiving until the peer's
+ * close frame. While the actor is behind, pings wait too, and a slow client gets a pong only for
+ * its last ping. A connector's sessions cannot join audiences, because a client masks each frame
+ * separately.
+ *
+ * A session's end has these close codes:
+ *
+ *     1000, 1011  the actor stopped; the actor failed
+ *     1001        the listener or the node ends; the client is silent
+ *     1002, 1007  a violation of RFC 6455; invalid UTF-8 or deflate data
+ *     1008        `frame_ms` has passed
+ *     1009        the limit on size, fragments or ratio
+ *     1013        no memory; a hub's connection missed a message without being slow
+ *
+ * A client that does not read gets no close frame, because its socket is full. A session that a
+ * drain cuts off gets one only if no output is queued before it.
+ *
+ * A listener refuses a request with these statuses:
+ *
+ *     400  It is malformed, has a body, or is no upgrade. An upgrade's query is malformed. A proxy
+ *          might parse it differently, as with folded lines or two Host headers.
+ *     403  The origin is not allowed, or the `usher` refuses a forwarded address.
+ *     404  No route or file matches.
+ *     405  The method is not GET, HEAD or OPTIONS. OPTIONS gets 200 on any path.
+ *     426  The version is not 13.
+ *     429  The address has reached `connections_per_address_max`.
+ *     431  It exceeds 16 KiB or 64 headers, or an upgrade exceeds 64 parameters.
+ *     503  The guard has stopped, or has not decided within `handshake_ms`.
+ *
+ * If no actor has started yet, the response's body gives the reason. A 429 and the usher's 403
+ * count as `refused`, and are logged as client.disconnected. The others count as
+ * `handshakes_failed`, and are logged as websocket.upgrade.failed. A request with neither Upgrade
+ * nor Sec-WebSocket-Key, such as a browser's request for an icon, is neither counted nor logged.
+ *
  * Functions that take `self` must be called in the session's callbacks (ETHREAD), and return EINVAL
  * if it is not a WebSocket session. Since 0.1. */
 
@@ -50,11 +85,13 @@ typedef struct troupe_websocket_route {
     const troupe_behavior_t *behavior; /* NULL: that of the session's options. */
     /* The actor must accept or refuse the upgrade (troupe_websocket_request), at once or later.
      * Until then it cannot send or join (ENOTREADY). If it stops, or `handshake_ms` passes, the
-     * answer is 503. */
+     * answer is 503. A client that sends more than 16 KiB meanwhile is disconnected. */
     bool is_guarded;
 } troupe_websocket_route_t;
 
-/* The response to a plain GET or HEAD of that path. The connection is then closed. */
+/* The response to a plain GET or HEAD of that path. The connection is then closed. The request's
+ * path may be percent-encoded, and its query is ignored. A file replaces the health check at the
+ * same path. */
 typedef struct troupe_http_file {
     const char *path;
     const char *type; /* "text/html; charset=utf-8" */
@@ -63,11 +100,14 @@ typedef struct troupe_http_file {
 } troupe_http_file_t;
 
 /* Messages are compressed independently ("no context takeover", both ways), so a connection keeps
- * no compression state. Audience frames are not compressed. */
+ * no compression state, but short messages gain little. Audience frames are not compressed, and
+ * neither is output for a client that asks for a window below 32 KiB. */
 typedef struct troupe_deflate {
     bool is_on;        /* It is offered, or agreed to. */
     uint32_t size_min; /* Shorter messages are sent as they are; 0: 256. */
-    /* Limits the inflation ratio of messages that inflate beyond 64 KiB; 0: 200. */
+    /* Limits the inflation ratio of messages that inflate beyond 64 KiB, against decompression
+     * bombs; 0: 200. Raise it if clients send long runs of one byte. A session sends such messages
+     * uncompressed. */
     uint32_t ratio_max;
 } troupe_deflate_t;
 
@@ -85,7 +125,8 @@ typedef struct troupe_websocket_options {
     size_t route_len;
     /* Allowed origins, "https://a.example,https://b.example:8443"; "*": any. NULL: the request's
      * own host and port. Others get 403. Requests without an origin, which are not from browsers,
-     * are accepted. "" accepts only those. */
+     * are accepted. "" accepts only those. Scheme, host and port are compared, so
+     * "https://a.example" equals "https://a.example:443". */
     const char *origins;
     const troupe_http_file_t *files;
     size_t file_len;
@@ -117,7 +158,7 @@ TROUPE_API troupe_text_t troupe_http_path(const troupe_http_request_t *request);
 
 /* The first value of that name; `data` is NULL if there is none, or no request. Header names are
  * case-insensitive, and query parameters are percent-decoded. Values are untrusted, and need not be
- * UTF-8. */
+ * UTF-8. In a query, `+` is a space. */
 TROUPE_API troupe_text_t troupe_http_header(const troupe_http_request_t *request, const char *name);
 TROUPE_API troupe_text_t troupe_http_cookie(const troupe_http_request_t *request, const char *name);
 TROUPE_API troupe_text_t troupe_http_query(const troupe_http_request_t *request, const char *name);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The program around the handlers of docs/guide/protocols.md that answer later: a shop, a server, and a client
+/* The program around the handlers of docs/guide/gateways.md that answer later: a shop, a server, and a client
  * that asks it. */
 
 #include <arpa/inet.h>
