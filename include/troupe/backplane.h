@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Backplanes carry a hub's broadcasts (<troupe/hub.h>) between nodes that do not form a cluster.
- * <troupe/redis.h> provides one. docs/reference/backplanes.md has the guarantees.
+ * <troupe/redis.h> provides one. src/layers/hub/README.md has the guarantees.
  *
  *     hub -- publish --> backplane --> broker --> backplane -- received --> hub
  *
@@ -91,7 +91,8 @@ struct troupe_backplane_host {
     /* Passes on envelopes in order of arrival, with or without this node's own. May block for
      * `queue_wait_ms`, so hold no lock that `publish` takes. */
     void (*received)(troupe_backplane_host_t *host, const void *envelope, size_t size);
-    /* Publishing works, and the broker has confirmed the subscription. Idempotent. */
+    /* Publishing works, and the broker has confirmed the subscription. Call it no earlier, or
+     * clients could fetch their state after a gap, and then miss more. Idempotent. */
     void (*connected)(troupe_backplane_host_t *host);
     /* The connection broke, or an attempt failed. Idempotent. A backplane that misses envelopes for
      * another reason also calls this, and then `connected`. */

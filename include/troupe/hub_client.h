@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A client of a hub (<troupe/hub.h>); docs/guide/hub-clients.md shows how it is used.
+/* A client of a hub (<troupe/hub.h>); docs/guide/hub.md shows how it is used.
  *
  *     options.url = "wss://chat.example.org/hub";
  *     err = troupe_hub_client_open(node, &options, &client);
@@ -13,6 +13,37 @@
  * Each operation is a *call*, which ends with one *reply*. Everything else is an *event*. The
  * client connects at the first call, and reconnects after a loss. On each socket it authenticates
  * and joins its groups, and then sends the waiting calls in order.
+ *
+ * A request that times out is cancelled at the hub. A call runs twice only if it has `retries`,
+ * which do not apply to a hub's error. The delay between attempts to connect is random, up to a
+ * bound that doubles from `backoff_min_ms` (0.1 s) to `backoff_max_ms` (10 s). The client is
+ * RECONNECTING, and unsent calls keep waiting, in these cases:
+ *
+ * - The socket is lost, or a ping, a command or an automatic `@join` times out. Calls that were
+ *   sent fail with EUNREACHABLE, or are retried.
+ * - The hub cannot check the token at the moment. The same holds, but AUTHENTICATE waits again.
+ * - The hub stops in order. Calls that it has not read wait again.
+ *
+ * The client is DISCONNECTED, and all calls fail, after 401, 403 or a refused token (EAUTH), a
+ * violation of the protocol (EPROTOCOL), a message above `message_size_max` (ETOOBIG), the last of
+ * `attempts_max` or `is_once` (EUNREACHABLE), and a DISCONNECT call (ECANCELED).
+ *
+ * Tokens:
+ *
+ * - While the client renews a login, new calls wait. A program without `renew_token` can answer
+ *   the broadcast "@expiring" with AUTHENTICATE, but the client first sends its current token.
+ * - A request runs with the session that the socket has when it is sent or resent. If the identity
+ *   matters, wait for the reply to AUTHENTICATE first.
+ * - LOGOUT or a refused AUTHENTICATE clears the token. Each new socket then begins with `logout`,
+ *   so that a cookie or a token in the URL cannot restore the session.
+ * - If the hub needs a token at the upgrade, put it in the URL or in `headers`. Once it has
+ *   expired, the client is DISCONNECTED. CONNECT with a `query` supplies a new one.
+ *
+ * The client also joins its groups again after each `auth:` and `logout`. A group that the hub
+ * assigned catches up at its next broadcast. With a history, each broadcast is seen once and in
+ * order. To resume after a restart of the program, save the event's `position`, and pass it to the
+ * join as `after`. Other broadcasts are lost while the client is not CONNECTED. Set `events_max`
+ * above the longest replay, or use `on_event`.
  *
  * Thread rule: any number of threads and actors may share a client. Callbacks run on the client's
  * dispatcher unless they say otherwise, and must not block. Since 0.1. */

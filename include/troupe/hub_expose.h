@@ -3,6 +3,13 @@
 
 /* Gives the clients of a hub (<troupe/hub.h>) a service or a topic. Nothing is exposed by default.
  *
+ * The hub's filters and limits apply to an exposed service. If the client cancels or leaves, the
+ * call is cancelled. While a node is joining and knows no servant of an exposed service, its hub
+ * answers upgrades with 503, and Troupe's clients try again. So a hub may listen before its node
+ * is up. If a service with `user_is_key` has only a single instance, the hub refuses its requests,
+ * and logs service.not_keyed. The messages of an exposed topic are not stored in the group's
+ * history.
+ *
  * Call these functions on every node that has clients, before troupe_hub_listen. The options and their names are copied.
  * EINVAL: the node's log names the wrong option. Thread rule: any thread but a dispatcher's. Since 0.4. */
 

@@ -93,7 +93,8 @@ TROUPE_API troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const c
                                           troupe_hub_data_t details);
 
 /* Fails a deferred request, as an error from its handler would. From the authenticator, EAGAIN and the errors of an
- * overload or outage mean "try later", and others reject the client; see "Logins" in docs/reference/hub.md. */
+ * overload or outage mean "try later", and others reject the client;
+ * see "Logins" in src/layers/hub/README.md. */
 TROUPE_API troupe_err_t troupe_hub_fail(troupe_hub_request_t *request, troupe_err_t failure);
 
 /* The authenticator's answer: the client has this session from now on; copied. Any other success
@@ -114,7 +115,9 @@ TROUPE_API troupe_err_t troupe_hub_admit_until(troupe_hub_request_t *request,
 typedef uintptr_t troupe_hub_ticket_t;
 
 /* Defers the answer to a later callback, within `action_ms`. Other requests continue meanwhile. If
- * the handler still answers or fails, the ticket is void. EBUSY: already answered, or called in a
+ * the client aborts the request or stops waiting, it fails with ECANCELED, which a filter's
+ * `on_error` sees. A drain waits for deferred requests. If the handler still answers or fails, the
+ * ticket is void. EBUSY: already answered, or called in a
  * filter; EOVERLOAD. */
 TROUPE_API troupe_err_t troupe_hub_defer(troupe_hub_request_t *request,
                                          troupe_hub_ticket_t *ret_ticket);

@@ -2,7 +2,17 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* A backplane (<troupe/backplane.h>) on one pub/sub channel of a Redis server.
- * docs/guide/backplanes.md has an example.
+ * docs/guide/hub.md has an example, and src/layers/hub/README.md the states of a server.
+ *
+ * In a URL, only the host is required, and the default port is 6379. The user and the password are
+ * percent-decoded, and a single word before `@` is the password. The database number is ignored,
+ * and a query is refused.
+ *
+ * With `sentinel_master`, the default port of a Sentinel's URL is 26379. The node asks for the
+ * primary before each attempt, and once a second while connected. It uses the first Sentinel that
+ * names one, moves when the primary changes, and never uses a replica. One "rediss://" URL turns
+ * on TLS for all Sentinels and the primary, whose certificate must match the address that the
+ * Sentinels report, or `server_name`.
  *
  * Since 0.1. */
 

@@ -9,18 +9,21 @@ import contextlib
 import functools
 import http.server
 import os
+import re
 import subprocess
 import sys
+import tempfile
 import threading
+from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from browser import chromium  # noqa: E402
-from fleet import FULL, free_ports, run  # noqa: E402
+from fleet import FULL, TOOL, free_ports, run  # noqa: E402
 from forwarder import Forwarder  # noqa: E402
 from gate import PATIENCE  # noqa: E402
 from hubgate import Client, Hubgate  # noqa: E402
 from rawsocket import check  # noqa: E402
-from skips import Skip  # noqa: E402
+from skips import Skip, need  # noqa: E402
 
 BUILD = os.environ["TROUPE_BUILD_DIR"]
 BENCH = os.environ["TROUPE_BENCH"]
@@ -249,6 +252,43 @@ def the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late():
         page.expect("#state, circle", "finished")
 
 
+def build_the_chat_of_the_guide(folder, port):
+    """The guide's files as they are printed. In their folder, find_package leads to this build."""
+    source = Path(os.environ["TROUPE_SOURCE_DIR"])
+    guide = (source / "docs/guide/hub.md").read_text().split("## A chat")[1].split("\n## ")[0]
+    (folder / "page").mkdir()
+    for language, name in {"c": "chat.c", "html": "page/index.html", "cmake": "CMakeLists.txt"}.items():
+        text = "".join(re.findall(rf"^```{language}\n(.*?)^```", guide, re.M | re.S))
+        (folder / name).write_text(text.replace(":8080", f":{port}"))
+    (folder / "troupeConfig.cmake").write_text(f"""
+        set(troupe_JS_DIR "{source}/clients/js")
+        include("{source}/cmake/TroupePage.cmake")
+        add_library(troupe::troupe SHARED IMPORTED)
+        set_target_properties(troupe::troupe PROPERTIES IMPORTED_LOCATION "{BUILD}/libtroupe.so"
+                              INTERFACE_INCLUDE_DIRECTORIES "{source}/include")""")
+    sanitizer = os.environ.get("TROUPE_TEST_SANITIZER")
+    flags = f"-fsanitize={sanitizer}" if sanitizer else ""
+    for words in ["-B", "build", f"-Dtroupe_DIR={folder}", f"-DCMAKE_C_FLAGS={flags}"], ["--build", "build"]:
+        subprocess.run([need("cmake"), *words], cwd=folder, stdout=subprocess.DEVNULL, check=True)
+    return folder / "build/chat"
+
+
+def the_chat_of_the_guide_serves_its_page():
+    if not os.path.exists(f"{BUILD}/libtroupe.so"):
+        raise Skip("this build has no shared library")
+    port, = free_ports(1)
+    with tempfile.TemporaryDirectory() as folder:
+        program = build_the_chat_of_the_guide(Path(folder), port)
+        with subprocess.Popen([program, f"--admin.socket={folder}/admin", "--log.level=warn"]) as process:
+            try:
+                subprocess.run([TOOL, "ready", "--wait", "30s", "--socket", f"{folder}/admin"], check=True)
+                visit(port, 200)
+                browser().expect("#log li", "Good evening.")
+                browser().visit("about:blank")
+            finally:
+                process.kill()
+
+
 CASES = [
     messages_of_each_length_come_back_with_and_without_deflate,
     either_side_closes_cleanly_with_its_code,
@@ -257,6 +297,7 @@ CASES = [
     the_client_follows_the_network_events_of_the_browser,
     the_chat_has_rooms_presence_and_history_across_two_nodes,
     the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late,
+    the_chat_of_the_guide_serves_its_page,
 ]
 
 with SHARED:
