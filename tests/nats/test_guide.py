@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The programs of docs/guide/jetstream.md as they are printed, and each library's calls about streams."""
+"""The producers and workers of the NATS guide and of examples/nats/README.md, and each library's calls about streams."""
 
 import glob
 import importlib.util
@@ -16,8 +16,8 @@ from harness import (HERE, NATS_ROOT, SCRATCH, WAIT_S, Client, Node, build_go, e
                      scratch_file, skips, start, until)
 
 SOURCE = pathlib.Path(HERE).parent.parent
-GUIDE = dict(re.findall(r"^`(\w+\.\w+)`:\n\n```\w+\n(.*?)^```", (SOURCE / "docs/guide/jetstream.md").read_text(),
-                        re.M | re.S))
+PAGES = "".join((SOURCE / page).read_text() for page in ("docs/guide/nats.md", "examples/nats/README.md"))
+GUIDE = dict(re.findall(r"^`(\w+\.\w+)`:\n\n```\w+\n(.*?)^```", PAGES, re.M | re.S))
 
 
 def c_flags():
