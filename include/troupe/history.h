@@ -12,7 +12,7 @@
  *
  * One node keeps a topic's history in memory, and hands it over when it stops. If that node dies,
  * the history restarts in a new *epoch*. Messages from troupe_publish are neither numbered nor
- * stored. See "Histories" in docs/reference/guarantees.md.
+ * stored. See "Histories" in spec/guarantees.md.
  *
  * Functions with `self` must be called in that actor's callbacks. ENOTREADY: the node runs no
  * pub/sub. Since 0.1. */
