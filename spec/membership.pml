@@ -219,7 +219,7 @@ end:
             has_db[side[h]] && MUST_STOP(h)) ->
             ends++; printf("machine %d stops in order\n", h);
             if
-            :: GOES_ON(h) -> /* voter_propose.c */
+            :: GOES_ON(h) -> /* voter_set.c */
                 EACH(i) { if :: i != h && (near[h] & UID(i)) -> voters[i] = LIVE(h) & ~UID(h) :: else fi }
                 if :: LEASE && has_db[side[h]] && LIVE(h) == UID(h) ->
                     holder = 0; holder_voters = 0; holder_out = holder_out | down[h] :: else fi
@@ -235,7 +235,7 @@ end:
     :: d_step { ADMITS(N, h) -> admit(N, h); finish() }
     :: d_step { phase[h] == SEEKS && !has_member[side[h]] && (LEASE -> MAY_TAKE(h) : MAY_FOUND(h)) ->
             found(h); finish() }
-    /* voter_propose.c: all voters that are not down accept. */
+    /* voter_set.c: all voters that are not down accept. */
     :: d_step { GOES_ON(h) && voters[h] != near[h] -> printf("machine %d settles the voters\n", h); x = near[h];
             EACH(i) { if :: x & UID(i) -> voters[i] = x; view[i] = 0; view_gone[i] = 0 :: else fi }
             finish() }

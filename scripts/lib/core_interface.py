@@ -8,8 +8,8 @@ import re
 
 CORE = "src/actor/"
 INTERFACE = CORE + "api/"
-INTERFACE_HEADERS_MAX = 16
-BALANCE = INTERFACE + "balance.h"
+INTERFACE_HEADERS_MAX = 12
+BALANCE = INTERFACE + "stats.h"
 BALANCE_READER = CORE + "stats.c"
 
 DISPATCHER = r"\b(?:d|dispatcher|dispatchers\[[^]]*\])->"

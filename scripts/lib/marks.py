@@ -8,7 +8,7 @@ import re
 import sys
 from collections.abc import Iterator
 
-TABLE = pathlib.Path("src/actor/api/marks.h")
+TABLE = pathlib.Path("src/actor/api/memory.h")
 
 FORBIDDEN = re.compile(r"""
     \bceiling\)?\s*(?:[-+*/]|>>)\s*\(?\d              # arithmetic with a number

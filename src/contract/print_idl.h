@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Prints a description in the contract language (docs/reference/contracts.md). The output compiles to the same hash.
+/* Prints a description in the contract language (spec/contract.md). The output compiles to the same hash.
  * Imported declarations follow as further contracts.
  *
  * Thread rule: a pure function. */

@@ -34,7 +34,7 @@ typedef enum trp_message_fate {
     TRP_FATE_KEPT, /* The callback has taken ownership. */
 } trp_message_fate_t;
 
-/* See balance.h. */
+/* See stats.h. */
 typedef struct trp_counters {
     uint64_t made;
     uint64_t received;

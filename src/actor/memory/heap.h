@@ -25,7 +25,7 @@
 typedef struct trp_large {
     _Alignas(TRP_CACHE_LINE) trp_node_link_t link;
     size_t size;    /* Including this header. */
-    bool is_shared; /* The block is in shared memory (shared_block.h), and the next fields apply. */
+    bool is_shared; /* The block is in shared memory (body.c), and the next fields apply. */
     int fd;
     size_t charge;
 } trp_large_t;

@@ -23,7 +23,7 @@ typedef enum trp_quorum_strategy {
     TRP_QUORUM_OLDEST = 3,   /* With the oldest; a lone oldest gives way to all the others together,
                                 but of two members the oldest stays. */
     TRP_QUORUM_DOWN_ALL = 4, /* Every side stops. */
-    TRP_QUORUM_KEEP_ALL = 5, /* Every side survives: see keep_all.h. */
+    TRP_QUORUM_KEEP_ALL = 5, /* Every side survives: see split_brain.h. */
     TRP_QUORUM_LEASE =
         6, /* See split_lease.h. Beside other strategies, it counts as the majority. */
 } trp_quorum_strategy_t;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Accepts proposals, adopts changes, and transfers whole sets. The proposer's side is in voter_propose.c. */
+/* Accepts proposals, adopts changes, and transfers whole sets. The proposer's side follows below. */
 
 #include "cluster/membership/voter_set.h"
 
@@ -64,7 +64,7 @@ bool trp_voters_are_known(const trp_cluster_core_t *core)
     return core->settle.epoch != 0;
 }
 
-/* ---- adopting --------------------------------------------------------------------------------- */
+/* ---- adopting -------------------------------------------------------------------------------- */
 
 /* This node was removed from the set, because it is leaving or was downed. */
 static void voters_leave_self(trp_cluster_core_t *core)
@@ -202,7 +202,7 @@ void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
     }
 }
 
-/* ---- proposals -------------------------------------------------------------------------------- */
+/* ---- proposals ------------------------------------------------------------------------------- */
 
 static int voters_compare(const trp_member_change_t *a, const trp_member_change_t *b)
 {
@@ -332,7 +332,7 @@ void trp_voters_send_proposal(trp_cluster_core_t *core, uint64_t to)
     (void)trp_gossip_send(core, to, &wire, &core->items);
 }
 
-/* ---- whole sets ------------------------------------------------------------------------------- */
+/* ---- whole sets ------------------------------------------------------------------------------ */
 
 void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to)
 {
@@ -405,7 +405,7 @@ void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unp
 #define PROPOSE_CHECK_DELAY_MS 20
 #define PROPOSE_NOTE_INTERVAL_MS 10000
 
-/* ---- removing ----- ---------------------------------------------------------------------------- */
+/* ---- removing ----- -------------------------------------------------------------------------- */
 
 static bool propose_is_gone(const trp_cluster_core_t *core, const trp_member_t *member)
 {
@@ -432,7 +432,7 @@ static void propose_clear_gone(trp_cluster_core_t *core)
     }
 }
 
-/* ---- the batch -------------------------------------------------------------------------------- */
+/* ---- the batch ------------------------------------------------------------------------------- */
 
 static bool propose_may_enter(const trp_member_t *member)
 {
@@ -485,7 +485,7 @@ static troupe_err_t propose_fill_hashes(const trp_cluster_core_t *core, trp_memb
     return err;
 }
 
-/* ---- proposing -------------------------------------------------------------------------------- */
+/* ---- proposing ------------------------------------------------------------------------------- */
 
 /* Sends the proposal to those that don't hold it. */
 static void propose_send_open(trp_cluster_core_t *core)
@@ -679,7 +679,7 @@ static void propose_resolve_unknown(trp_cluster_core_t *core)
     }
 }
 
-/* ---- leading ---------------------------------------------------------------------------------- */
+/* ---- leading --------------------------------------------------------------------------------- */
 
 /* A settled member that is unreachable but not down, or 0. */
 static uint64_t propose_blocker(const trp_cluster_core_t *core)

@@ -85,7 +85,7 @@ struct trp_kind_stripe {
     uint64_t front;
     uint64_t seed;
     trp_hash_table_t table; /* Holds trp_entity_slot_t. */
-    trp_table_t failures;   /* The keys whose entities have failed lately (stripe/replace.h). */
+    trp_table_t failures;   /* The keys whose entities have failed lately (stripe/instance.h). */
     uint32_t number;        /* It has the shards s with s % len == number. */
     uint32_t len;
     uint16_t places
@@ -267,7 +267,7 @@ typedef struct trp_local {
     uint64_t loads_begun; /* Loads of durable entities, since the start. */
     uint64_t loads_done;
 
-    /* wake.c */
+    /* shard.c */
     trp_list_t due_pages; /* Pages of due timers that wait, */
     uint64_t due_after;   /* until `loads_done` has reached this. */
     uint32_t due_len;     /* Entities that were started since `due_after` was set. */

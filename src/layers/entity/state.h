@@ -169,7 +169,7 @@ typedef enum trp_entities_phase {
     TRP_ENTITIES_WITHDRAWN, /* Gives up all shards. */
 } trp_entities_phase_t;
 
-/* Whether this node writes to the same database as the older members (placement/proof.h). */
+/* Whether this node writes to the same database as the older members (placement/claim.h). */
 typedef struct trp_proof {
     bool is_admitted; /* It may offer durable kinds. */
     bool has_logged_stop;
@@ -193,7 +193,7 @@ typedef struct trp_vacancy {
     bool has_more; /* Further nodes may run. */
 } trp_vacancy_t;
 
-/* See placement/notice.h. */
+/* See placement/peer_lease.h. */
 typedef struct trp_down_notice {
     _Atomic bool is_found; /* This node is down. Any thread may read this. */
     uint64_t look_at;      /* TRP_CLOCK_NEVER: a read is in flight. */
@@ -229,7 +229,7 @@ struct trp_entities {
     _Atomic bool has_old_topics;      /* A member runs topics that do not read the outbox. */
     _Atomic bool were_topics_offered; /* By any member. It is never cleared. */
     _Atomic bool is_poked;
-    _Atomic bool has_suspect;       /* A suspect is starting (state/guard.h). */
+    _Atomic bool has_suspect;       /* A suspect is starting (state/transaction.h). */
     _Atomic bool is_store_refused;  /* An older member has another store. */
     _Atomic bool is_store_verified; /* A copy of `proof.is_admitted`. */
     _Atomic bool has_writing_peer;

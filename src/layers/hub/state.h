@@ -46,7 +46,7 @@ typedef enum trp_hub_mail {
     TRP_HUB_MAIL_UNWATCH,
     TRP_HUB_MAIL_PRESENCE, /* From the sync actor to watchers. */
     TRP_HUB_MAIL_RECEIPT,  /* To the program. */
-    TRP_HUB_MAIL_RESUME,   /* Between a connection and its shard actor: history/resume.h. */
+    TRP_HUB_MAIL_RESUME,   /* Between a connection and its shard actor: history/replays.h. */
     TRP_HUB_MAIL_WAKE,     /* To connections, as the next: check the queue. */
     TRP_HUB_MAIL_TEXT,     /* Client input for a connection with a sink. */
     TRP_HUB_MAIL_LEN

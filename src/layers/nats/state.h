@@ -267,7 +267,7 @@ void trp_nats_info_send(trp_nats_client_t *client);
 bool trp_nats_find_asker(trp_nats_t *nats, trp_view_t subject, troupe_ref_t *ret_asker);
 bool trp_nats_has_peers(trp_nats_t *nats);
 
-/* ---- move.c ---------------------------------------------------------------------------------- */
+/* ---- session.c ------------------------------------------------------------------------------- */
 
 /* Takes the next step away from a node that stops, and sets the control alarm for the one after. */
 void trp_nats_move(trp_nats_client_t *client);

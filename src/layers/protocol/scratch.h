@@ -21,7 +21,7 @@
 #include "base/unpack.h"
 #include "protocol/limits.h"
 
-typedef struct trp_message_room trp_message_room_t; /* See body.c. */
+typedef struct trp_message_room trp_message_room_t; /* See pipeline.c. */
 
 typedef struct trp_scratch {
     trp_buf_t frame;

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Decides when the calls of one outside client go to one servant. Every call waits for the servant's window
- * (call_window.h). If the servant is a host, it answers that window's probes itself, and does not see the mailboxes of
+ * (above). If the servant is a host, it answers that window's probes itself, and does not see the mailboxes of
  * its keys. So a key that gets one-way calls can have a window of its own, and only its calls wait for that.
  *
  *     calls --> the servant's queue --+----------------------+--> host --> instances

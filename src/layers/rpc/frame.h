@@ -43,7 +43,7 @@
 #define TRP_HEADER_ATTEMPTS_MAX "attempts_max" /* One digit. */
 #define TRP_HEADER_SIZE_MAX "size_max"         /* With a description: the request limit, decimal. */
 #define TRP_HEADER_PER_CALLER "per_caller"     /* With a description: the service keeps sessions. */
-#define TRP_CONTRACT_PROBE UINT64_MAX /* Makes a describe request a probe: see call_window.h. */
+#define TRP_CONTRACT_PROBE UINT64_MAX /* Makes a describe request a probe: see call_pacer.h. */
 #define TRP_METHOD_DESCRIBE 0u        /* Every service has it. */
 
 #define TRP_OFFER_SIZE 10u /* Service list entry: contract 8, instances 1, name size 1. */

@@ -132,7 +132,7 @@ typedef struct trp_rpc_shard {
     uint32_t due_fresh;
     uint32_t due_free; /* Index + 1. */
     trp_table_t dues_by_caller;
-    trp_table_t stream_rests; /* See server/stream_rest.h. */
+    trp_table_t stream_rests; /* See server/stream.c. */
     trp_list_t streams;       /* trp_reply_stream_out: with replies to be sent. */
     trp_list_t pieces; /* Large answers that wait for the link: see server/chunked_reply.c. */
     trp_alarm_t pieces_alarm;

@@ -143,7 +143,7 @@ static inline troupe_text_t trp_trace_state(const trp_trace_context_t *context)
     return (troupe_text_t){context->state_size > 0 ? context->state : "", context->state_size};
 }
 
-/* For the core's asks and requests (asks.c). */
+/* For the core's asks and requests (trace.c). */
 extern const trp_trace_hooks_t trp_trace_hooks;
 
 /* As a dispatcher's `handler`, for a plain thread that handles an entry. */

@@ -9,7 +9,7 @@
  * Items are embedded in their payloads, so nothing is allocated. Each producer's items stay in order. Contention is
  * low, because an item usually carries a whole batch.
  *
- * Thread rule: push on any thread; take and peek on the link thread, or with its lock (thread_lock.h). */
+ * Thread rule: push on any thread; take and peek on the link thread, or with its lock (state.h). */
 
 #ifndef TROUPE_LINK_WORK_QUEUE_H
 #define TROUPE_LINK_WORK_QUEUE_H

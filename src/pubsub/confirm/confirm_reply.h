@@ -40,7 +40,7 @@ void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_word
 typedef struct trp_waiting {
     trp_node_link_t link; /* In the route cache's `waiting`. */
     trp_route_cache_topic_t *topic;
-    trp_list_t confirms; /* See confirm_state.h. */
+    trp_list_t confirms; /* See confirm.c. */
     uint32_t len;
     trp_list_t sent; /* Under way, and may come back to wait. */
     trp_message_t *held_first;

@@ -16,7 +16,7 @@
 #define TRP_HISTORY_OWNER_NAME "history"
 #define TRP_HISTORY_GUEST_NAME "history-guest"
 
-/* Only goes forward. See handoff.h for the last four. */
+/* Only goes forward. See owner.c for the last four. */
 typedef enum trp_history_owner_phase {
     TRP_HISTORY_OWNER_JOINING, /* Requests wait until the other nodes' claims are known. */
     TRP_HISTORY_OWNER_SERVING,

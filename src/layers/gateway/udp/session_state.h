@@ -16,7 +16,7 @@ typedef struct trp_udp_session_state {
     uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
     uint64_t credit;                        /* Bytes that it may be sent: see amplification.h. */
     trp_node_link_t unconfirmed_link;       /* In the socket's list until confirmed. */
-    struct trp_datagram_run *run_first;     /* Queued output: see queue.h. */
+    struct trp_datagram_run *run_first;     /* Queued output: see udp.h. */
     struct trp_datagram_run *run_last;
     trp_node_link_t conflated_link; /* Linked while it has conflated frames. */
     uint32_t last_in;               /* Frames received and sent, as of the last heartbeat check. */

@@ -11,14 +11,14 @@
 
 #include "gateway/udp/udp.h"
 
-/* ---- transport operations (write.c, conflation.c, broadcast.c) -------------------------------------- */
+/* ---- transport operations (write.c, broadcast.c) --------------------------------------------- */
 
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body);
 troupe_err_t trp_datagram_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
 uint32_t trp_datagram_put_batch(trp_gateway_session_t *session, const trp_batch_t *batch);
 uint64_t trp_datagram_frames(const trp_gateway_session_t *session);
 
-/* ---- the queue (write.c) -------------------------------------------------------------- */
+/* ---- the queue (write.c) --------------------------------------------------------------------- */
 
 /* Flushes, and drops old datagrams if `slow_client` allows. EFULL: `size` more bytes still do not fit. */
 troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, size_t size);
@@ -49,7 +49,7 @@ static inline void trp_datagram_schedule(trp_datagram_peer_t *peer)
     }
 }
 
-/* ---- conflation (conflation.c) ------------------------------------------------------------------ */
+/* ---- conflation (write.c) -------------------------------------------------------------------- */
 
 /* Conflates an already framed message, replacing any with the same key. */
 troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key,

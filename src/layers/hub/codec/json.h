@@ -76,7 +76,7 @@ troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
 
 /* ---- envelope -------------------------------------------------------------------------------- */
 
-/* The envelopes of docs/reference/wire/hub.md, in JSON. Thread rule: pure. */
+/* The envelopes of spec/hub.md, in JSON. Thread rule: pure. */
 
 #define TRP_HUB_JSON "troupe.json" /* The subprotocols. */
 #define TRP_HUB_MSGPACK "troupe.msgpack"

@@ -70,14 +70,14 @@ typedef struct trp_hub_connection {
     trp_hub_identity_t *identity;          /* NULL: anonymous. */
     _Atomic(trp_hub_identity_t *) refresh; /* New groups, not applied yet. Any thread. */
     trp_hub_login_entry_t login;
-    struct trp_hub_expiry *expiry; /* expiry.h. NULL: the login does not expire. */
+    struct trp_hub_expiry *expiry; /* auth.h. NULL: the login does not expire. */
     trp_hub_membership_t *memberships;
     uint32_t memberships_len;
     uint32_t running_len; /* Unanswered entries of `calls`. */
     trp_list_t calls;     /* Deferred, the oldest first. */
     troupe_hub_ticket_t last_ticket;
-    struct trp_hub_proxy *proxies; /* expose/proxies.h */
-    trp_list_t waiting;            /* request_queue.c */
+    struct trp_hub_proxy *proxies; /* expose/service.h */
+    trp_list_t waiting;            /* connection_actor.c */
     uint32_t requests_len;
     uint32_t commands_len;
     size_t waiting_size;

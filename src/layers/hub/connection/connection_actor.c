@@ -22,7 +22,7 @@
 
 /* ---- request queue --------------------------------------------------------------------------- */
 
-/* Bounds a connection's work (docs/reference/wire/hub.md). A request or command starts directly from the read buffer
+/* Bounds a connection's work (spec/hub.md). A request or command starts directly from the read buffer
  * if it can. Otherwise it waits in one queue for both.
  *
  * Thread rule: in the connection's callbacks, outside the program's functions. */
@@ -182,7 +182,7 @@ static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
     return TRP_CLOCK_NEVER;
 }
 
-/* ---- polling ----------------------------------------------------------------------------- */
+/* ---- polling --------------------------------------------------------------------------------- */
 
 /* A timer that fires early enough is left alone. */
 static void request_queue_arm(trp_hub_connection_t *connection, uint64_t due_ns, uint64_t now)

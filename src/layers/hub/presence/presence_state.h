@@ -73,7 +73,7 @@ troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presenc
 
 /* ---- formatting ------------------------------------------------------------------------------ */
 
-/* JSON for clients (docs/reference/wire/hub.md), and structs for the program. Thread rule: pure. */
+/* JSON for clients (spec/hub.md), and structs for the program. Thread rule: pure. */
 
 #define TRP_PRESENCE_ACTION "@presence"
 

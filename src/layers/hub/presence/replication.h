@@ -20,7 +20,7 @@
 
 /* ---- sync message ---------------------------------------------------------------------------- */
 
-/* A sync message reports a node's members to all other nodes (docs/internals/presence.md).
+/* A sync message reports a node's members to all other nodes (src/layers/hub/README.md).
  *
  *     {"from":"<uid>","seq":7,"items":[["join","<id>","room:7","ann"],["want","<uid>","",""]]}
  *

@@ -167,7 +167,7 @@ struct trp_rpc_connection {
     trp_goaway_t goaways[TRP_GOAWAYS_MAX];
 };
 
-/* ---- connections: connect.c ------------------------------------------------------------- */
+/* ---- connections: connect.c ------------------------------------------------------------------ */
 
 /* Waits out the backoff and connects, unless `latch` is set first. Leader only. */
 troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_latch_t *latch,
@@ -192,7 +192,7 @@ static inline bool trp_rpc_connection_is_refusal(troupe_err_t error)
            error == TROUPE_EPROTOCOL;
 }
 
-/* ---- negotiation: negotiate.c ------------------------------------------------------------ */
+/* ---- negotiation: connect.c ------------------------------------------------------------------ */
 
 /* Requests the service's description, preferably in our version. ENOMEM, EUNREACHABLE. Leader only. */
 troupe_err_t trp_rpc_connection_ask(trp_rpc_connection_t *connection);
@@ -212,7 +212,7 @@ void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t er
 /* Suspends sending until the next negotiation. False: calls are still pending, so nothing changed. */
 bool trp_rpc_connection_suspend(trp_rpc_connection_t *connection, uint64_t epoch);
 
-/* ---- endpoints that stop: goaway.c ----------------------------------------------------- */
+/* ---- endpoints that stop: send.c ------------------------------------------------------------- */
 
 void trp_goaways_init(trp_rpc_connection_t *connection);
 /* Joins the reader threads. */
@@ -225,7 +225,7 @@ void trp_rpc_connection_hand_off(trp_rpc_connection_t *connection);
 /* Whether all pending calls are on goaway sockets, so that no new socket is needed. Leader only. */
 bool trp_rpc_connection_is_draining(trp_rpc_connection_t *connection);
 
-/* ---- reading: read.c ----------------------------------------------------------------- */
+/* ---- reading: read.c ------------------------------------------------------------------------- */
 
 /* Reads once, and delivers the complete answers. Leader only. */
 void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t epoch,
@@ -243,7 +243,7 @@ troupe_err_t trp_rpc_connection_parse(trp_rpc_connection_t *connection, trp_rpc_
 void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame,
                                 troupe_err_t error);
 
-/* ---- sending: send.c ----------------------------------------------------------------- */
+/* ---- sending: send.c ------------------------------------------------------------------------- */
 
 /* Appends a frame to `out`, except for its first `sent` bytes. With the mutex held. */
 troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view_t head,

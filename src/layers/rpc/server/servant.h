@@ -183,7 +183,7 @@ void trp_call_log(troupe_call_t *call, const void *request, const trp_reply_t *r
 /* Warns of a call that has failed, or was slow. */
 void trp_call_log_trouble(const troupe_call_t *call, const trp_reply_t *reply);
 
-/* ---- deferred calls ---------------------------------------------------------------------- */
+/* ---- deferred calls -------------------------------------------------------------------------- */
 
 /* NULL: no open call has that id. */
 trp_due_t *trp_due_find_by_id(const trp_rpc_shard_t *shard, uint64_t id);
@@ -218,7 +218,7 @@ troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply);
 troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply);
 /* Sends the buffered replies if the caller is waiting. Sending the final answer ends the call. */
 void trp_reply_stream_flush(trp_due_t *due);
-/* If the program has ended the stream, ends the call and leaves the unread rest to the dispatcher (stream_rest.h).
+/* If the program has ended the stream, ends the call and leaves the unread rest to the dispatcher (stream.c).
  * False: the call is still open. */
 bool trp_reply_stream_detach(trp_due_t *due);
 /* Frees the rest of that stream, if an earlier incarnation or entity has left one. */

@@ -33,7 +33,7 @@ void trp_external_outboxes_destroy(trp_external_outboxes_t **externals_p);
 
 /* Sends a message, waiting for space until the deadline (0: no wait). After an error (EFULL, ENODE, EUNREACHABLE,
  * ETOOBIG, ...) it is not counted as made. `is_last` means that the thread waits for an answer next, so on an idle
- * link it sends the frame itself (thread_lock.h). Any thread. */
+ * link it sends the frame itself (state.h). Any thread. */
 troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
                                         const trp_outgoing_t *what, uint64_t deadline_ns,
                                         bool is_last);

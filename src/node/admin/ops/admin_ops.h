@@ -34,7 +34,7 @@ troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_reque
 troupe_err_t trp_admin_tree(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_log(trp_admin_session_t *session, const trp_admin_request_t *request);
 
-/* admin_message.c */
+/* admin_local.c */
 troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_tell(trp_admin_session_t *session, const trp_admin_request_t *request);

@@ -5,11 +5,11 @@
  *
  * The fence shows only this node's own loss. But this node's next batch may depend on another node's commit: it may
  * acknowledge an entry whose work that node has stored. So the writer asks the members for their last writes
- * (placement/last_writes.h), and looks for them in the database. If one is missing, the batch is dropped.
+ * (placement/placement.c), and looks for them in the database. If one is missing, the batch is dropped.
  *
  *     failed call --> DUE --the database answers--> ASKING --the members answer--> DONE
  *
- * A new node for which no member can vouch makes the same check once (placement/proof.h).
+ * A new node for which no member can vouch makes the same check once (placement/claim.h).
  *
  * Thread rule: the writer's thread. */
 
