@@ -21,11 +21,12 @@ from layers import BELOW, MODULE_TABLE, find_cycles, layer_of
 CYCLE_FILES_MAX = 8
 # Delivery, supervision and flow control call one another by nature (src/actor/README.md).
 CORE_CYCLE_FILES_MAX = 37
-# A failed connection ends its session, which has the dialler open the next connection. A tunnel is a session whose frames
-# travel in another session, so sending and receiving belong to that cycle too.
+# A failed connection ends its session, which has the dialler open the next connection. A tunnel is a session
+# whose frames travel in another session, so sending and receiving belong to that cycle too.
 LINK_CYCLE_FILES_MAX = 16
 MODULE_CYCLE_FILES_MAX = {"actor": CORE_CYCLE_FILES_MAX, "net/link": LINK_CYCLE_FILES_MAX}
-OTHER_LIBRARIES = ("src/testkit/", "src/layers/store/engine.c", "src/layers/store/sqlite/", "src/layers/store/postgres/")
+OTHER_LIBRARIES = ("src/testkit/", "src/layers/store/engine.c", "src/layers/store/sqlite/",
+                   "src/layers/store/postgres/")
 
 INLINE_FUNCTION = re.compile(r"^static [^;{=]*?(\w+)\([^;{]*\n\{\n(.*?)^\}", re.M | re.S)
 

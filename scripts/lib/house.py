@@ -56,7 +56,7 @@ PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell", "tro
                       "tls_on_message"}  # OpenSSL says what it is called with.
 # Headers never include one another in a circle. Sources of one room may: a dispatcher runs activations,
 # which spawn, which asks the dispatcher. This is how many modules do; it may sink, never rise.
-KNOTTED_MODULES_MAX = 58
+KNOTTED_MODULES_MAX = 57
 FOLDER_FILES_MAX = 25
 FLAT_FOLDERS = {"src/base", "src/contract", "src/layers/protocol"}
 

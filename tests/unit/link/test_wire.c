@@ -192,8 +192,8 @@ static void a_hello_is_read_as_written(void)
 static void the_documented_hello_is_understood(void)
 {
     uint8_t frame[512];
-    size_t size = document_example(TROUPE_SOURCE_DIR "/spec/link.md", "hello", frame,
-                                   sizeof(frame));
+    size_t size =
+        document_example(TROUPE_SOURCE_DIR "/spec/link.md", "hello", frame, sizeof(frame));
     trp_frame_header_t header;
     trp_hello_t hello;
     REQUIRE_OK(trp_wire_get_frame(trp_view_make(frame, size), &header));

@@ -168,8 +168,7 @@ static void the_documented_note_is_read_whole_or_not_at_all(void)
     uint8_t written[128];
     trp_history_note_t note;
     trp_history_entry_t entry;
-    size_t size =
-        document_example(TROUPE_SOURCE_DIR "/spec/pubsub.md", "entry", example, 128);
+    size_t size = document_example(TROUPE_SOURCE_DIR "/spec/pubsub.md", "entry", example, 128);
     REQUIRE_OK(trp_note_read(trp_view_make(example, size), &note));
     trp_note_write(&note, written);
     CHECK_EQ_BYTES(written, trp_note_size(&note), example, size);
