@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The producers and workers of the NATS guide and of examples/nats/README.md, and each library's calls about streams."""
+"""The producers and workers of the NATS guide and of examples/nats/README.md, and each library's stream calls."""
 
 import glob
 import importlib.util

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The invariants of membership. Each is as strong as docs/reference/guarantees.md promises. */
+/* The invariants of membership. Each is as strong as spec/guarantees.md promises. */
 
 #ifndef TROUPE_SIMULATOR_MEMBERSHIP_H
 #define TROUPE_SIMULATOR_MEMBERSHIP_H
