@@ -49,7 +49,7 @@ static void compare_report(trp_comparison_t *comparison, troupe_change_t change,
     char where[COMPARE_TEXT_SIZE];
     char text[COMPARE_TEXT_SIZE];
     bool is_more = change == TROUPE_CHANGE_BREAKING && comparison->change != change;
-    comparison->change = trp_max(comparison->change, change);
+    comparison->change = (troupe_change_t)trp_max(comparison->change, change);
     if (comparison->on_change == NULL || (comparison->is_brief && !is_more)) {
         return;
     }

@@ -145,7 +145,7 @@ static trp_unknown_t unknown_in_field(const troupe_layout_field_t *field, trp_vi
     for (size_t i = 0; unknown_take_value(&items, &value); i++) {
         const trp_unknown_t found =
             unknown_in_value(is_map && i % 2 == 0 ? field->key : &field->type, value);
-        worst = trp_max(worst, found);
+        worst = (trp_unknown_t)trp_max(worst, found);
     }
     return worst;
 }
@@ -161,7 +161,7 @@ trp_unknown_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message
         const trp_unknown_t found = known != NULL ? unknown_in_field(known, field.value)
                                     : unknown_is_new(layout, field.number) ? TRP_UNKNOWN_FIELD
                                                                            : TRP_UNKNOWN_NONE;
-        worst = trp_max(worst, found);
+        worst = (trp_unknown_t)trp_max(worst, found);
     }
     return worst;
 }

@@ -12,7 +12,6 @@
 #include "base/cancel.h"
 #include "base/sized.h"
 #include "base/text.h"
-#include "base/tsan.h"
 #include "gateway/websocket/websocket_handshake.h"
 #include "hub/backplane/bridge.h"
 #include "hub/backplane/inbound_actor.h"
@@ -473,25 +472,4 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
     listener.session.websocket = &websocket;
     TROUPE_TRY(listen_guard(hub, &websocket));
     return troupe_node_listen(hub->runtime->node, &listener, ret_listener);
-}
-
-/* ---- users ----------------------------------------------------------------------------------- */
-
-/* Counts the calls that use a hub, so that its node is not freed under them. */
-
-troupe_hub_t *trp_hub_enter(const troupe_hub_t *hub)
-{
-    troupe_hub_t *entered = (troupe_hub_t *)(uintptr_t)hub;
-    uint32_t users = atomic_load(&entered->users);
-    while (users != 0 && !atomic_compare_exchange_weak(&entered->users, &users, users + 1)) {
-    }
-    return users != 0 ? entered : NULL;
-}
-
-void trp_hub_leave(troupe_hub_t *const *hub_p)
-{
-    troupe_hub_t *hub = *hub_p;
-    if (hub != NULL && trp_refs_drop(&hub->users)) {
-        troupe_port_close(&hub->port);
-    }
 }
