@@ -57,6 +57,10 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
     if (strcmp(host, "both.test") == 0) {
         return lookup_two(next, (const char *[]){"::1", "127.0.0.1"}, service, hints, ret_found);
     }
+    /* Not 127.0.0.1, where another test may have the same port. */
+    if (strcmp(host, "six.test") == 0) {
+        return lookup_two(next, (const char *[]){"::1", "127.0.0.9"}, service, hints, ret_found);
+    }
     if (strcmp(host, "two.test") == 0) {
         return lookup_two(next, (const char *[]){"127.0.0.9", "127.0.0.1"}, service, hints,
                           ret_found);
@@ -126,7 +130,7 @@ static void each_address_of_a_name_is_tried(void)
     open_named(&a, UID_A, "127.0.0.1:0", "two.test:0");
     pair_prepare(&b, UID_B);
     b.options.listen = "[::1]:0";
-    b.options.advertise = "both.test:0";
+    b.options.advertise = "six.test:0";
     if (pair_start(&b) != TROUPE_OK) { /* This host has no IPv6. */
         trp_link_destroy(&b.link);
         open_named(&b, UID_B, "127.0.0.1:0", "two.test:0");
