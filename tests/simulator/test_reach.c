@@ -661,6 +661,27 @@ static void a_join_waits_for_no_guest_that_has_just_left(void)
     }
 }
 
+/* As behind a load balancer, A and B each reach one server, and the others only through it. */
+static void guests_that_join_at_different_servers_find_each_other_at_once(void)
+{
+    create((struct world){.guests = 2}, NAT);
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        REQUIRE_OK(troupe_sim_start(world.sim, server));
+        for (uint32_t guest = A; guest <= B; guest++) {
+            if (server != guest - A) {
+                REQUIRE_OK(troupe_sim_firewall(world.sim, guest, server, TROUPE_SIM_DROP));
+            }
+        }
+    }
+    pass(10000);
+    REQUIRE_OK(troupe_sim_start(world.sim, A));
+    REQUIRE_OK(troupe_sim_start(world.sim, B));
+    CHECK_OK(troupe_node_wait_up(node_at(A), 2000));
+    CHECK_OK(troupe_node_wait_up(node_at(B), 100));
+    CHECK_EQ_STR(way_of(A, B), "standby");
+    end();
+}
+
 static void servers_admit_a_crowd_a_few_at_a_time(void)
 {
     create((struct world){.guests = 70}, OPEN);
@@ -701,6 +722,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_servers_crash_renews_only_the_routes_in_use_at_once),
     CHECK_CASE(a_join_waits_for_no_guest_that_has_just_left),
     CHECK_CASE(a_guest_dials_its_alias_again_when_it_has_lost_all_servers),
+    CHECK_CASE(guests_that_join_at_different_servers_find_each_other_at_once),
     CHECK_CASE(servers_admit_a_crowd_a_few_at_a_time),
 };
 

@@ -38,7 +38,7 @@ typedef struct trp_hop {
  *
  *     SEARCHING --no server has the peer--> MISSING        both ask one server after the other
  *       |  ^                                  |  ^
- *       v  |                                  v  |         down: nothing uses the link; up: the timer, or a message
+ *       v  |                                  v  |         down: a lost link is unused; up: the timer, or a message
  *     QUIET                               MISSING_QUIET
  *
  *     any of these --a server has the peer--> FOUND --the first record has left--> INTRODUCED
