@@ -326,6 +326,28 @@ static void a_paused_server_delays_a_subscription_only_until_it_is_unreachable(v
     }
 }
 
+/* Resting guests probe rarely, and gossip needs about a second to reach all of them. */
+static void resting_guests_avoid_a_relay_as_soon_as_a_server_suspects_it(void)
+{
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        begin((struct world){.guests = 20}, NAT);
+        read_at(B);
+        pass(35000);
+        REQUIRE_OK(troupe_sim_pause(world.sim, server, true));
+        const uint32_t witness = (server + 1) % SERVERS;
+        for (uint32_t i = 0; count_members(witness, is_well) == SERVERS + world.guests; i++) {
+            REQUIRE(i < 1000);
+            pass(10);
+        }
+        write_at(A, 1, 0);
+        pass(100);
+        CHECK_EQ_U64(world.received[B], 1);
+        REQUIRE_OK(troupe_sim_pause(world.sim, server, false));
+        check_feed(B);
+        end();
+    }
+}
+
 static void a_paused_server_fails_no_leave_and_loses_no_last_publish(void)
 {
     for (uint32_t round = 0; round < 2 * SERVERS; round++) {
@@ -409,6 +431,25 @@ static void a_distant_guest_is_relayed_until_its_dial_is_done(void)
     pass(5000);
     CHECK_EQ_STR(way_of(A, B), "dialled");
     CHECK_EQ_U64(world.warnings, 0);
+    end();
+}
+
+/* The dial takes longer than a guest would wait before it opens a tunnel. A server has no such deadline. */
+static void a_server_waits_for_its_dial_to_a_distant_guest(void)
+{
+    begin((struct world){.guests = 2}, OPEN);
+    pass(20000);
+    REQUIRE_OK(troupe_sim_delay(world.sim, A, TROUPE_SIM_ALL, 60));
+    REQUIRE_OK(troupe_sim_delay(world.sim, TROUPE_SIM_ALL, A, 60));
+    for (uint32_t server = 0; server < SERVERS; server++) {
+        REQUIRE_OK(troupe_sim_break_connection(world.sim, A, server));
+        REQUIRE_OK(troupe_sim_break_connection(world.sim, server, A));
+    }
+    for (uint32_t i = 0; i < 500; i++) {
+        pass(10);
+        REQUIRE(count_members(0, is_well) == SERVERS + world.guests);
+    }
+    CHECK_EQ_STR(way_of(0, A), "dialled");
     end();
 }
 
@@ -706,11 +747,13 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_feed_outlives_the_server_that_relays_it),
     CHECK_CASE(a_subscription_outlives_the_server_that_relays_it),
     CHECK_CASE(a_paused_server_delays_a_subscription_only_until_it_is_unreachable),
+    CHECK_CASE(resting_guests_avoid_a_relay_as_soon_as_a_server_suspects_it),
     CHECK_CASE(a_paused_server_fails_no_leave_and_loses_no_last_publish),
     CHECK_CASE(a_stop_outlasts_a_short_pause_of_a_receiver_on_standby),
     CHECK_CASE(a_guest_that_has_just_frozen_fails_no_stop_of_another),
     CHECK_CASE(a_large_body_waits_for_the_dial_of_a_distant_guest),
     CHECK_CASE(a_distant_guest_is_relayed_until_its_dial_is_done),
+    CHECK_CASE(a_server_waits_for_its_dial_to_a_distant_guest),
     CHECK_CASE(a_relayed_flood_on_a_slow_line_holds_up_no_other_message_for_long),
     CHECK_CASE(a_relay_that_overflows_loses_nothing_and_sends_nothing_twice),
     CHECK_CASE(a_hidden_guest_that_crashes_is_downed_as_soon_as_an_open_one),

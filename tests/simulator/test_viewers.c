@@ -5,6 +5,7 @@
 
 #include "net/link/link.h"
 #include "node/node_private.h"
+#include "pubsub/shard.h"
 #include "simulator/stage.h"
 
 enum { SOURCE, NEAR, FAR };
@@ -362,6 +363,58 @@ static void no_later_publish_overtakes_a_kept_value(void)
     stage_end();
 }
 
+/* The publish to the fast node finds no kept value of its own. Each node is the slow one once, so the order in which
+ * the publisher serves them does not matter. */
+static void a_fast_node_lets_no_publish_overtake_the_kept_value_of_a_slow_one(void)
+{
+    for (uint32_t slow = NEAR; slow <= FAR; slow++) {
+        begin();
+        REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, FAR, 0));
+        REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, slow, LINE_BYTES_PER_S));
+        (void)stage_inbox(slow == FAR ? NEAR : FAR, "prices.tea");
+        troupe_inbox_t *inbox = stage_inbox(slow, "prices.tea");
+        scene.never_wait = true;
+        fill();
+        scene.never_wait = false;
+        publish("prices.tea");
+        stage_sleep(SETTLE_MS);
+        CHECK_EQ_U64(take(inbox).last, scene.sent);
+        stage_end();
+    }
+}
+
+/* The simulator runs one thread at a time, so a test may look into an idle dispatcher. */
+static bool is_off_the_fast_path(const char *name)
+{
+    const trp_runtime_t *runtime = trp_node_runtime(stage_node(SOURCE));
+    bool is_off = false;
+    for (uint32_t i = 0; i < 2; i++) {
+        const trp_route_cache_topic_t *topic =
+            trp_route_cache_find(&trp_pubsub_shard_of(runtime->dispatchers[i])->cache,
+                                 TRP_SPACE_TOPIC, trp_view_from_string(name));
+        is_off |= topic != NULL && (topic->flags & TRP_ROUTE_CACHE_NEWEST) != 0;
+    }
+    return is_off;
+}
+
+/* The slow path costs only instructions, which virtual time does not show. */
+static void a_topic_returns_to_the_fast_path_when_no_value_is_kept(void)
+{
+    troupe_topic_t topic;
+    begin();
+    REQUIRE_OK(troupe_topic_open(stage_node(SOURCE), "prices.tea", 10, NULL, &topic));
+    (void)stage_inbox(FAR, "prices.tea");
+    scene.never_wait = true;
+    fill();
+    CHECK(is_off_the_fast_path("prices.tea"));
+    settle();
+    scene.never_wait = false;
+    publish("prices.tea");
+    CHECK_FALSE(is_off_the_fast_path("prices.tea"));
+    troupe_topic_close(stage_node(SOURCE), &topic);
+    stage_end();
+}
+
 static void publishers_wait_rather_than_keep_too_many_values(void)
 {
     begin();
@@ -518,6 +571,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_values_for_a_lost_node_are_dropped),
     CHECK_CASE(a_priority_topic_passes_the_full_queue),
     CHECK_CASE(no_later_publish_overtakes_a_kept_value),
+    CHECK_CASE(a_fast_node_lets_no_publish_overtake_the_kept_value_of_a_slow_one),
+    CHECK_CASE(a_topic_returns_to_the_fast_path_when_no_value_is_kept),
     CHECK_CASE(a_viewer_gets_values_while_other_mail_fills_the_queue),
     CHECK_CASE(other_mail_and_a_stop_wait_behind_few_values),
     CHECK_CASE(large_values_do_not_queue_up_either),

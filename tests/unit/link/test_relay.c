@@ -6,6 +6,9 @@
 #include <sys/resource.h>
 
 #include "base/hash.h"
+#include "net/link/relay/detour.h"
+#include "net/link/relay/forward.h"
+#include "net/link/relay/hop.h"
 #include "net/link/send/transmit.h"
 #include "net/link/wire/relay_record.h"
 #include "proxy.h"
@@ -272,6 +275,65 @@ static void relayed_bytes_count_as_memory_up_to_a_share(void)
     scene_close(&server);
 }
 
+static size_t queued_size(const trp_peer_t *hop, uint8_t lane)
+{
+    size_t size = 0;
+    TRP_LIST_FOREACH (at, &hop->hop.queues[lane]) {
+        size += TRP_CONTAINER_OF(at, trp_hop_frame_t, link)->size;
+    }
+    return size;
+}
+
+/* Hands the server a frame of B's tunnel to A. Returns whether the server has queued that frame. */
+static bool is_forwarded(uint64_t tunnel, uint8_t lane, size_t size)
+{
+    static uint8_t body[TRP_LINK_MESSAGE_SIZE_MAX];
+    const trp_relay_record_t record = {.kind = TRP_RELAY_FRAME,
+                                       .lane = lane,
+                                       .uid = UID(A),
+                                       .tag = tunnel,
+                                       .data = trp_view_make(body, size)};
+    trp_link_t *link = ends[SERVER].link;
+    const trp_peer_t *to = trp_hop_find(link, UID(A));
+    const size_t before = queued_size(to, lane);
+    CHECK_OK(trp_forward_record(link, trp_hop_find(link, UID(B)), &record));
+    return queued_size(to, lane) >= before + size;
+}
+
+/* A later frame would leave a gap in its lane. After lost data, the control lane still carries acknowledgements. */
+static void a_server_forwards_no_frame_behind_one_that_it_has_dropped(void)
+{
+    enum { SMALL = 100 };
+    open_all(ENDS);
+    trp_link_t *link = ends[SERVER].link;
+    trp_thread_lock_begin(&link->thread_lock);
+    for (uint8_t lost = 0; lost < TRP_LANE_LEN; lost++) {
+        const uint64_t tunnel = 1 + lost;
+        CHECK(is_forwarded(tunnel, lost, SMALL));
+        CHECK_FALSE(is_forwarded(tunnel, lost, TRP_LINK_MESSAGE_SIZE_MAX));
+        CHECK_FALSE(is_forwarded(tunnel, TRP_LANE_ORDINARY, SMALL));
+        CHECK_FALSE(is_forwarded(tunnel, TRP_LANE_BULK, SMALL));
+        CHECK(is_forwarded(tunnel, TRP_LANE_CONTROL, SMALL) == (lost != TRP_LANE_CONTROL));
+    }
+    trp_thread_lock_end(&link->thread_lock);
+    close_all();
+}
+
+/* The guest's private address may belong to another host in the server's network. */
+static void a_server_does_not_dial_a_hidden_guest_that_it_has_lost(void)
+{
+    open_all(ENDS);
+    trp_link_destroy(&ends[A].link);
+    CHECK_EVENTUALLY(!pair_is_up(&ends[SERVER], UID(A)), PAIR_WAIT_MS);
+    trp_link_t *link = ends[SERVER].link;
+    trp_thread_lock_begin(&link->thread_lock);
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, UID(A));
+    CHECK(peer != NULL && !trp_detour_on_dial(link, peer));
+    trp_peer_unref(&peer);
+    trp_thread_lock_end(&link->thread_lock);
+    close_all();
+}
+
 static void an_older_member_keeps_a_hidden_guest_out_and_is_named(void)
 {
     puppet_t old;
@@ -386,6 +448,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_hidden_guest_keeps_its_idle_lanes_alive_for_proxies),
     CHECK_CASE(a_lane_that_a_balancer_leads_to_another_server_opens_again),
     CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
+    CHECK_CASE(a_server_forwards_no_frame_behind_one_that_it_has_dropped),
+    CHECK_CASE(a_server_does_not_dial_a_hidden_guest_that_it_has_lost),
     CHECK_CASE(an_older_member_keeps_a_hidden_guest_out_and_is_named),
     CHECK_CASE(a_server_without_spare_descriptors_refuses_a_new_guest),
     CHECK_CASE(a_server_refuses_one_guest_too_many_until_another_has_gone),
