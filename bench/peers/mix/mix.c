@@ -2,7 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Runs the load of mix.h once, and prints as JSON the deliveries a second, the lost ones, and the processor time of
- * its processes for one delivery. With `rate`, it also prints the latency.
+ * its processes for one delivery. With `rate`, it also prints the latency. With streams, these figures are of stream
+ * 0, and it adds the rate of stream 1, refusals, calls of malloc, and the growth of the resident memory.
  *
  *     PROGRAM port0=PORT port1=PORT... [NAME=NUMBER...]
  *
@@ -12,6 +13,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <semaphore.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -20,11 +22,15 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "alloc_count.h"
 #include "histogram.h"
 
 #define MIX_SCHEDULE_LEN 16384u
 #define MIX_PATIENCE_MS 20000u
-#define MIX_SILENCE_MS 3000u /* After so long without a delivery, the rest is lost. */
+#define MIX_COUNT_CHECK_MS 100u
+#define MIX_COUNT_PATIENCE_MS 120000u
+#define MIX_UNTIMED_SHARE 20u /* The first twentieth of `count` is not timed. */
+#define MIX_SILENCE_MS 3000u  /* After so long without a delivery, the rest is lost. */
 #define MIX_PROBE_MS 200u
 #define MIX_GROUP_EVERY 10u
 #define MIX_BACKLOG_CHECK_EVERY 128u
@@ -35,7 +41,12 @@
 typedef struct mix_source {
     _Alignas(128) _Atomic uint64_t expected; /* Deliveries. */
     atomic_bool has_ended; /* Its release publishes the last value of `expected`. */
+    _Atomic uint64_t refused;
     mix_head_t *message;
+    uint32_t rate;
+    uint64_t due_ns;      /* Of the next message, if the source has a rate. */
+    uint64_t timed_after; /* A sequence number, as is the next. */
+    uint64_t last;
 } mix_source_t;
 
 typedef struct mix_sink {
@@ -45,6 +56,9 @@ typedef struct mix_sink {
 } mix_sink_t;
 
 typedef struct mix_shared {
+    sem_t asked[MIX_PROCESSES_MAX + 1]; /* The first process wants `mallocs` from that process. */
+    _Atomic uint32_t answers_len;       /* Its release publishes `mallocs`. */
+    uint64_t mallocs;
     _Atomic uint32_t ready_len; /* Processes. */
     atomic_bool is_warm;        /* Latencies count from now on. */
     atomic_bool should_stop;
@@ -63,7 +77,9 @@ mix_options_t mix_options = {.time_ms = 1000,
 
 static mix_shared_t *mix_shared;
 static mix_sink_t *mix_own_sinks;
-static uint32_t mix_sinks_len; /* In all processes. */
+static uint32_t mix_sinks_len;    /* Those whose deliveries count, in all processes. */
+static uint32_t mix_sources_len;  /* Those that send. */
+static uint32_t mix_measured_len; /* The sources whose deliveries count. */
 static uint8_t mix_filler[MIX_PAGE_SIZE];
 static struct {
     uint32_t size;
@@ -85,6 +101,10 @@ static void mix_add(_Atomic uint64_t *counter, uint64_t len)
 
 void mix_topic_name(uint32_t topic, char separator, char ret_name[MIX_NAME_SIZE])
 {
+    if (MIX_HAS_STREAMS) {
+        (void)snprintf(ret_name, MIX_NAME_SIZE, "s%u", topic);
+        return;
+    }
     (void)snprintf(ret_name, MIX_NAME_SIZE, "market%czone%u%citem%04u", separator, topic % 7,
                    separator, topic % MIX_TOPICS_MAX);
 }
@@ -100,9 +120,44 @@ bool mix_topic_is_for(uint32_t topic, uint32_t process)
            topic / MIX_GROUP_EVERY % mix_options.processes == process;
 }
 
+bool mix_stream_has_requests(uint32_t stream)
+{
+    return MIX_HAS_STREAMS && mix_options.round_trip != 0 && stream == 0;
+}
+
+/* Appends a dot and the digits, lowest first. snprintf would cost as much as a publish. */
+static size_t mix_append_token(char *name, size_t size, uint64_t number)
+{
+    name[size++] = '.';
+    do {
+        name[size++] = (char)('0' + number % 10);
+        number /= 10;
+    } while (number > 0);
+    name[size] = '\0';
+    return size;
+}
+
+static size_t mix_prefix(uint64_t index, char *name)
+{
+    name[0] = 'n';
+    return mix_append_token(name, mix_append_token(name, 1, index / 100), index % 100);
+}
+
+size_t mix_pattern(uint32_t index, char ret_name[MIX_ADDRESS_SIZE])
+{
+    const size_t size = mix_prefix(MIX_PATTERNS - 1 - index, ret_name);
+    memcpy(ret_name + size, ".*", sizeof(".*"));
+    return size + 2;
+}
+
+size_t mix_new_name(uint64_t sequence, char ret_name[MIX_ADDRESS_SIZE])
+{
+    return mix_append_token(ret_name, mix_prefix(sequence % MIX_PATTERNS, ret_name), sequence);
+}
+
 static uint16_t mix_topic_deliveries(uint32_t topic)
 {
-    return (uint16_t)(mix_topic_has_group(topic) ? 1 : mix_sinks_len);
+    return (uint16_t)(MIX_HAS_STREAMS || mix_topic_has_group(topic) ? 1 : mix_sinks_len);
 }
 
 /* Returns a number from 0 to below 1, from a linear congruential generator. */
@@ -138,6 +193,11 @@ static void mix_schedule_draw(void)
 
 /* ---- Sinks ---- */
 
+void mix_sink_check_end(const mix_head_t *head, uint8_t last_byte)
+{
+    peer_require(last_byte == (uint8_t)head->sequence, "a body is damaged");
+}
+
 void mix_sink_read(const mix_head_t *head, size_t offset, const void *fragment, size_t size)
 {
     for (size_t done = 0; !head->is_probe && done < size;) {
@@ -154,14 +214,15 @@ void mix_sink_read(const mix_head_t *head, size_t offset, const void *fragment, 
 
 void mix_sink_count(uint32_t sink, const mix_head_t *head, size_t size)
 {
-    mix_sink_t *own = &mix_own_sinks[sink];
     peer_require(head->size == size && head->topic < mix_options.topics &&
                      head->source < mix_options.publishers,
                  "a message is damaged");
     if (head->is_probe) {
-        atomic_fetch_add_explicit(&mix_shared->probes[head->sequence], 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&mix_shared->probes[head->sequence / MIX_PATTERNS], 1,
+                                  memory_order_relaxed);
         return;
     }
+    mix_sink_t *own = &mix_own_sinks[MIX_HAS_STREAMS ? head->source : sink];
     uint64_t *last = &own->sequences[head->source * mix_options.topics + head->topic];
     /* A member of a group can take over older messages from a slow member. */
     peer_require(head->sequence > *last ||
@@ -171,7 +232,8 @@ void mix_sink_count(uint32_t sink, const mix_head_t *head, size_t size)
     if (head->sent_ns != 0 && atomic_load_explicit(&mix_shared->is_warm, memory_order_relaxed)) {
         bench_histogram_record(&own->latencies, bench_clock_now() - head->sent_ns);
     }
-    peer_compute(mix_options.work_ns);
+    peer_compute(MIX_HAS_STREAMS && head->source != 0 ? mix_options.other_work_ns
+                                                      : mix_options.work_ns);
     mix_add(&own->received, 1);
 }
 
@@ -180,6 +242,9 @@ void mix_sink_take(uint32_t sink, const void *body, size_t size)
     mix_head_t head;
     peer_require(size >= sizeof(head), "a message is too short");
     memcpy(&head, body, sizeof(head));
+    if (MIX_HAS_STREAMS && size > MIX_SMALL_SIZE) {
+        mix_sink_check_end(&head, ((const uint8_t *)body)[size - 1]);
+    }
     if (mix_options.read_all != 0) {
         mix_sink_read(&head, 0, body, size);
     }
@@ -198,7 +263,7 @@ static uint64_t mix_received(void)
 static int64_t mix_outstanding(void)
 {
     uint64_t len = 0;
-    for (uint32_t i = 0; i < mix_options.publishers; i++) {
+    for (uint32_t i = 0; i < mix_measured_len; i++) {
         len += mix_read(&mix_shared->sources[i].expected);
     }
     return (int64_t)(len - mix_received());
@@ -214,12 +279,40 @@ static void mix_source_stamp(mix_head_t *message)
     }
 }
 
+bool mix_source_is_paced(uint32_t source)
+{
+    return mix_shared->sources[source].rate != 0;
+}
+
+void mix_source_refuse(uint32_t source)
+{
+    peer_require(MIX_HAS_STREAMS, "publishing");
+    mix_add(&mix_shared->sources[source].refused, 1);
+}
+
+static const mix_head_t *mix_stream_next(mix_source_t *own)
+{
+    mix_head_t *message = own->message;
+    if (++message->sequence > own->timed_after) {
+        message->sent_ns = mix_options.from_due != 0 ? own->due_ns : bench_clock_now();
+    }
+    if (message->size > MIX_SMALL_SIZE) {
+        ((uint8_t *)message)[message->size - 1] = (uint8_t)message->sequence;
+    }
+    mix_add(&own->expected, 1);
+    return message;
+}
+
 const mix_head_t *mix_source_next(uint32_t source)
 {
     mix_source_t *own = &mix_shared->sources[source];
-    if (atomic_load_explicit(&mix_shared->should_stop, memory_order_relaxed)) {
+    if (atomic_load_explicit(&mix_shared->should_stop, memory_order_relaxed) ||
+        (MIX_HAS_STREAMS && own->message->sequence == own->last)) {
         atomic_store_explicit(&own->has_ended, true, memory_order_release);
         return NULL;
+    }
+    if (MIX_HAS_STREAMS) {
+        return mix_stream_next(own);
     }
     const size_t at = ++own->message->sequence % MIX_SCHEDULE_LEN;
     own->message->size = mix_schedule[at].size;
@@ -234,15 +327,22 @@ const mix_head_t *mix_source_next(uint32_t source)
     return own->message;
 }
 
+/* With a rate, each message is due at a fixed moment, however late the ones before it were. */
 static void *mix_source_run(void *first)
 {
     const uint32_t source = ((const mix_head_t *)first)->source;
-    uint64_t due_ns = bench_clock_now();
+    mix_source_t *own = &mix_shared->sources[source];
+    if (MIX_HAS_STREAMS) {
+        (void)prctl(PR_SET_TIMERSLACK, 1);
+    }
+    own->due_ns = bench_clock_now();
     for (const mix_head_t *message; (message = mix_source_next(source)) != NULL;) {
         mix_transport_publish(message);
-        if (mix_options.rate != 0) {
-            due_ns += BENCH_NS_PER_S / mix_options.rate;
-            bench_clock_sleep_until(due_ns);
+        if (own->rate != 0) {
+            own->due_ns += BENCH_NS_PER_S / own->rate;
+            if (bench_clock_now() < own->due_ns) {
+                bench_clock_sleep_until(own->due_ns);
+            }
         }
         while (mix_options.backlog != 0 &&
                (mix_options.backlog < MIX_BACKLOG_CHECK_EVERY ||
@@ -254,13 +354,20 @@ static void *mix_source_run(void *first)
     return NULL;
 }
 
-/* Returns whether every source reaches the sinks of every topic. */
+/* Returns whether every source reaches the sinks of every topic. A round has MIX_PATTERNS sequence numbers, from which
+ * a stream with many topics derives their names. */
 static bool mix_probe(uint32_t round)
 {
-    mix_head_t probe = {.sequence = round, .size = sizeof(probe), .is_probe = true};
+    mix_head_t probe = {.size = sizeof(probe), .is_probe = true};
+    uint32_t len = mix_options.topics;
     uint32_t expected = 0;
-    for (probe.source = 0; probe.source < mix_options.publishers; probe.source++) {
-        for (probe.topic = 0; probe.topic < mix_options.topics; probe.topic++) {
+    if (MIX_HAS_STREAMS) {
+        len = mix_options.patterns != 0 ? MIX_PATTERNS : MIX_TURNS;
+    }
+    for (probe.source = 0; probe.source < mix_sources_len; probe.source++) {
+        for (uint32_t i = 0; i < len; i++) {
+            probe.sequence = (uint64_t)round * MIX_PATTERNS + i;
+            probe.topic = (uint16_t)(MIX_HAS_STREAMS ? probe.source : i);
             mix_transport_publish(&probe);
             expected += mix_topic_deliveries(probe.topic);
         }
@@ -274,18 +381,24 @@ static bool mix_probe(uint32_t round)
     return false;
 }
 
+static void mix_source_start(uint32_t source)
+{
+    if (!mix_transport_start(source)) {
+        peer_require(MIX_HAS_STREAMS || (mix_options.requests == 0 && mix_options.actors == 0),
+                     "the system has no such load");
+        peer_thread_start(mix_source_run, mix_shared->sources[source].message);
+    }
+}
+
 static void mix_sources_start(void)
 {
     mix_transport_connect();
     for (uint32_t round = 0; mix_options.requests == 0 && !mix_probe(round); round++) {
         peer_require(round + 1 < MIX_PATIENCE_MS / MIX_PROBE_MS, "reaching the subscribers");
     }
-    for (uint32_t i = 0; i < mix_options.publishers; i++) {
-        if (!mix_transport_start(i)) {
-            peer_require(mix_options.requests == 0 && mix_options.actors == 0,
-                         "the system has no such load");
-            peer_thread_start(mix_source_run, mix_shared->sources[i].message);
-        }
+    atomic_store_explicit(&mix_shared->sources[0].refused, 0, memory_order_relaxed);
+    for (uint32_t i = mix_options.count != 0 ? 1 : 0; i < mix_sources_len; i++) {
+        mix_source_start(i);
     }
 }
 
@@ -326,6 +439,21 @@ static void mix_option_parse(const char *word)
         {"actors=", &o->actors, 0, 1},
         {"burst=", &o->burst, 1, UINT32_MAX},
         {"dispatchers=", &o->dispatchers, 0, UINT32_MAX},
+        {"warm_up_ms=", &o->warm_up_ms, 1, UINT32_MAX},
+        {"count=", &o->count, 0, UINT32_MAX},
+        {"other_size=", &o->other_size, 0, MIX_BODY_SIZE_MAX},
+        {"other_rate=", &o->other_rate, 0, BENCH_NS_PER_S},
+        {"other_work_ns=", &o->other_work_ns, 0, UINT32_MAX},
+        {"from_due=", &o->from_due, 0, 1},
+        {"round_trip=", &o->round_trip, 0, 1},
+        {"patterns=", &o->patterns, 0, 1},
+        {"at_once=", &o->at_once, 0, 1},
+        {"short_queue=", &o->short_queue, 0, 1},
+        {"relay_out=", &o->relay_out, 0, 1},
+        {"relay_in=", &o->relay_in, 0, 1},
+        {"priority=", &o->priority, 0, 1},
+        {"echo=", &o->echo, 0, 1},
+        {"many_topics=", &o->many_topics, 0, 1},
     };
     for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
         const size_t size = strlen(known[i].prefix);
@@ -348,8 +476,29 @@ static void *mix_map(size_t size, int sharing)
     return memory;
 }
 
+static void mix_prepare_stream(uint8_t index, uint32_t size, uint32_t rate, uint32_t count)
+{
+    /* No message has the name of a probe. */
+    const uint64_t first = (uint64_t)MIX_PATIENCE_MS / MIX_PROBE_MS * MIX_PATTERNS;
+    mix_source_t *own = &mix_shared->sources[index];
+    peer_require(size >= sizeof(mix_head_t), "the size is out of range");
+    memset(own->message, MIX_FILLER, size);
+    *own->message = (mix_head_t){.sequence = first, .size = size, .topic = index, .source = index};
+    own->rate = rate;
+    own->last = count != 0 ? first + count : UINT64_MAX;
+    own->timed_after = UINT64_MAX;
+    if (index == 0 && rate != 0) {
+        own->timed_after = first + (mix_options.echo != 0 ? 0 : count / MIX_UNTIMED_SHARE);
+    }
+}
+
 static void mix_prepare(void)
 {
+    if (MIX_HAS_STREAMS) {
+        mix_options.topics = mix_options.publishers = mix_options.subscribers = MIX_STREAMS;
+    }
+    peer_require(MIX_HAS_STREAMS || mix_options.count == 0, "only a stream has a count");
+    mix_sources_len = mix_measured_len = mix_options.publishers;
     mix_sinks_len =
         mix_options.subscribers * (mix_options.processes != 0 ? mix_options.processes : 1);
     mix_shared = mix_map(sizeof(*mix_shared), MAP_SHARED);
@@ -364,6 +513,18 @@ static void mix_prepare(void)
         *message = (mix_head_t){.sequence = i * MIX_SCHEDULE_LEN / mix_options.publishers,
                                 .source = (uint8_t)i};
         mix_shared->sources[i].message = message;
+        mix_shared->sources[i].rate = mix_options.rate;
+    }
+    for (uint32_t i = 0; i <= mix_options.processes; i++) {
+        peer_require(sem_init(&mix_shared->asked[i], 1, 0) == 0, "creating a semaphore");
+    }
+    if (MIX_HAS_STREAMS) {
+        mix_sinks_len = mix_sources_len = mix_measured_len = 1;
+        mix_prepare_stream(0, mix_options.size, mix_options.rate, mix_options.count);
+        if (mix_options.other_size != 0) {
+            mix_prepare_stream(1, mix_options.other_size, mix_options.other_rate, 0);
+            mix_sources_len = MIX_STREAMS;
+        }
     }
     memset(mix_filler, MIX_FILLER, sizeof(mix_filler));
     mix_schedule_draw();
@@ -374,6 +535,39 @@ static void mix_wait(uint32_t waited_ms, const char *what)
 {
     peer_require(waited_ms < MIX_PATIENCE_MS && waitpid(-1, NULL, WNOHANG) == 0, what);
     peer_sleep(1);
+}
+
+/* The main thread of a started process only answers mix_mallocs. The first question ends the warm-up, so it also
+ * starts a stream that has a count. */
+static _Noreturn void mix_process_serve(uint32_t process)
+{
+    for (bool is_first = true;; is_first = false) {
+        while (sem_wait(&mix_shared->asked[process]) != 0) {
+        }
+#if MIX_HAS_STREAMS
+        mix_shared->mallocs = bench_alloc_total().troupe;
+#endif
+        atomic_fetch_add_explicit(&mix_shared->answers_len, 1, memory_order_release);
+        if (is_first && process == mix_options.processes && mix_options.count != 0) {
+            mix_source_start(0);
+        }
+    }
+}
+
+static uint64_t mix_mallocs(void)
+{
+    uint64_t total = 0;
+    for (uint32_t i = 0; MIX_HAS_STREAMS && i <= mix_options.processes; i++) {
+        const uint32_t before =
+            atomic_load_explicit(&mix_shared->answers_len, memory_order_relaxed);
+        (void)sem_post(&mix_shared->asked[i]);
+        for (uint32_t ms = 0;
+             atomic_load_explicit(&mix_shared->answers_len, memory_order_acquire) == before; ms++) {
+            mix_wait(ms, "counting calls of malloc");
+        }
+        total += mix_shared->mallocs;
+    }
+    return total;
 }
 
 /* The last process publishes. */
@@ -390,9 +584,7 @@ static pid_t mix_process_start(uint32_t process)
             mix_sources_start();
         }
         atomic_store_explicit(&mix_shared->ready_len, process + 1, memory_order_relaxed);
-        for (;;) {
-            (void)pause();
-        }
+        mix_process_serve(process);
     }
     for (uint32_t ms = 0;
          atomic_load_explicit(&mix_shared->ready_len, memory_order_relaxed) <= process; ms++) {
@@ -401,11 +593,23 @@ static pid_t mix_process_start(uint32_t process)
     return pid;
 }
 
+/* It wakes rarely, so that it disturbs no latency. */
+static void mix_wait_for_count(void)
+{
+    for (uint32_t ms = 0;
+         !atomic_load_explicit(&mix_shared->sources[0].has_ended, memory_order_acquire);
+         ms += MIX_COUNT_CHECK_MS) {
+        peer_require(ms < MIX_COUNT_PATIENCE_MS && waitpid(-1, NULL, WNOHANG) == 0, "sending");
+        peer_sleep(MIX_COUNT_CHECK_MS);
+    }
+}
+
 /* Stops the sources, and returns the number of lost deliveries. */
 static int64_t mix_drain(void)
 {
-    atomic_store_explicit(&mix_shared->should_stop, true, memory_order_relaxed);
-    for (uint32_t i = 0; i < mix_options.publishers; i++) {
+    /* With a count, stream 0 has ended, and its last messages must still meet the load of stream 1. */
+    atomic_store_explicit(&mix_shared->should_stop, mix_options.count == 0, memory_order_relaxed);
+    for (uint32_t i = 0; i < mix_measured_len; i++) {
         for (uint32_t ms = 0;
              !atomic_load_explicit(&mix_shared->sources[i].has_ended, memory_order_acquire); ms++) {
             mix_wait(ms, "stopping the publishers");
@@ -435,13 +639,32 @@ static uint64_t mix_processor_ns(const pid_t *pids, uint32_t len)
     return total_ns;
 }
 
+/* Adds up a field of /proc/PID/status. */
+static double mix_memory_mib(const pid_t *pids, uint32_t len, const char *field)
+{
+    double total_kib = 0;
+    for (uint32_t i = 0; MIX_HAS_STREAMS && i < len; i++) {
+        char text[MIX_ADDRESS_SIZE];
+        (void)snprintf(text, sizeof(text), "/proc/%d/status", pids[i]);
+        FILE *status = fopen(text, "re");
+        peer_require(status != NULL, "reading the resident memory");
+        while (fgets(text, sizeof(text), status) != NULL) {
+            if (strncmp(text, field, strlen(field)) == 0) {
+                total_kib += strtod(text + strlen(field), NULL);
+            }
+        }
+        (void)fclose(status);
+    }
+    return total_kib / 1024;
+}
+
 static void mix_print_latencies(void)
 {
     static bench_histogram_t all;
     for (uint32_t i = 0; i < mix_sinks_len; i++) {
         bench_histogram_merge(&all, &mix_shared->sinks[i].latencies);
     }
-    (void)printf(",\"p50-us\":%.1f,\"p99-us\":%.1f",
+    (void)printf(",\"p50-us\":%.3f,\"p99-us\":%.3f",
                  (double)bench_histogram_quantile(&all, 0.5) / BENCH_NS_PER_US,
                  (double)bench_histogram_quantile(&all, 0.99) / BENCH_NS_PER_US);
 }
@@ -454,27 +677,47 @@ int main(int argc, char **argv)
         mix_option_parse(argv[i]);
     }
     (void)signal(SIGPIPE, SIG_IGN);
+#if MIX_HAS_STREAMS
+    bench_alloc_start();
+#endif
     mix_prepare();
     for (; pids_len <= mix_options.processes; pids_len++) {
         pids[pids_len] = mix_process_start(pids_len);
     }
-    peer_sleep(mix_options.time_ms / 3); /* Queues fill, and pools grow. */
+    /* Queues fill, and pools grow. */
+    peer_sleep(mix_options.warm_up_ms != 0 ? mix_options.warm_up_ms : mix_options.time_ms / 3);
     atomic_store_explicit(&mix_shared->is_warm, true, memory_order_relaxed);
+    const double before_mib = mix_memory_mib(pids, pids_len, "VmRSS:");
+    const uint64_t mallocs_before = mix_mallocs();
     const uint64_t began_ns = bench_clock_now();
     const uint64_t before = mix_received();
+    const uint64_t other_before = mix_read(&mix_shared->sinks[1].received);
     const uint64_t used_before_ns = mix_processor_ns(pids, pids_len);
-    peer_sleep(mix_options.time_ms);
+    if (mix_options.count != 0) {
+        mix_wait_for_count();
+    } else {
+        peer_sleep(mix_options.time_ms);
+    }
     const double used_ns = (double)(mix_processor_ns(pids, pids_len) - used_before_ns);
     const double len = (double)(mix_received() - before);
-    const double rate = len * 1e9 / (double)(bench_clock_now() - began_ns);
+    const double other_len = (double)(mix_read(&mix_shared->sinks[1].received) - other_before);
+    const double seconds = (double)(bench_clock_now() - began_ns) / BENCH_NS_PER_S;
+    const double mallocs = (double)(mix_mallocs() - mallocs_before);
     const int64_t lost = mix_drain();
+    const double growth_mib = mix_memory_mib(pids, pids_len, "VmHWM:") - before_mib;
     while (pids_len > 0) {
         (void)kill(pids[--pids_len], SIGKILL);
     }
     while (wait(NULL) > 0) {
     }
     mix_transport_clean_up();
-    (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRId64, rate, lost);
+    (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRId64, len / seconds, lost);
+    if (MIX_HAS_STREAMS) {
+        (void)printf(
+            ",\"other-msg/s\":%.0f,\"mallocs/msg\":%g,\"growth-MiB\":%.3f,\"refused\":%" PRIu64,
+            other_len / seconds, mallocs / fmax(len, 1), growth_mib,
+            mix_read(&mix_shared->sources[0].refused));
+    }
     if (mix_options.rate != 0) {
         mix_print_latencies();
     }

@@ -7,7 +7,11 @@
  *     publishing process: sources -> transport ... loopback ... transport -> sinks :subscribing process 0
  *                                                           ... transport -> sinks :subscribing process 1
  *
- * Every sink subscribes to every topic. One thread at a time uses a source or a sink. */
+ * In the programs troupe-mix-*, every sink subscribes to every topic. The programs troupe-peer-* are built with
+ * MIX_HAS_STREAMS, and count calls of malloc. They have two *streams*, each with one source, topic and sink. Stream 0
+ * is measured, and stream 1 is idle or loads the system beside it.
+ *
+ * One thread at a time uses a source or a sink. */
 
 #ifndef TROUPE_BENCH_PEERS_MIX_H
 #define TROUPE_BENCH_PEERS_MIX_H
@@ -17,6 +21,15 @@
 
 #include "peers/support.h"
 
+#ifndef MIX_HAS_STREAMS
+#define MIX_HAS_STREAMS 0
+#endif
+
+#define MIX_STREAMS 2u
+#define MIX_PATTERNS 10000u
+#define MIX_TURNS 16u /* The topics of `many_topics`. */
+/* A longer message of a stream ends with the low byte of its sequence. */
+#define MIX_SMALL_SIZE 32u
 #define MIX_PROCESSES_MAX 8u
 #define MIX_CLIENTS_MAX 128u /* Sources or sinks in one process. */
 #define MIX_TOPICS_MAX 9999u
@@ -36,6 +49,7 @@
 typedef struct mix_options {
     uint32_t ports[MIX_PROCESSES_MAX]; /* `port0`, `port1` and so on, of 127.0.0.1. */
     uint32_t time_ms;                  /* The measured time. */
+    uint32_t warm_up_ms;               /* The time before it. 0: a third of `time_ms`. */
     uint32_t size;                     /* 0: from 50 to 2,000 bytes, with a uniform logarithm. */
     uint32_t topics;                   /* Their popularity follows Zipf's law. */
     uint32_t headers;                  /* 1: each message has two headers. */
@@ -49,17 +63,33 @@ typedef struct mix_options {
     uint32_t read_all;  /* 1: a sink compares every byte of a body, and not only the head. */
     uint32_t shared;    /* 1: Troupe and Zenoh pass bodies in shared memory. */
     uint32_t keys; /* 1: CURVE, or TLS with the working directory's ca.pem, cert.pem and key.pem. */
+    /* For streams. `size`, `rate` and `work_ns` describe stream 0. */
+    uint32_t count;      /* If not 0, stream 0 sends so many after the warm-up, and the run ends. */
+    uint32_t from_due;   /* 1: latency counts from when a message was due, not from the call. */
+    uint32_t round_trip; /* 1: stream 0 carries requests, and its source waits for each reply. */
+    uint32_t patterns;   /* 1: each message has a new name, which matches one of MIX_PATTERNS. */
+    uint32_t other_size; /* If not 0, stream 1 sends too. */
+    uint32_t other_rate;
+    uint32_t other_work_ns;
+    uint32_t at_once;     /* 1: NATS sends each message at once, instead of collecting for 1 ms. */
+    uint32_t short_queue; /* 1: ZeroMQ's high-water mark is 32, not 1,000. */
     /* Only Troupe knows the rest. */
     uint32_t direct;      /* 1: `link.direct`. */
     uint32_t subscribers; /* In each process. */
     uint32_t actors;      /* 1: sources and sinks are actors instead of threads. */
     uint32_t burst;       /* An actor's publishes in one receive. */
     uint32_t dispatchers;
+    /* For Troupe's streams. */
+    uint32_t relay_out; /* 1: a flood comes from a plain thread, through the publishing actor. */
+    uint32_t relay_in;  /* 1: the subscriber forwards to an actor on the other dispatcher. */
+    uint32_t priority;  /* 1: stream 0 is a priority topic. */
+    uint32_t echo; /* 1: the subscribing actor tells each message back, which starts the next. */
+    uint32_t many_topics; /* 1: the messages go to MIX_TURNS topics in turn. */
 } mix_options_t;
 
 /* The start of every message. With `read_all`, it is also the start of every further 4 KiB. */
 typedef struct mix_head {
-    uint64_t sequence; /* Rises with each message of a source. In a probe, it is the round. */
+    uint64_t sequence; /* Rises with each message of a source. */
     uint64_t sent_ns;  /* 0 unless the message is timed. */
     uint32_t size;
     uint16_t topic;
@@ -75,12 +105,21 @@ void mix_topic_name(uint32_t topic, char separator, char ret_name[MIX_NAME_SIZE]
 bool mix_topic_has_group(uint32_t topic);
 /* In a system without groups, the processes divide the groups' topics among themselves. */
 bool mix_topic_is_for(uint32_t topic, uint32_t process);
+bool mix_stream_has_requests(uint32_t stream);
+/* The pattern of that index, or a name that was never used and matches one pattern. Both return the size. */
+size_t mix_pattern(uint32_t index, char ret_name[MIX_ADDRESS_SIZE]);
+size_t mix_new_name(uint64_t sequence, char ret_name[MIX_ADDRESS_SIZE]);
 
+bool mix_source_is_paced(uint32_t source);
+/* Counts a message of a stream that the system has not accepted. */
+void mix_source_refuse(uint32_t source);
 /* Returns the source's next message, which must be sent, or NULL when the run is over. */
 const mix_head_t *mix_source_next(uint32_t source);
-/* Checks and counts a message for a sink of this process. */
+/* Checks and counts a message for a sink of this process. A stream ignores `sink`. */
 void mix_sink_take(uint32_t sink, const void *body, size_t size);
-/* The two steps of mix_sink_take, for a body in fragments. The first is only for `read_all`. */
+/* The steps of mix_sink_take, for a body in fragments. The first is only for a long message of a stream, and the second
+ * only for `read_all`. */
+void mix_sink_check_end(const mix_head_t *head, uint8_t last_byte);
 void mix_sink_read(const mix_head_t *head, size_t offset, const void *fragment, size_t size);
 void mix_sink_count(uint32_t sink, const mix_head_t *head, size_t size);
 

@@ -2,7 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* NATS as a transport of the mix, with its own headers and queue groups. Each process has one connection to the
- * nats-server on the first port, and one delivery thread. NATS has no back-pressure, so a flood needs `backlog`. */
+ * nats-server on the first port, and one delivery thread. Without `patterns`, each stream has a thread of its own.
+ * NATS has no back-pressure, so a flood needs `backlog` to lose nothing. */
 
 #include "mix.h"
 
@@ -25,7 +26,10 @@ void mix_transport_connect(void)
     (void)snprintf(url, sizeof(url), "nats://127.0.0.1:%u", mix_options.ports[0]);
     transport_check(natsOptions_Create(&options));
     transport_check(natsOptions_SetURL(options, url));
-    transport_check(natsOptions_UseGlobalMessageDelivery(options, true));
+    transport_check(natsOptions_UseGlobalMessageDelivery(options, !MIX_HAS_STREAMS ||
+                                                                      mix_options.patterns != 0));
+    transport_check(natsOptions_SetAllowReconnect(options, !MIX_HAS_STREAMS));
+    transport_check(natsOptions_SetSendAsap(options, mix_options.at_once != 0));
     if (mix_options.keys != 0) {
         transport_check(natsOptions_SetSecure(options, true));
         transport_check(natsOptions_LoadCATrustedCertificates(options, "ca.pem"));
@@ -67,12 +71,36 @@ void mix_transport_subscribe(uint32_t process)
                                                      transport_names[i], transport_take, NULL));
         }
     }
+    for (uint32_t i = 0; mix_options.patterns != 0 && i < MIX_PATTERNS; i++) {
+        char pattern[MIX_ADDRESS_SIZE];
+        (void)mix_pattern(i, pattern);
+        transport_check(natsConnection_Subscribe(&subscription, transport_connection, pattern,
+                                                 transport_take, NULL));
+    }
     transport_check(natsConnection_Flush(transport_connection));
+}
+
+static void stream_publish(const mix_head_t *message)
+{
+    char name[MIX_ADDRESS_SIZE];
+    const char *subject = transport_names[message->topic];
+    if (mix_options.patterns != 0) {
+        (void)mix_new_name(message->sequence, name);
+        subject = name;
+    }
+    if (natsConnection_Publish(transport_connection, subject, message, (int)message->size) !=
+        NATS_OK) {
+        mix_source_refuse(message->source);
+    }
 }
 
 void mix_transport_publish(const mix_head_t *message)
 {
     natsMsg *copy;
+    if (MIX_HAS_STREAMS) {
+        stream_publish(message);
+        return;
+    }
     transport_check(natsMsg_Create(&copy, transport_names[message->topic], NULL,
                                    (const char *)message, (int)message->size));
     if (mix_options.headers != 0) {

@@ -3,7 +3,7 @@
 
 /* Zenoh as a transport of the mix. Each topic has a declared publisher, which blocks when the connection is congested.
  * A sink is a callback on Zenoh's own thread, and the headers are one attachment. With `shared`, a body is copied
- * into a buffer of a shared-memory provider. */
+ * into a buffer of a shared-memory provider. A stream of requests has a querier and a queryable. */
 
 #include "mix.h"
 
@@ -11,10 +11,11 @@
 #if __has_include(<zenoh.h>)
 #include <string.h>
 
-#include "peers/zenoh_session.h"
+#include <zenoh.h>
 
 static z_owned_session_t transport_session;
 static z_owned_publisher_t transport_publishers[MIX_TOPICS_MAX];
+static z_owned_querier_t transport_querier;
 
 #if defined(Z_FEATURE_SHARED_MEMORY) && defined(Z_FEATURE_UNSTABLE_API)
 /* Zenoh locks its pool in memory, and the usual limit for that is 8 MiB. */
@@ -60,6 +61,32 @@ void mix_transport_clean_up(void)
 }
 #endif
 
+/* Opens a peer without scouting or gossip. A subscriber listens, and a publisher connects. `endpoints` is a list in
+ * JSON5. */
+static void transport_open(bool is_publisher, const char *endpoints)
+{
+    z_owned_config_t config;
+    const char *const settings[][2] = {
+        {"mode", "'peer'"},
+        {"listen/endpoints", is_publisher ? "[]" : endpoints},
+        {"connect/endpoints", is_publisher ? endpoints : "[]"},
+        {"scouting/multicast/enabled", "false"},
+        {"scouting/gossip/enabled", "false"},
+        {"scouting/delay", "0"},
+        {"transport/shared_memory/enabled", mix_options.shared != 0 ? "true" : "false"},
+        {"transport/link/tls/root_ca_certificate", "'ca.pem'"},
+        {"transport/link/tls/listen_certificate", "'cert.pem'"},
+        {"transport/link/tls/listen_private_key", "'key.pem'"},
+    };
+    peer_require(z_config_default(&config) == Z_OK, "z_config_default");
+    for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
+        peer_require(zc_config_insert_json5(z_config_loan_mut(&config), settings[i][0],
+                                            settings[i][1]) == Z_OK,
+                     settings[i][0]);
+    }
+    peer_require(z_open(&transport_session, z_config_move(&config), NULL) == Z_OK, "z_open");
+}
+
 /* The key is valid until the next call. */
 static const z_loaned_keyexpr_t *transport_key(uint32_t topic)
 {
@@ -82,12 +109,12 @@ static void transport_read(const mix_head_t *head, const z_loaned_bytes_t *paylo
     }
 }
 
-static void transport_take(z_loaned_sample_t *sample, void *context)
+static void transport_count(const z_loaned_sample_t *sample)
 {
     const z_loaned_bytes_t *payload = z_sample_payload(sample);
     z_bytes_reader_t reader = z_bytes_get_reader(payload);
+    const size_t size = z_bytes_len(payload);
     mix_head_t head;
-    (void)context;
     peer_require(mix_options.headers == 0 || z_sample_attachment(sample) != NULL,
                  "a header is missing");
     peer_require(mix_options.shared == 0 || transport_is_shared(payload),
@@ -97,7 +124,64 @@ static void transport_take(z_loaned_sample_t *sample, void *context)
     if (mix_options.read_all != 0) {
         transport_read(&head, payload);
     }
-    mix_sink_count(0, &head, z_bytes_len(payload));
+    if (MIX_HAS_STREAMS && size > MIX_SMALL_SIZE) {
+        uint8_t last_byte = 0;
+        (void)z_bytes_reader_seek(&reader, -1, SEEK_END);
+        (void)z_bytes_reader_read(&reader, &last_byte, 1);
+        mix_sink_check_end(&head, last_byte);
+    }
+    mix_sink_count(0, &head, size);
+}
+
+static void transport_take(z_loaned_sample_t *sample, void *context)
+{
+    (void)context;
+    transport_count(sample);
+}
+
+static void transport_answer(z_loaned_query_t *query, void *context)
+{
+    z_owned_bytes_t payload;
+    (void)context;
+    z_bytes_clone(&payload, z_query_payload(query));
+    peer_require(z_query_reply(query, z_query_keyexpr(query), z_bytes_move(&payload), NULL) == Z_OK,
+                 "replying");
+}
+
+static z_result_t transport_declare_requests(const z_loaned_keyexpr_t *key, bool is_publisher)
+{
+    const z_loaned_session_t *session = z_session_loan(&transport_session);
+    if (is_publisher) {
+        z_querier_options_t options;
+        z_querier_options_default(&options);
+        options.consolidation = z_query_consolidation_none(); /* Passes a reply on at once. */
+        return z_declare_querier(session, &transport_querier, key, &options);
+    }
+    z_owned_closure_query_t callback;
+    z_closure_query(&callback, transport_answer, NULL, NULL);
+    return z_declare_background_queryable(session, key, z_closure_query_move(&callback), NULL);
+}
+
+static bool transport_request(z_moved_bytes_t *payload)
+{
+    z_querier_get_options_t options;
+    z_owned_closure_reply_t callback;
+    z_owned_fifo_handler_reply_t replies;
+    z_owned_reply_t reply;
+    z_querier_get_options_default(&options);
+    options.payload = payload;
+    z_fifo_channel_reply_new(&callback, &replies, 1);
+    const bool has_reply =
+        z_querier_get(z_querier_loan(&transport_querier), "", z_closure_reply_move(&callback),
+                      &options) == Z_OK &&
+        z_fifo_handler_reply_recv(z_fifo_handler_reply_loan(&replies), &reply) == Z_OK;
+    if (has_reply) {
+        peer_require(z_reply_is_ok(z_reply_loan(&reply)), "a request has failed");
+        transport_count(z_reply_ok(z_reply_loan(&reply)));
+        z_reply_drop(z_reply_move(&reply));
+    }
+    z_fifo_handler_reply_drop(z_fifo_handler_reply_move(&replies));
+    return has_reply;
 }
 
 static const char *transport_protocol(void)
@@ -110,9 +194,12 @@ void mix_transport_subscribe(uint32_t process)
     char endpoints[MIX_ADDRESS_SIZE];
     (void)snprintf(endpoints, sizeof(endpoints), "['%s/127.0.0.1:%u']", transport_protocol(),
                    mix_options.ports[process]);
-    peer_zenoh_open(false, endpoints, mix_options.shared != 0, &transport_session);
+    transport_open(false, endpoints);
     for (uint32_t i = 0; i < mix_options.topics; i++) {
-        if (mix_topic_is_for(i, process)) {
+        if (mix_stream_has_requests(i)) {
+            peer_require(transport_declare_requests(transport_key(i), false) == Z_OK,
+                         "declaring a queryable");
+        } else if (mix_topic_is_for(i, process)) {
             z_owned_closure_sample_t callback;
             z_closure_sample(&callback, transport_take, NULL, NULL);
             peer_require(z_declare_background_subscriber(
@@ -133,13 +220,18 @@ void mix_transport_connect(void)
                        transport_protocol(), mix_options.ports[i],
                        i + 1 < mix_options.processes ? ',' : ']');
     }
-    peer_zenoh_open(true, endpoints, mix_options.shared != 0, &transport_session);
+    transport_open(true, endpoints);
     if (mix_options.shared != 0) {
         transport_pool_open();
     }
     z_publisher_options_default(&options);
     options.congestion_control = Z_CONGESTION_CONTROL_BLOCK;
     for (uint32_t i = 0; i < mix_options.topics; i++) {
+        if (mix_stream_has_requests(i)) {
+            peer_require(transport_declare_requests(transport_key(i), true) == Z_OK,
+                         "declaring a querier");
+            continue;
+        }
         peer_require(z_declare_publisher(z_session_loan(&transport_session),
                                          &transport_publishers[i], transport_key(i),
                                          &options) == Z_OK,
@@ -161,6 +253,12 @@ void mix_transport_publish(const mix_head_t *message)
         mix_options.shared != 0
             ? transport_pool_copy(message, &payload)
             : z_bytes_copy_from_buf(&payload, (const uint8_t *)message, message->size);
+    if (mix_stream_has_requests(message->source)) {
+        if (copied != Z_OK || !transport_request(z_bytes_move(&payload))) {
+            mix_source_refuse(message->source);
+        }
+        return;
+    }
     peer_require(copied == Z_OK &&
                      z_publisher_put(z_publisher_loan(&transport_publishers[message->topic]),
                                      z_bytes_move(&payload), &options) == Z_OK,

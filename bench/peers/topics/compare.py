@@ -4,8 +4,8 @@
 """Compares Troupe with other systems and with its last release, on loopback.
 
 A case runs Troupe and its peers in turn, in new processes, for several rounds. Every other round has the
-opposite order. A ratio is the median of the rounds' ratios, and its spread is their range. harness.c describes the
-programs that this script starts, and bench/README.md the loads.
+opposite order. A ratio is the median of the rounds' ratios, and its spread is their range. ../mix/mix.h describes
+the programs that this script starts, and bench/README.md the loads.
 """
 
 import argparse
@@ -16,7 +16,6 @@ import grp
 import json
 import os
 import pathlib
-import select
 import shutil
 import signal
 import socket
@@ -27,13 +26,11 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 
-Counters = dict[str, int]
 Results = dict[str, float]
+Run = Callable[..., Results]  # Runs one system's program of streams. Its keywords are further options.
 
-PATTERNS = 10_000  # As in harness.h.
-ENDLESS = 1 << 60
 PATIENCE_S = 30
-SILENCE_S = 3  # What has not arrived after so long without progress is lost.
+RUN_PATIENCE_S = 180
 ACTOR_SIZES = (32, 256, 1024, 16384)
 NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
 ICEORYX_DAEMON = shutil.which("iox-roudi")
@@ -69,81 +66,7 @@ def wait_until(condition: Callable[[], object], what: str, seconds: float = PATI
         time.sleep(0.02)
 
 
-class Program:
-    """A publisher or a subscriber."""
-
-    def __init__(self, process: subprocess.Popen[bytes]) -> None:
-        self.process = process
-        self.command("report", 0)
-
-    def command(self, verb: str, *numbers: int) -> Counters:
-        assert self.process.stdin and self.process.stdout
-        with contextlib.suppress(BrokenPipeError):
-            os.write(self.process.stdin.fileno(), f"{verb} {' '.join(map(str, numbers))}\n".encode())
-        is_ready = select.select([self.process.stdout], [], [], PATIENCE_S)[0]
-        line = self.process.stdout.readline() if is_ready else b""
-        if not line:
-            raise RunError(f"no answer to '{verb}'")
-        counters: Counters = json.loads(line)
-        return counters
-
-    def memory_mib(self, field: str) -> float:
-        with open(f"/proc/{self.process.pid}/status", encoding="utf-8") as status:
-            return next(int(line.split()[1]) for line in status if line.startswith(field)) / 1024
-
-
-@dataclasses.dataclass
-class Stream:
-    """One topic from the publisher to the subscriber."""
-
-    publisher: Program
-    subscriber: Program
-    index: int
-    missing: int = 0  # Messages of earlier runs that never arrived.
-
-    def send(self, size: int, rate: int = 0, count: int = ENDLESS, work_ns: int = 0, is_timed: bool = False) -> None:
-        self.publisher.command("send", self.index, size, rate, count, work_ns, int(is_timed))
-
-    def source(self) -> Counters:
-        return self.publisher.command("report", self.index)
-
-    def sink(self) -> Counters:
-        return self.subscriber.command("report", self.index)
-
-    def stop(self) -> None:
-        self.publisher.command("stop", self.index)
-
-    def finish(self, seconds: float = PATIENCE_S, silence_s: float = SILENCE_S) -> int:
-        """Waits for the end of the run and for its last message. Returns how many were refused or lost."""
-        wait_until(lambda: not self.source()["running"], "all is sent", seconds)
-        sent, sink = self.source()["sent"], self.sink()
-        progress_at = time.monotonic()
-        while sink["next"] < sent and time.monotonic() < progress_at + silence_s:
-            time.sleep(0.01)
-            before, sink = sink, self.sink()
-            if sink["received"] > before["received"]:
-                progress_at = time.monotonic()
-        if sink["damaged"]:
-            raise RunError(f"{sink['damaged']} messages were damaged, repeated or out of order")
-        earlier, self.missing = self.missing, sent - sink["received"]
-        return self.missing - earlier
-
-    def connect(self, count: int = 10) -> None:
-        """Sends until `count` messages in a row arrive, which shows that the subscriptions are known."""
-        def is_complete() -> bool:
-            self.send(32, count=count)
-            return self.finish(silence_s=0.3) == 0
-        wait_until(is_complete, "messages arrive")
-
-    def connect_patterns(self) -> None:
-        self.connect()
-        self.connect(PATTERNS)
-
-
-Streams = tuple[Stream, Stream]
-
-
-def free_ports(count: int = 2) -> list[int]:
+def free_ports(count: int) -> list[int]:
     with contextlib.ExitStack() as stack:
         ports = [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
     return ports
@@ -154,7 +77,7 @@ def is_listening(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def program_path(folder: str, system: str, harness: str = "peer") -> str:
+def program_path(folder: str, system: str, harness: str) -> str:
     """A system such as `troupe:burst-64` is the program of `troupe` with other flags."""
     name = f"troupe-{harness}-{system.partition(':')[0]}"
     return os.path.abspath(os.path.join(folder, "troupe-bench" if name == "troupe-bench-troupe" else name))
@@ -213,130 +136,57 @@ def broker(system: str, port: int, certificates: str | None = None) -> Iterator[
         yield
 
 
-@contextlib.contextmanager
-def started(folder: str, system: str, flags: list[str]) -> Iterator[Streams]:
-    """The processes of one run."""
-    ports = free_ports()
-    with contextlib.ExitStack() as stack:
-        work = stack.enter_context(tempfile.TemporaryDirectory())
-        if system == "zenoh" and "encrypted" in flags:
-            write_certificates(work)
+# ---- Loads of streams ----
 
-        def start(*words: str) -> subprocess.Popen[bytes]:
-            process = stack.enter_context(
-                subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=work))
-            stack.callback(process.kill)
-            return process
-
-        stack.enter_context(broker(system, ports[0]))
-        subscriber, publisher = (Program(start(program_path(folder, system), role, *map(str, ports), *flags))
-                                 for role in ("subscriber", "publisher"))
-        try:
-            yield Stream(publisher, subscriber, 0), Stream(publisher, subscriber, 1)
-        finally:
-            publisher.process.kill()  # First, so that it does not complain of the subscriber's end.
+def only(results: Results, *metrics: str) -> Results:
+    return {metric: results[metric] for metric in metrics}
 
 
-# ---- Loads ----
-
-def rate_between(before: Counters, after: Counters) -> float:
-    return (after["received"] - before["received"]) * 1e9 / (after["now_ns"] - before["now_ns"])
+def load_flood(run: Run, size: int, time_ms: int = 1500, warm_up_ms: int = 300) -> Results:
+    return only(run(size=size, time_ms=time_ms, warm_up_ms=warm_up_ms), "msg/s", "lost", "mallocs/msg")
 
 
-def flood(stream: Stream, size: int, seconds: float, warm_up_s: float = 0.3) -> Results:
-    stream.send(size)
-    time.sleep(warm_up_s)
-    source_before, before = stream.source(), stream.sink()
-    time.sleep(seconds)
-    source_after, after = stream.source(), stream.sink()
-    stream.stop()
-    mallocs = after["mallocs"] - before["mallocs"] + source_after["mallocs"] - source_before["mallocs"]
-    return {"msg/s": rate_between(before, after), "lost": stream.finish(),
-            "mallocs/msg": mallocs / max(1, after["received"] - before["received"])}
+def load_threads(run: Run) -> Results:
+    return load_flood(run, 32, 2000, 4000)  # Pools grow for some seconds, and their mallocs are not per message.
 
 
-def paced(stream: Stream, rate: int, seconds: float) -> Results:
-    stream.send(32, rate, int(rate * seconds), is_timed=True)
-    time.sleep(seconds)
-    lost = stream.finish()
-    sink = stream.subscriber.command("latency", stream.index)
-    return {"p50-us": sink["p50_ns"] / 1e3, "p99-us": sink["p99_ns"] / 1e3, "lost": lost}
-
-
-def load_threads(streams: Streams) -> Results:
-    streams[0].connect()
-    return flood(streams[0], 32, 2, warm_up_s=4)  # Pools grow for some seconds, and their mallocs are not per message.
-
-
-def load_new_names(streams: Streams) -> Results:
-    streams[0].connect_patterns()
-    return flood(streams[0], 32, 1.5)
-
-
-def load_sizes(streams: Streams) -> Results:
-    streams[0].connect()
-    floods = {size: flood(streams[0], size, 0.6) for size in ACTOR_SIZES}
+def load_sizes(run: Run) -> Results:
+    floods = {size: load_flood(run, size, 600) for size in ACTOR_SIZES}
     return {**{f"msg/s-{size}": results["msg/s"] for size, results in floods.items()},
             "lost": sum(results["lost"] for results in floods.values())}
 
 
-def load_chain(streams: Streams) -> Results:
-    streams[0].connect()
-    streams[0].send(1024, count=200_000, work_ns=5000)
-    return {"lost": streams[0].finish()}
+def load_chain(run: Run) -> Results:
+    return only(run(size=1024, count=200_000, work_ns=5000, warm_up_ms=1), "lost")
 
 
-def load_paced(streams: Streams) -> Results:
-    streams[0].connect()
-    return paced(streams[0], 50_000, 2)
+def load_paced(run: Run) -> Results:
+    return only(run(rate=50_000, count=100_000, warm_up_ms=1), "p50-us", "p99-us", "lost")
 
 
-def load_flood(streams: Streams, size: int) -> Results:
-    streams[0].connect(32)
-    return flood(streams[0], size, 1.5)
-
-
-def load_round_trip(streams: Streams) -> Results:
+def load_round_trip(run: Run) -> Results:
     """Each request follows the last reply at once, since no system keeps up with the rate."""
-    stream = Stream(streams[0].publisher, streams[0].publisher, 0)
-    stream.connect()
-    stream.send(32, 10_000_000, 10_000, is_timed=True)
-    time.sleep(1)
-    lost = stream.finish()
-    return {"p50-us": stream.subscriber.command("latency", 0)["p50_ns"] / 1e3, "lost": lost}
+    return only(run(rate=10_000_000, count=10_000, warm_up_ms=1), "p50-us", "lost")
 
 
-def load_neighbour(streams: Streams, size: int, rate: int, work_ns: int, quiet_rate: int = 1000) -> Results:
-    quiet, busy = streams
-    quiet.connect()
-    busy.connect()
-    busy.send(size, rate, work_ns=work_ns)
-    time.sleep(0.5)
-    before = busy.sink()
-    results = paced(quiet, quiet_rate, 2)
-    return {**results, "other-msg/s": rate_between(before, busy.sink())}
+def load_neighbour(run: Run, size: int, rate: int, work_ns: int, quiet_rate: int = 1000, from_due: int = 1) -> Results:
+    results = run(rate=quiet_rate, count=2 * quiet_rate, from_due=from_due, warm_up_ms=500,
+                  other_size=size, other_rate=rate, other_work_ns=work_ns)
+    return only(results, "p50-us", "p99-us", "lost", "other-msg/s")
 
 
-def load_requests_beside_flood(streams: Streams) -> Results:
-    requests = Stream(streams[0].publisher, streams[0].publisher, 0)
-    return load_neighbour((requests, streams[1]), size=1 << 20, rate=0, work_ns=0, quiet_rate=100)
+def load_requests_beside_flood(run: Run) -> Results:
+    return load_neighbour(run, size=1 << 20, rate=0, work_ns=0, quiet_rate=100, from_due=0)
 
 
-def load_names_once(streams: Streams) -> Results:
-    stream = streams[0]
-    programs = (stream.publisher, stream.subscriber)
-    stream.connect_patterns()
-    before = sum(program.memory_mib("VmRSS") for program in programs)
-    stream.send(32, count=10_000_000)
-    lost = stream.finish(seconds=120)
-    return {"growth-MiB": sum(program.memory_mib("VmHWM") for program in programs) - before, "lost": lost,
-            "refused": stream.source()["refused"]}
+def load_names_once(run: Run) -> Results:
+    return only(run(count=10_000_000, warm_up_ms=1), "growth-MiB", "lost", "refused")
 
 
 @dataclasses.dataclass
 class Case:
     summary: str
-    load: Callable[[Streams], Results] | str  # A string names a harness for run_program.
+    load: Callable[[Run], Results] | str  # A string names a harness for run_program.
     troupe: list[str]  # Troupe's flags.
     peers: dict[str, list[str]]  # Each peer's flags.
 
@@ -352,6 +202,7 @@ KEYS_LOADS = {
     "100k": ("a flood of 100 KB", ["size=100000"], {"nats": 320}),
     "1m": ("a flood of 1 MiB", [f"size={1 << 20}"], {"nats": 32, "zeromq": 32}),
 }
+ROUND_TRIP = ["round_trip=1", "actors=0"]
 REQUESTS = ["requests=64", "size=0"]
 BURSTS = ["actors=1", "processes=0", "dispatchers=1", "time_ms=400"]
 BUSY = ["actors=1", "size=600", "work_ns=5000"]
@@ -382,7 +233,7 @@ def frame_cases() -> Iterator[tuple[str, Case]]:
             yield name + suffix, case
 
 
-def release_case(summary: str, load: Callable[[Streams], Results] | str, flags: list[str]) -> Case:
+def release_case(summary: str, load: Callable[[Run], Results] | str, flags: list[str]) -> Case:
     return Case(summary, load, flags, {LAST_RELEASE: flags})
 
 
@@ -398,9 +249,9 @@ def keys_cases() -> Iterator[tuple[str, Case]]:
         flags = [*REQUESTS, "keys=1"]
         yield f"{name}-requests", Case(f"{text}: 64 requests in flight between threads", "mix",
                                        [*flags, f"direct={direct}"], {"zeromq": flags})
-        flags = ["encrypted", "direct"] if direct else ["encrypted"]
-        own = [*flags, "from-call", "round-trip"]
-        peers = {"zenoh": own, "zeromq": [*own, "short-queue"]}
+        flags = ["keys=1", f"direct={direct}"]
+        own = [*flags, *ROUND_TRIP]
+        peers = {"zenoh": own, "zeromq": [*own, "short_queue=1"]}
         yield f"{name}-round-trip", Case(f"{text}: request and reply between threads", load_round_trip, own, peers)
         yield f"{name}-requests-flood", Case(f"{text}: the same beside a flood of 1 MiB", load_requests_beside_flood,
                                              own, peers)
@@ -432,43 +283,43 @@ CASES = {
     "entity-tells": release_case("tells to 10,000 entities", "bench", ENTITY_TELLS),
     "contract-stress": release_case("the stress across a cluster, with a contract's message", "bench", CONTRACT_STRESS),
     "thread-flood": release_case("as threads, with a short warm-up", functools.partial(load_flood, size=32),
-                                 ["threads"]),
+                                 ["actors=0"]),
     "threads": Case("a flood of 32 B from a plain thread to a plain thread",
-                    load_threads, ["threads"], {"zeromq": [], "tcp": []}),
-    "chain-in": Case("back-pressure along link, actor, slow actor", load_chain, ["relay-in"], {}),
-    "chain-out": Case("back-pressure along thread, actor, link, slow actor", load_chain, ["relay-out"], {}),
+                    load_threads, ["actors=0"], {"zeromq": [], "tcp": []}),
+    "chain-in": Case("back-pressure along link, actor, slow actor", load_chain, ["relay_in=1"], {}),
+    "chain-out": Case("back-pressure along thread, actor, link, slow actor", load_chain, ["relay_out=1"], {}),
     "beside-overload": Case("a quiet topic beside an overloaded subscriber",
                             functools.partial(load_neighbour, size=1024, rate=20_000, work_ns=1_000_000),
-                            [], {"nats": ["at-once"]}),
+                            [], {"nats": ["at_once=1"]}),
     "beside-flood": release_case("a quiet topic beside a flood", BESIDE_FLOOD, []),
-    "priority": Case("a priority topic beside a flood", BESIDE_FLOOD, ["priority"], {"zeromq": []}),
+    "priority": Case("a priority topic beside a flood", BESIDE_FLOOD, ["priority=1"], {"zeromq": []}),
     "actors": Case("floods of 32 B to 16 KiB between two actors", load_sizes, [],
                    {"zenoh": [], "zeromq": [], "nats": [], "tcp": []}),
     "many-topics": release_case("a flood of 32 B to 16 topics in turn", functools.partial(load_flood, size=32),
-                                ["many-topics"]),
-    "encrypted": Case("an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024), ["encrypted"],
-                      {"zenoh": ["encrypted"]}),
+                                ["many_topics=1"]),
+    "encrypted": Case("an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024), ["keys=1"],
+                      {"zenoh": ["keys=1"]}),
     "large": Case("a flood of 1 MiB bodies", functools.partial(load_flood, size=1 << 20), [],
                   {"zeromq": [], "tcp": []}),
-    "latency": Case("one-way latency at 50,000 msg/s", load_paced, ["from-call"],
-                    {"zeromq": ["from-call"], "zenoh": ["from-call"], "tcp": ["from-call"]}),
-    "thread-latency": Case("the same between two plain threads", load_paced, ["from-call", "threads"],
-                           {"zeromq": ["from-call"]}),
-    "round-trip": Case("request and reply between two plain threads", load_round_trip, ["from-call", "round-trip"],
-                       {"zeromq": ["from-call", "round-trip"]}),
-    "direct-actors": Case("link.direct: a round trip between two actors", load_round_trip, ["direct", "echo"],
-                          {"zeromq": ["from-call", "round-trip"]}),
+    "latency": Case("one-way latency at 50,000 msg/s", load_paced, [],
+                    {"zeromq": [], "zenoh": [], "tcp": []}),
+    "thread-latency": Case("the same between two plain threads", load_paced, ["actors=0"],
+                           {"zeromq": []}),
+    "round-trip": Case("request and reply between two plain threads", load_round_trip, ROUND_TRIP,
+                       {"zeromq": ROUND_TRIP}),
+    "direct-actors": Case("link.direct: a round trip between two actors", load_round_trip, ["direct=1", "echo=1"],
+                          {"zeromq": ROUND_TRIP}),
     "direct-threads": Case("link.direct: the same between two plain threads", load_round_trip,
-                           ["direct", "from-call", "round-trip"], {"zeromq": ["from-call", "round-trip"]}),
+                           ["direct=1", *ROUND_TRIP], {"zeromq": ROUND_TRIP}),
     "direct-keys": Case("link.direct: an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024),
-                        ["direct", "encrypted"], {"troupe:curve": ["encrypted"]}),
+                        ["direct=1", "keys=1"], {"troupe:curve": ["keys=1"]}),
     "stress": release_case("one node: five pairs publish across dispatchers", "node-peer", ["stress"]),
     "ping-pong": release_case("one node: two actors of one dispatcher tell each other", "node-peer", ["ping-pong"]),
     "asks": release_case("one node: asks in turn on one dispatcher", "node-peer", ["asks"]),
     "clients": release_case("one node: 20,000 clients of 16 servers", "node-peer", ["clients"]),
-    "new-names": Case("a new name for each message, under 10,000 patterns", load_new_names, ["patterns"],
-                      {"nats": ["patterns"]}),
-    "names-once": Case("10 M names that are used once", load_names_once, ["patterns"], {}),
+    "new-names": Case("a new name for each message, under 10,000 patterns", functools.partial(load_flood, size=32),
+                      ["patterns=1"], {"nats": ["patterns=1"]}),
+    "names-once": Case("10 M names that are used once", load_names_once, ["patterns=1"], {}),
 }
 
 
@@ -483,7 +334,7 @@ def run_program(folder: str, system: str, harness: str, flags: list[str]) -> Res
     """One run of a program that measures by itself."""
     ports = free_ports(MIX_PROCESSES_MAX)
     words = [program_path(folder, system, harness), *flags]
-    if harness == "mix":
+    if harness in ("mix", "peer"):
         words += [f"port{index}={port}" for index, port in enumerate(ports)]
     try:
         with contextlib.ExitStack() as stack:
@@ -492,15 +343,20 @@ def run_program(folder: str, system: str, harness: str, flags: list[str]) -> Res
                 certificates = stack.enter_context(tempfile.TemporaryDirectory())
                 write_certificates(certificates)
             stack.enter_context(broker(system, ports[0], certificates))
-            output = json.loads(subprocess.check_output(words, cwd=certificates, timeout=2 * PATIENCE_S))
+            output = json.loads(subprocess.check_output(words, cwd=certificates, timeout=RUN_PATIENCE_S))
     except (OSError, ValueError, subprocess.SubprocessError) as error:
         raise RunError(str(error)) from None
     if harness == "bench":
         return {f"msg/s-{row['params'][key]}": row["median"] for row in output
                 for key in ["clients" if row["case"] == "oneway" else "route"] if key in row["params"]}
-    if output.get("lost"):
+    if output.get("lost") and harness != "peer":  # A load of streams reports its losses.
         raise RunError(f"{' '.join(words)} lost {output['lost']} messages")
     return dict(output)
+
+
+def run_streams(folder: str, system: str, flags: list[str], **options: int) -> Results:
+    """Troupe's ends are actors, unless the flags say otherwise."""
+    return run_program(folder, system, "peer", ["actors=1", *flags, *(f"{key}={options[key]}" for key in options)])
 
 
 def measure(folder: str, case: Case, rounds: int, with_noise: bool = False) -> dict[str, list[Results]]:
@@ -519,9 +375,8 @@ def measure(folder: str, case: Case, rounds: int, with_noise: bool = False) -> d
             try:
                 if isinstance(case.load, str):
                     runs[system].append(run_program(folder, system, harness, flags))
-                    continue
-                with started(folder, system, flags) as streams:
-                    runs[system].append(case.load(streams))
+                else:
+                    runs[system].append(case.load(functools.partial(run_streams, folder, system, flags)))
             except RunError as error:
                 raise RunError(f"{system}: {error}") from None
     return runs
