@@ -27,8 +27,6 @@
 #include "hub/presence/sync_actor.h"
 #include "hub/state.h"
 
-extern const troupe_behavior_t trp_hub_root_actor_behavior;
-
 /* ---- root actor ------------------------------------------------------------------------------ */
 
 /* The root actor is the parent of a hub's other actors on a node. It broadcasts for plain threads, and collects
@@ -97,7 +95,7 @@ static void root_actor_stop(troupe_actor_t *self, void *state, troupe_err_t reas
     trp_hub_receipts_fini(&root_actor->receipts);
 }
 
-const troupe_behavior_t trp_hub_root_actor_behavior = {
+static const troupe_behavior_t root_actor_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "hub",
     .state_size = sizeof(root_actor_t),
@@ -303,7 +301,7 @@ static troupe_err_t hub_start(troupe_hub_t *hub)
     options.name = hub->options.name;
     troupe_ref_t root_actor;
     troupe_err_t err =
-        troupe_node_spawn(hub->runtime->node, &trp_hub_root_actor_behavior, &options, &root_actor);
+        troupe_node_spawn(hub->runtime->node, &root_actor_behavior, &options, &root_actor);
     if (err == TROUPE_OK && hub->shard_actors_len > 0 &&
         !trp_latch_wait(&hub->ready, trp_clock_now() + trp_clock_from_ms(HUB_READY_MS))) {
         troupe_port_kill(hub->port, root_actor);

@@ -27,8 +27,6 @@
 #include "hub/client/client_wire.h"
 #include "hub/codec/json.h"
 
-extern const troupe_behavior_t trp_hubc_session_behavior;
-
 /* ---- session --------------------------------------------------------------------------------- */
 
 /* The actor of each socket of a client. Its args are a pointer to the client.
@@ -327,7 +325,7 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     trp_hubc_unref(client);
 }
 
-const troupe_behavior_t trp_hubc_session_behavior = {
+static const troupe_behavior_t session_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "hub.client.session",
     .state_size = sizeof(client_session_t),
@@ -462,7 +460,7 @@ static troupe_session_options_t client_session(const troupe_hub_client_t *client
                                                const troupe_hub_client_options_t *given)
 {
     troupe_session_options_t session = TROUPE_SESSION_OPTIONS_INIT;
-    session.behavior = &trp_hubc_session_behavior;
+    session.behavior = &session_behavior;
     session.framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
     /* The hub's limit applies to JSON without a position. The 4 bytes "0.1," take 9 in MessagePack. */
     session.framing.frame_size_max =
