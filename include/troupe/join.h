@@ -63,7 +63,8 @@ TROUPE_API troupe_err_t troupe_join(const troupe_join_options_t *options,
 /* Closes the port and the inbox, stops the node within `node.stop_timeout_ms`, frees all, and nulls the pointer. NULL
  * is allowed. Returns the result of troupe_node_stop; after ETHREAD, nothing has changed. The inbox's unread jobs go to
  * other members; if any are lost, the result is ETIMEOUT. If other threads use the node, first call troupe_node_stop,
- * and join them. Close the program's further ports, inboxes and proxies before. */
+ * and join them. Close the program's further ports, inboxes and proxies before. Actors and a hub's handlers still run
+ * during the call, so they must not use the struct's `port` or `inbox`. */
 TROUPE_API troupe_err_t troupe_leave(troupe_joined_t **joined);
 
 TROUPE_END_DECLS
