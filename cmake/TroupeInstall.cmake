@@ -31,7 +31,7 @@ if(TROUPE_TOOLS AND TARGET troupec)
 endif()
 set(troupe_js_dir "${CMAKE_INSTALL_DATADIR}/troupe/js")
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/clients/js/" DESTINATION "${troupe_js_dir}"
-        PATTERN test EXCLUDE PATTERN node_modules EXCLUDE)
+        PATTERN test EXCLUDE PATTERN node_modules EXCLUDE PATTERN README.md EXCLUDE) # The manual has that page.
 install(FILES "${PROJECT_SOURCE_DIR}/cmake/TroupePage.cmake" DESTINATION "${troupe_package_dir}")
 configure_package_config_file(
     "${PROJECT_SOURCE_DIR}/cmake/troupeConfig.cmake.in"
@@ -68,12 +68,12 @@ foreach(file IN LISTS troupe_pc_files)
     install(FILES "${PROJECT_BINARY_DIR}/${file}" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
 endforeach()
 
-install(CODE "include([[${PROJECT_SOURCE_DIR}/cmake/InstallManual.cmake]])
-              troupe_install_manual([[${PROJECT_SOURCE_DIR}]] [[${CMAKE_INSTALL_DOCDIR}/manual]])")
 # The manual links to these.
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/examples" "${PROJECT_SOURCE_DIR}/deploy" DESTINATION "${CMAKE_INSTALL_DOCDIR}"
         OPTIONAL USE_SOURCE_PERMISSIONS PATTERN node_modules EXCLUDE PATTERN "*.key" EXCLUDE
         PATTERN monitor.token EXCLUDE)
+install(CODE "include([[${PROJECT_SOURCE_DIR}/cmake/InstallManual.cmake]])
+              troupe_install_manual([[${PROJECT_SOURCE_DIR}]] [[${CMAKE_INSTALL_DOCDIR}]])")
 if(EXISTS "${PROJECT_SOURCE_DIR}/LICENSE")
     install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}")
 endif()

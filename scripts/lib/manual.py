@@ -4,13 +4,14 @@
 """Builds the site of scripts/docs, and checks its navigation and its links.
 
     manual.py           builds the site in build/docs/site
-    manual.py FOLDER    writes the Markdown pages that `cmake --install` installs
+    manual.py FOLDER    writes the Markdown pages that `cmake --install` installs, below FOLDER
 
 MkDocs reads one folder, but the manual also links to examples and other files of the repository. So the pages are first
 staged, together with the generated API pages. A link to a public header then leads to its API page. The target of any
 other link that leaves docs/ is staged under source/, and the link is rewritten.
 
 The installed manual has examples/ and deploy/ beside it, and no source code, so a link to code keeps only its text.
+The pages of those two folders get their links rewritten too.
 """
 
 import functools
@@ -34,6 +35,7 @@ SITE = ROOT / "build/docs/site"
 LINK = re.compile(r"^```(?s:.*?)^```|`[^`\n]*`"
                   r"|\[(?P<text>(?:`[^`\n]*`|[^][`])*)\]\((?!\w+:)(?P<path>[^)#\s]+)(?P<fragment>#[^)\s]*)?\)", re.M)
 UNLISTED = re.compile(r"\..*|build|node_modules|__pycache__|.*\.(key|token)")
+BESIDE = (ROOT / "examples", ROOT / "deploy")
 READABLE = (".md", ".svg", ".png")
 
 
@@ -56,9 +58,17 @@ class Stage:
             (self.folder / API / name).write_text(text)
         for page in DOCS.rglob("*.md"):
             self.add(page)
+        for folder in BESIDE if self.is_installed else ():
+            for page in [*folder.glob("*.md"), *folder.glob("*/*.md")]:
+                self.add(page)
+
+    def is_beside(self, path: Path) -> bool:
+        return self.is_installed and any(path.is_relative_to(folder) for folder in BESIDE)
 
     def copy_of(self, path: Path) -> Path:
         """A folder becomes a page that lists it. Source files end in .txt, so that a browser shows them."""
+        if self.is_beside(path):
+            return self.folder.parent / path.relative_to(ROOT)
         if path.is_relative_to(DOCS):
             copy = self.folder / path.relative_to(DOCS)
         else:
@@ -92,8 +102,8 @@ class Stage:
             copy = self.folder / API / name
         elif not self.is_installed or target.suffix in READABLE or target == ROOT / "spec":
             copy = self.add(target)
-        elif target.is_relative_to(ROOT / "examples") or target.is_relative_to(ROOT / "deploy"):
-            copy = self.folder.parent / target.relative_to(ROOT)
+        elif self.is_beside(target):
+            copy = self.copy_of(target)
         else:
             return link["text"]
         return f"[{link['text']}]({os.path.relpath(copy, self.copy_of(page).parent)}{fragment})"
@@ -121,7 +131,7 @@ def broken_anchors() -> Iterator[str]:
 
 def main() -> int:
     if len(sys.argv) == 2:
-        Stage(Path(sys.argv[1]).resolve(), is_installed=True).fill()
+        Stage(Path(sys.argv[1]).resolve() / "manual", is_installed=True).fill()
         return 0
     shutil.rmtree(PAGES, ignore_errors=True)
     stage = Stage(PAGES, is_installed=False)
