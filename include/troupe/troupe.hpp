@@ -62,8 +62,7 @@
  * that type, so do not pass packed bytes with it. To pass the struct from C++, write
  * troupe::c_view(item).get() and the size TROUPE_SIZE_OBJECT. Messages that are in a mailbox when C
  * registers the struct stay packed, under another type number. That cannot happen if the C code
- * names the type in a macro such as TROUPE_BODY_OF. A message that arrives before the program has
- * used its type is a struct.
+ * names the type in a macro such as TROUPE_BODY_OF.
  *
  * Libraries. They may use this header with any visibility and in different releases, and may pass
  * each other a context, a task, a future or a proxy. Do not compile one actor class with two

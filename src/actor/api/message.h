@@ -308,9 +308,6 @@ typedef struct trp_type {
     /* Whether the library has sent this body for its own sake, and copes with its loss. Any thread; may be NULL. */
     bool (*_Atomic is_housekeeping)(const struct trp_runtime *runtime, trp_view_t body);
     uint16_t id;
-    /* If the program's type has taken the name of a linked type, each has the other's id here. Otherwise 0. */
-    _Atomic uint16_t rival_id;
-    bool is_linked; /* The node has registered it unasked, so the program may yet take its name. */
     bool is_generated;            /* The codec does only what the layout says. */
     bool is_common;               /* Generated, with only common fields (contract/fast_path.h). */
     bool has_text;                /* One of those common fields is a text. */
@@ -339,9 +336,7 @@ typedef struct trp_types {
     trp_type_t *types[TROUPE_TYPES_MAX];
     /* The results of troupe_type_resolve, in chains that only grow, under the mutex. */
     _Atomic(struct trp_type_resolved *) resolved[TRP_TYPES_CHAINS_LEN];
-    troupe_node_t *node; /* Registers the linked types. May be NULL. */
-    /* As the `ret_type` of a registration, this address tells that the node has asked for it, and not the program. */
-    troupe_type_t linked;
+    troupe_node_t *node; /* Registers the types that the program names. May be NULL. */
     bool adopts; /* The node has no program, and takes its peers' types. Set before the start. */
     /* Under the mutex. The ids are in the order in which peers have last defined them. */
     uint16_t adopted[TRP_TYPES_ADOPTED_MAX];
@@ -357,7 +352,7 @@ troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t 
 /* Registers a type of bytes that cannot be looked up by name, so other nodes and operators cannot send it. */
 troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size_t size_max,
                                       troupe_type_t *ret_type);
-/* Registers the type first, if it is only linked. ENOENT; ENOMEM. */
+/* Registers the type first, if only the program's macros name it. ENOENT; ENOMEM. */
 troupe_err_t trp_types_find(trp_types_t *types, const char *name, size_t size,
                             troupe_type_t *ret_type);
 
@@ -367,7 +362,8 @@ static inline uint64_t trp_type_tag(trp_view_t name, uint64_t version)
     return trp_hash_stable(name.data, name.size, version) | 1u;
 }
 
-/* Registers the linked type that has this tag at version 0. ENOENT; the errors of troupe_type_register. */
+/* Registers the type that the program's macros name, and that has this tag at version 0. ENOENT; the errors of
+ * troupe_type_register. */
 troupe_err_t trp_types_register_named(trp_types_t *types, uint64_t tag);
 /* Appends the names of all such types, each with a line feed. A name may repeat. The errors of the buffer. */
 troupe_err_t trp_named_types_list(trp_buf_t *names);
@@ -379,10 +375,6 @@ troupe_err_t trp_types_adopt(trp_types_t *types, trp_view_t name, uint64_t versi
 /* Lists the versions of a type, and returns their number. The one that a peer has defined last comes first. */
 size_t trp_types_find_versions(trp_types_t *types, const char *name, troupe_type_t *out,
                                size_t capacity);
-
-/* A peer accepts a name for only one of a node's types, and further types of that name only as variants. Returns whether
- * the type with this valid id is that one. */
-bool trp_types_reserve_name(trp_types_t *types, uint16_t id);
 
 static inline bool trp_types_is_library_name(trp_view_t name)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The list of linked types, with a fork and without memory. simulator.named_types has the ordinary uses. */
+/* The list of named types, with a fork and without memory. simulator.named_types has the ordinary uses. */
 
 #include <sys/wait.h>
 #include <unistd.h>

@@ -108,10 +108,9 @@ static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
 }
 
 /* Maps `number` to the compatible local type of the same name. ENOENT: not registered yet; EVERSION: incompatible;
- * EPROTOCOL: the name already has another number (each is compared only once); ENOMEM: undecided. If the local type is a
- * linked one, `linked_id` gets its id, also after a failure. */
+ * EPROTOCOL: the name already has another number (each is compared only once); ENOMEM: undecided. */
 static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
-                                     const trp_definition_t *definition, uint16_t *linked_id)
+                                     const trp_definition_t *definition)
 {
     troupe_type_t type = {0};
     const char *name = (const char *)definition->name.data;
@@ -126,9 +125,7 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
         }
         *named = number;
     }
-    const trp_type_t *own = trp_types_at(numbers->types, type.id);
-    *linked_id = own->is_linked ? type.id : 0;
-    TROUPE_TRY(ids_in_compare(numbers, own, definition));
+    TROUPE_TRY(ids_in_compare(numbers, trp_types_at(numbers->types, type.id), definition));
     numbers->type_ids[number] = type.id;
     return TROUPE_OK;
 }
@@ -148,14 +145,12 @@ static troupe_err_t ids_in_make_types(trp_ids_in_t *numbers)
     return are_there && numbers->type_named != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-/* Stores a definition that may be needed again. If its description exceeds the budget, only an identical version can match later. */
+/* Stores an unresolved definition. If its description exceeds the budget, only an identical version can match later. */
 static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp_view_t body,
-                                     const trp_definition_t *definition, bool is_refused,
-                                     uint16_t linked_id)
+                                     const trp_definition_t *definition, bool is_refused)
 {
     size_t described = definition->description.size;
-    if ((is_refused && linked_id == 0) ||
-        described > TRP_LINK_DESCRIPTIONS_MAX - numbers->described_size) {
+    if (is_refused || described > TRP_LINK_DESCRIPTIONS_MAX - numbers->described_size) {
         body.size -= described;
         described = 0;
     }
@@ -164,7 +159,6 @@ static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp
         return TROUPE_ENOMEM;
     }
     unknown->is_refused = is_refused;
-    unknown->linked_id = linked_id;
     unknown->size = (uint32_t)body.size;
     memcpy(unknown->definition, body.data, body.size);
     numbers->described_size += described;
@@ -174,7 +168,7 @@ static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp
 
 /* As ids_in_find_type, for a definition that has just arrived. A message of that type follows it. */
 static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number,
-                                        const trp_definition_t *definition, uint16_t *linked_id)
+                                        const trp_definition_t *definition)
 {
     troupe_type_t type = {0};
     char name[TROUPE_TYPE_NAME_SIZE_MAX + 1];
@@ -187,13 +181,14 @@ static troupe_err_t ids_in_resolve_type(trp_ids_in_t *numbers, uint16_t number,
         numbers->type_ids[number] = type.id;
         return adopted;
     }
-    const troupe_err_t err = ids_in_find_type(numbers, number, definition, linked_id);
+    const troupe_err_t err = ids_in_find_type(numbers, number, definition);
     if (err == TROUPE_ENOENT && !trp_types_is_library_name(definition->name)) {
         TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.unknown",
                 "peer=%016llx type=%s text=%s", (unsigned long long)numbers->uid,
                 trp_text_escape(name, sizeof(name), definition->name.data, definition->name.size),
                 adopted == TROUPE_EFULL ? "this node has adopted too many types; restart it"
-                                        : "its messages are dropped until this node registers it");
+                                        : "its messages are dropped until the program registers "
+                                          "it, as with TROUPE_REGISTER");
     }
     return err;
 }
@@ -210,29 +205,10 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
         numbers->type_unknown[number] != NULL) {
         return err; /* A repeated definition: types never change their number. */
     }
-    uint16_t linked_id = 0;
-    err = ids_in_resolve_type(numbers, number, &definition, &linked_id);
-    if (err == TROUPE_ENOENT || err == TROUPE_EVERSION || (err == TROUPE_OK && linked_id != 0)) {
-        err =
-            ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION, linked_id);
-    }
-    if (err != TROUPE_OK) {
-        numbers->type_ids[number] = 0;
-    }
-    return err;
-}
-
-/* The program has taken the name of a linked type. The peer's next message of that name is compared anew. */
-static TRP_COLD void ids_in_forget_linked(trp_ids_in_t *numbers, uint16_t linked_id)
-{
-    for (uint32_t number = 0; numbers->type_unknown != NULL && number < TRP_LINK_TYPES_MAX;
-         number++) {
-        trp_unknown_type_t *unknown = numbers->type_unknown[number];
-        if (unknown != NULL && unknown->linked_id == linked_id) {
-            unknown->is_refused = false;
-            numbers->type_ids[number] = 0;
-        }
-    }
+    err = ids_in_resolve_type(numbers, number, &definition);
+    return err == TROUPE_ENOENT || err == TROUPE_EVERSION
+               ? ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION)
+               : err;
 }
 
 void trp_ids_in_renew_types(trp_ids_in_t *numbers)
@@ -242,10 +218,6 @@ void trp_ids_in_renew_types(trp_ids_in_t *numbers)
     }
     while (TRP_UNLIKELY(numbers->types_len < atomic_load(&numbers->types->len))) {
         const uint16_t id = (uint16_t)numbers->types_len++;
-        const trp_type_t *type = trp_types_at(numbers->types, id);
-        if (type != NULL && !type->is_linked && type->rival_id != 0) {
-            ids_in_forget_linked(numbers, type->rival_id);
-        }
         const uint16_t number = numbers->type_named[trp_types_first_id(numbers->types, id)];
         if (numbers->type_ids[number] != 0) {
             numbers->type_ids[number] = id;
@@ -267,9 +239,9 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
     troupe_err_t err =
         trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
     TRP_ASSERT(err == TROUPE_OK); /* It was validated on arrival. */
-    err = ids_in_find_type(numbers, number, &definition, &unknown->linked_id);
+    err = ids_in_find_type(numbers, number, &definition);
     unknown->is_refused = err == TROUPE_EVERSION || err == TROUPE_EPROTOCOL;
-    if (err == TROUPE_OK && unknown->linked_id == 0) {
+    if (err == TROUPE_OK) {
         numbers->type_unknown[number] = NULL;
         numbers->described_size -= definition.description.size;
         trp_free(unknown);

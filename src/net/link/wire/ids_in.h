@@ -23,11 +23,9 @@
 typedef struct trp_types trp_types_t;
 
 /* A peer's type that this node lacks. It is looked up at each use, since it may be registered later. An incompatible
- * type is refused permanently, since types never change. Only a linked type can lose its name to another, so a
- * definition that has met a linked type is kept too. */
+ * type is refused permanently, since types never change. */
 typedef struct trp_unknown_type {
     bool is_refused;
-    uint16_t linked_id; /* That type, or 0. */
     uint32_t size;
     uint8_t definition[]; /* As received, possibly without the description. */
 } trp_unknown_type_t;
@@ -79,7 +77,7 @@ static inline uint8_t trp_ids_in_frame_posted(trp_ids_in_t *numbers)
 
 void trp_ids_in_frame_returned(trp_ids_in_t *numbers, uint8_t turn);
 
-/* Follows the names that have passed to another type. Call it before each frame. */
+/* Follows the names that a struct has taken over from a packed type. Call it before each frame. */
 void trp_ids_in_renew_types(trp_ids_in_t *numbers);
 
 /* The slow path of trp_ids_in_type. */

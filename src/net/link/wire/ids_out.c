@@ -34,7 +34,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, uint64_t *defined, uint8_t *at, ui
     }
     char text[TROUPE_TYPE_NAME_SIZE_MAX + 1];
     trp_view_t name = trp_view_make(text, trp_text_copy(text, sizeof(text), type->name));
-    if (!trp_types_reserve_name(outbox->types, id)) {
+    if (type->is_variant) {
         text[name.size++] = TRP_VERSION_VARIANT_MARK;
     }
     uint8_t head[TRP_WIRE_TYPE_DEFINITION_SIZE];
