@@ -2,12 +2,13 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""HAProxy with deploy/haproxy-guests.cfg carries guests through a server's restart.
+"""HAProxy with deploy/haproxy-guests.cfg carries guests through a server's restart, and past a frozen server.
 
 Three servers, the balancer and two guests each have a network namespace. The guests reach only the balancer."""
 
 import contextlib
 import os
+import signal
 import subprocess
 import sys
 import time
@@ -51,7 +52,10 @@ def cluster():
             node.options = {"security.secret_key_file": key, "security.allowed_keys_file": f"{key}.pub",
                             "link.direct": "true"}
         servers, guests = fleet.nodes[:3], fleet.nodes[3:]
+        (token := Path(fleet.folder, "monitor.token")).touch(0o600)
+        token.write_text("0123456789abcdef" * 4)
         for server in servers:
+            server.options |= {"monitor.address": f"{server.host}:9600", "monitor.token_file": str(token)}
             server.seeds = [each.address for each in servers]
             server.start()
         wait(30, "the servers are a cluster", lambda: are_whole(servers))
@@ -74,6 +78,11 @@ def send_jobs(producer, worker):
     wait(30, "every job has arrived once", lambda: worker.counts("worker")["received"] == expected)
 
 
+def relay_of(guest, servers):
+    links = guest.links()
+    return next(server for server in servers if "reverse" in links[server.address].values())
+
+
 def guests_stay_members_and_lose_no_job_while_their_server_restarts():
     with cluster() as (servers, (producer, worker)):
         producer.ask("spawn producer")
@@ -83,8 +92,7 @@ def guests_stay_members_and_lose_no_job_while_their_server_restarts():
         uids = {guest.info()["uid"] for guest in (producer, worker)}
 
         for guest in (producer, worker):
-            links = guest.links()
-            relay = next(server for server in servers if "reverse" in links[server.address].values())
+            relay = relay_of(guest, servers)
             relay.tell("quit")
             send_jobs(producer, worker)
             assert relay.process.wait(30) == 0
@@ -98,5 +106,15 @@ def guests_stay_members_and_lose_no_job_while_their_server_restarts():
         assert [producer.quit(), worker.quit()] == [0, 0]
 
 
+def a_guest_leaves_a_frozen_server():
+    with cluster() as (servers, (guest, _)):
+        frozen = relay_of(guest, servers)
+        others = [server for server in servers if server is not frozen]
+        frozen.process.send_signal(signal.SIGSTOP)
+        wait(60, "the guest is connected to another server", lambda: any(
+            "reverse" in guest.links().get(server.address, {}).values() for server in others))
+        frozen.process.kill()
+
+
 enter()
-sys.exit(run([guests_stay_members_and_lose_no_job_while_their_server_restarts]))
+sys.exit(run([guests_stay_members_and_lose_no_job_while_their_server_restarts, a_guest_leaves_a_frozen_server]))
