@@ -80,7 +80,7 @@ def send_jobs(producer, worker):
 
 def relay_of(guest, servers):
     links = guest.links()
-    return next(server for server in servers if "reverse" in links[server.address].values())
+    return next((server for server in servers if "reverse" in links.get(server.address, {}).values()), None)
 
 
 def guests_stay_members_and_lose_no_job_while_their_server_restarts():
@@ -108,11 +108,11 @@ def guests_stay_members_and_lose_no_job_while_their_server_restarts():
 
 def a_guest_leaves_a_frozen_server():
     with cluster() as (servers, (guest, _)):
+        wait(30, "the guest has a server", lambda: relay_of(guest, servers))
         frozen = relay_of(guest, servers)
         others = [server for server in servers if server is not frozen]
         frozen.process.send_signal(signal.SIGSTOP)
-        wait(60, "the guest is connected to another server", lambda: any(
-            "reverse" in guest.links().get(server.address, {}).values() for server in others))
+        wait(60, "the guest is connected to another server", lambda: relay_of(guest, others))
         frozen.process.kill()
 
 
