@@ -359,11 +359,9 @@ static void *mix_source_run(void *first)
 static bool mix_probe(uint32_t round)
 {
     mix_head_t probe = {.size = sizeof(probe), .is_probe = true};
-    uint32_t len = mix_options.topics;
+    const uint32_t stream_len = mix_options.patterns != 0 ? MIX_PATTERNS : MIX_TURNS;
+    const uint32_t len = MIX_HAS_STREAMS ? stream_len : mix_options.topics;
     uint32_t expected = 0;
-    if (MIX_HAS_STREAMS) {
-        len = mix_options.patterns != 0 ? MIX_PATTERNS : MIX_TURNS;
-    }
     for (probe.source = 0; probe.source < mix_sources_len; probe.source++) {
         for (uint32_t i = 0; i < len; i++) {
             probe.sequence = (uint64_t)round * MIX_PATTERNS + i;
