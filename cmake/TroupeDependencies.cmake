@@ -58,6 +58,7 @@ if(TROUPE_CORE_ONLY)
     list(FILTER troupe_all_sources EXCLUDE REGEX "/net/link/direct/psk\\.c$") # It needs OpenSSL.
 elseif(NOT TROUPE_HUB)
     # The checkout itself may lie below a folder layers/hub, so the files are listed instead of matched.
+    # The first pattern is for the default folder, which is ".".
     file(GLOB_RECURSE hub_sources "${PROJECT_SOURCE_DIR}/src/./layers/hub/*.c"
                                   "${PROJECT_SOURCE_DIR}/src/layers/hub/*.c")
     list(REMOVE_ITEM troupe_all_sources ${hub_sources})

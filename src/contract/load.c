@@ -140,8 +140,7 @@ static uint32_t load_find(const void *items, uint32_t len, size_t size, troupe_t
         }
         if (order > 0) {
             low = middle + 1;
-        }
-        if (order <= 0) {
+        } else {
             high = middle;
         }
     }
@@ -490,7 +489,7 @@ static bool load_enums(loader_t *loader)
     return true;
 }
 
-/* ---- messages -------------------------------------------------------------------------------- */
+/* ---- a contract's messages ------------------------------------------------------------------- */
 
 static bool load_messages(loader_t *loader, troupe_contract_t *contract)
 {

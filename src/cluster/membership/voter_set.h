@@ -72,7 +72,7 @@ static inline uint64_t trp_voters_up_number(uint64_t epoch, size_t place)
 
 /* ---- voter propose --------------------------------------------------------------------------- */
 
-/* Proposes changes of the voter set, and removes departed members. voter_set.h has the accepting side.
+/* Proposes changes of the voter set, and removes departed members.
  *
  * Thread rule: the core's thread. */
 

@@ -69,10 +69,6 @@ static inline bool trp_confirm_found_nobody(const trp_confirm_t *confirm)
            !confirm->has_missing;
 }
 
-/* ---- sending (confirm.c) ------------------------------------------------------------------ */
-
-/* ---- turns (confirm.c) -------------------------------------------------------------------- */
-
 #define CONFIRM_TIMEOUT_MS 5000u
 #define CONFIRMS_MAX 65536u /* Open confirmed publishes on one dispatcher. */
 

@@ -32,6 +32,4 @@ void trp_history_owner_leave(trp_history_owner_t *history_owner);
 /* Whether the hand-over has ended, or is not needed. Any thread. */
 bool trp_history_owner_may_go(trp_history_owner_t *history_owner);
 
-/* ---- requests -------------------------------------------------------------------------------- */
-
 #endif

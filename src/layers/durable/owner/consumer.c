@@ -408,8 +408,7 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
                                                            : err;
     }
     if (frame->op == TRP_DURABLE_DELETE) {
-        err = is_new ? TROUPE_OK : trp_cursor_delete(topic, cursor);
-        TROUPE_TRY(err);
+        TROUPE_TRY(is_new ? TROUPE_OK : trp_cursor_delete(topic, cursor));
         return trp_durable_answer(topic, troupe_sender(topic->self), is_new);
     }
     if (is_new && (frame->op == TRP_DURABLE_PULL || frame->op == TRP_DURABLE_DESCRIBE)) {

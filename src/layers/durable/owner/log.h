@@ -162,9 +162,7 @@ troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_
 
 /* ---- ids ------------------------------------------------------------------------------------- */
 
-/* The ids of a topic's recent entries. Those that one callback stores form a *block*, which is one cell.
- *
- * Thread rule: as log.h. */
+/* The ids of a topic's recent entries. Those that one callback stores form a *block*, which is one cell. */
 
 /* The number of the recent entry with that id; 0: there is none, or the id is empty. */
 uint64_t trp_durable_ids_find(const trp_durable_topic_t *topic, trp_view_t id);

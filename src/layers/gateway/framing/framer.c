@@ -421,8 +421,6 @@ bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other)
            one->cut == other->cut && one->head == other->head && one->context == other->context;
 }
 
-/* ---- encoding -------------------------------------------------------------------------------- */
-
 /* ---- headers --------------------------------------------------------------------------- */
 
 /* init_length ensures that the size fits the prefix. */

@@ -284,8 +284,6 @@ troupe_err_t troupe_audience_send_latest(troupe_actor_t *self, troupe_audience_t
     return audience_send(self, audience, &key, body, size);
 }
 
-/* ---- back-pressure --------------------------------------------------------------------------- */
-
 /* ---- resuming senders ------------------------------------------------------------------------------ */
 
 static void part_release(trp_audience_part_t *part)

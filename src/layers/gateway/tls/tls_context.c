@@ -253,9 +253,7 @@ SSL *trp_tls_context_accept(const trp_tls_context_t *context)
     return ssl;
 }
 
-/* ---- tls tickets ----------------------------------------------------------------------------- */
-
-/* ---- keys ------------------------------------------------------------------------------------ */
+/* ---- keys of session tickets ----------------------------------------------------------------- */
 
 static bool tickets_make_key(trp_ticket_key_t *key, uint64_t now_ns)
 {
@@ -374,7 +372,7 @@ static int tickets_on_ticket(SSL *ssl, unsigned char *name, unsigned char *iv,
     return ticket_seal(tickets, name, iv, cipher, mac) ? 1 : 0;
 }
 
-/* ---- life ------------------------------------------------------------------------------------ */
+/* ---- life of the keys ------------------------------------------------------------------------ */
 
 trp_tls_tickets_t *trp_tls_tickets_create(void)
 {

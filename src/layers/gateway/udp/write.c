@@ -748,7 +748,7 @@ static void datagram_shed_conflated(trp_datagram_socket_t *udp_socket, size_t si
     }
 }
 
-/* ---- putting --------------------------------------------------------------------------------- */
+/* ---- putting a conflated message ------------------------------------------------------------- */
 
 /* Makes space to replace `before` bytes by `size`. With DROP_OLDEST, conflated frames join the queue so that they
  * can be dropped too. */

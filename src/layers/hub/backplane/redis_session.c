@@ -340,7 +340,7 @@ bool trp_redis_session_run(trp_redis_client_t *client, const trp_sockaddr_t *pla
 #define DISCOVERY_SLICE_MS 50          /* How often a query checks `is_over`. */
 #define DISCOVERY_TIMEOUT_MS_MAX 2000u /* A dead Sentinel must not delay the next one for long. */
 
-/* ---- life ------------------------------------------------------------------------------------ */
+/* ---- life of a discovery --------------------------------------------------------------------- */
 
 static troupe_err_t discovery_parse_sentinels(trp_redis_discovery_t *discovery, char *list)
 {

@@ -24,7 +24,7 @@
 /* ---- resume ---------------------------------------------------------------------------------- */
 
 /* `@join` of a group that has a history: the connection's part. It defers the request, and has its shard actor fetch
- * and send the replay (replays.h), which keeps it in order with the group's live entries.
+ * and send the replay, which keeps it in order with the group's live entries.
  *
  *     connection --resume--> shard actor --resume, with the history's position--> connection
  *

@@ -420,7 +420,7 @@ static const char *const verbs[TRP_SYNC_MESSAGE_VERB_LEN] = {
     [TRP_SYNC_MESSAGE_WANT] = "want",   [TRP_SYNC_MESSAGE_BYE] = "bye",
 };
 
-/* ---- writing --------------------------------------------------------------------------------- */
+/* ---- writing a sync message ------------------------------------------------------------------ */
 
 /* Ids are strings, as other readers of the channel may round numbers to 53 bits. */
 static size_t item_write(const trp_sync_message_item_t *item, bool is_first, char out[ITEM_SIZE])
@@ -472,7 +472,7 @@ troupe_text_t trp_sync_message_end(trp_sync_writer_t *writer)
     return (troupe_text_t){writer->text, writer->size};
 }
 
-/* ---- reading --------------------------------------------------------------------------------- */
+/* ---- reading a sync message ------------------------------------------------------------------ */
 
 /* A name or an empty string, and the character that follows it. */
 static bool take_field(trp_json_reader_t *json, char end, char buffer[TRP_HUB_QUOTED_SIZE],

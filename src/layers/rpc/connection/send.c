@@ -217,8 +217,7 @@ static troupe_err_t connection_epoch(trp_rpc_connection_t *connection, uint64_t 
         trp_latch_init(&latch);
         atomic_store(&connection->must_connect, true);
         if (deadline_ns == 0) { /* On a dispatcher, which must not wait. */
-            err = trp_lazy_thread_wake(&connection->lazy_thread);
-            TROUPE_TRY(err);
+            TROUPE_TRY(trp_lazy_thread_wake(&connection->lazy_thread));
             return TROUPE_EUNREACHABLE;
         }
         if (atomic_load(&connection->is_closed)) {

@@ -587,7 +587,7 @@ static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_mess
     trp_send_on(d, copy, owner);
 }
 
-/* ---- requests -------------------------------------------------------------------------------- */
+/* ---- requests to the front ------------------------------------------------------------------- */
 
 /* Passes on a request for that key. */
 static void key_front_pass(troupe_actor_t *self, const troupe_message_t *message,

@@ -5,7 +5,7 @@
  * answers the caller itself.
  *
  *     caller --> host: by key or caller --> child --> caller
- *                  `--> instance_router.h, if the instances are entities
+ *                  `--> the key front, if the instances are entities
  *
  * An instance does not stop while its host may send to it. The host sends *leave* after all earlier requests, and
  * the instance ends with its last answer. Later requests go to a new instance.
