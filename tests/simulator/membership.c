@@ -225,12 +225,20 @@ static excuse_t founding_excuse(const life_t *founder, const life_t *other)
                : excuse_if(has_majority_stopped(founder), EXCUSE_MAJORITY_STOPPED);
 }
 
+/* A node can hear that it is up before it hears that the founder is. It then seems to be a cluster of its own. */
+static bool is_early_member(const life_t *life, const life_t *founder)
+{
+    return cluster_of(life) == life->index && life->up_number > trp_voters_up_number(1, 0) &&
+           life->opinions[founder->index].is_member;
+}
+
 static void check_founding(life_t *founder)
 {
     record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (cluster_of(life) == cluster_of(founder) || keeps_all()) {
+        if (cluster_of(life) == cluster_of(founder) || keeps_all() ||
+            is_early_member(life, founder)) {
             continue;
         }
         if (!may_go_on(life) && may_keep_entities(life)) {
