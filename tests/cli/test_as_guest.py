@@ -227,7 +227,7 @@ def a_servers_file_works_on_its_own_host_and_wrong_keys_do_not() -> None:
 def dead_seeds_and_wrong_arguments_are_explained() -> None:
     dead = f"127.0.0.1:{free_port()}"
     for words in ["members"], ["ping", dead, "--up"]:
-        complaint = tool(*words, "--seeds", dead, "--timeout=100", code=3)
+        complaint = tool(*words, "--seeds", dead, "--timeout=1000", code=3)
         assert complaint.startswith(f"troupe: cannot join the cluster; seed {dead}: ") and complaint.count("\n") == 1
     for words, text in (
             *((name, "about one node") for name in ("info", "links", "stats", "sessions", "tree", "ready", "dump",

@@ -144,6 +144,7 @@ static void world_count_event(world_t *world, const trp_output_t *output)
 static void world_note(world_t *world, const trp_output_t *output)
 {
     size_t about = world_index_of_uid(world, output->uid);
+    TRP_ASSERT(output->note < TRP_ARRAY_LEN(world->counts.notes));
     world->counts.notes[output->note]++;
     if (output->note == TRP_NOTE_SUSPECT && about != SIZE_MAX) {
         world->processes[about].suspected++;

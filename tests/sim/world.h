@@ -54,7 +54,7 @@ typedef struct world_counts {
     uint64_t downed;         /* Decisions. */
     uint64_t false_downs;    /* Members told down whose process was running. */
     uint64_t stops[8];       /* By trp_stop_reason_t. */
-    uint64_t notes[16];      /* By trp_cluster_note_t. */
+    uint64_t notes[32];      /* By trp_cluster_note_t. */
     uint64_t suspected_mask; /* Bit i: process i (of the first 64) was suspected by somebody. */
     uint64_t unreachable_mask;
 } world_counts_t;
