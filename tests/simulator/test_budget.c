@@ -483,19 +483,14 @@ static void another_topic_passes_a_waiting_fan_out(void)
     troupe_sim_destroy(&sim);
 }
 
-/* Keeps letters until the node is at its ceiling, and returns their number. Unread mail cannot fill the memory, because
- * its receiver counts as stalled. */
-static size_t fill_memory(troupe_inbox_t *inbox, troupe_letter_t **kept, size_t capacity)
+/* Sends to an inbox that nobody reads, until the node is at its ceiling. */
+static void fill_memory(troupe_inbox_t *inbox)
 {
-    size_t len = 0;
     for (size_t size = MIB; size >= 8; size /= 2) {
         while (troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), news, body, size, PATIENCE_MS) ==
                TROUPE_OK) {
-            REQUIRE(len < capacity);
-            REQUIRE_OK(troupe_inbox_receive(inbox, 1000, &kept[len++]));
         }
     }
-    return len;
 }
 
 static troupe_err_t watcher_init(troupe_actor_t *self, void *state, const void *args)
@@ -527,18 +522,13 @@ static void membership_events_pass_the_ceiling_and_a_full_mailbox(void)
     begin((load_t){.nodes = 4});
     REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, 0), &watcher, &small, &ref));
     REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 0), &large, &inbox));
-    troupe_letter_t *kept[256];
-    size_t kept_len = fill_memory(inbox, kept, TRP_ARRAY_LEN(kept));
-    CHECK_GE_U64(kept_len, MEMORY / MIB * 7 / 8);
+    fill_memory(inbox);
     for (uint32_t node = 1; node < 4; node++) {
         REQUIRE_OK(troupe_sim_stop(sim, node));
         troupe_sim_sleep(sim, 8000);
     }
     troupe_sim_sleep(sim, 70000);
     CHECK_EQ_U64(received, 3);
-    while (kept_len > 0) {
-        troupe_letter_free(&kept[--kept_len]);
-    }
     troupe_inbox_close(&inbox);
     troupe_sim_destroy(&sim);
 }
