@@ -47,13 +47,25 @@ build_old_programs() {
 # run_old_binaries RELEASE_FOLDER LIBRARY_FOLDER: the loader gives the release's programs that library.
 run_old_binaries() {
     local programs=$1/optimized/tests
-    local -x LD_LIBRARY_PATH=$2 TROUPE_STORED=$programs/troupe-stored TROUPE_ENTRIES=$PWD/build/asan/troupe-entries
+    local -x LD_LIBRARY_PATH=$2
     ldd "$1/built-examples/hello/hello" | grep -F "$2/libtroupe.so"
     "$programs/troupe-structs"
     [ ! -e "$programs/troupe-cpp-cases" ] || quietly "$programs/troupe-cpp-cases"
-    [ ! -e "$programs/troupe-entries" ] || TROUPE_ENTRIES=$programs/troupe-entries
     tests "$1/built-examples" --timeout 120 -E '^testkit$' # That one is linked statically.
-    [ ! -e "$TROUPE_STORED" ] || tests build/strict -R '^compat\.stores$'
+}
+
+# open_stores RELEASE_FOLDER LIBRARY_FOLDER...: with each library, the release's programs open all recorded stores.
+# It has a folder of its own for ctest's results, so that several releases can run at once, each in a subshell.
+open_stores() {
+    local programs=$1/optimized/tests results=$1/stores library has_failed=no
+    local -x TROUPE_STORED=$programs/troupe-stored TROUPE_ENTRIES=$programs/troupe-entries
+    [ -e "$TROUPE_ENTRIES" ] || TROUPE_ENTRIES=$PWD/build/asan/troupe-entries
+    mkdir -p "$results"
+    echo "subdirs(\"$PWD/build/strict\")" >"$results/CTestTestfile.cmake"
+    for library in "${@:2}"; do
+        LD_LIBRARY_PATH=$library tests "$results" -R '^compat\.stores$'
+    done
+    [ "$has_failed" = no ]
 }
 
 build_for_compat() {
@@ -87,7 +99,7 @@ run_beside_release() {
 }
 
 stage_compat() {
-    local version
+    local version library job jobs=() libraries=("$PWD/build/asan" "$PWD/build/grown/build")
     env -u TROUPE_TEST_JOBS tests/compat/old_tests/run.py || fail_later
     # These mostly wait, so several run at once.
     export logs
@@ -99,8 +111,20 @@ stage_compat() {
     for version in $(releases); do
         echo "release $version"
         TROUPE_RELEASE=$version tests build/strict -R '^compat\.examples$'
-        run_old_binaries "$PWD/build/$version" "$PWD/build/asan"
-        run_old_binaries "$PWD/build/$version" "$PWD/build/grown/build"
+        for library in "${libraries[@]}"; do
+            run_old_binaries "$PWD/build/$version" "$library"
+        done
+    done
+    for version in $(releases | grep -vx 0.1.0); do # These mostly wait too.
+        if [ ${#jobs[@]} -ge "$TROUPE_TEST_JOBS" ]; then
+            wait "${jobs[0]}" || fail_later
+            jobs=("${jobs[@]:1}")
+        fi
+        open_stores "$PWD/build/$version" "${libraries[@]}" &
+        jobs+=($!)
+    done
+    for job in "${jobs[@]}"; do
+        wait "$job" || fail_later
     done
 }
 
