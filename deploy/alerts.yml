@@ -64,7 +64,7 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} has no link to some members, so messages between them wait."}
       - alert: TroupeNodeRestarting
-        expr: changes(troupe_start_time_seconds[15m]) > 2
+        expr: changes(troupe_start_time_seconds[15m]) > 2 or changes(troupe_node_reconnects_total[15m]) > 2
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} keeps restarting or rejoining."}
       - alert: TroupeDispatcherStuck

@@ -86,3 +86,11 @@ tests:
       - expr: count by (instance, alertname) (ALERTS{alertstate="firing"})
         eval_time: 5m
         exp_samples: [{labels: '{instance="bad",alertname="TroupeLeaseNotRenewed"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_node_reconnects_total{instance="bad"}', values: 0x2 1x4 2x4 3x2}
+      - {series: 'troupe_node_reconnects_total{instance="good"}', values: 7x10 8x4}
+    promql_expr_test:
+      - expr: count by (instance, alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{instance="bad",alertname="TroupeNodeRestarting"}', value: 1}]
