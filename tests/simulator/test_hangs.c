@@ -272,6 +272,30 @@ static void many_hung_subscribers_stop_neither_their_topic_nor_their_node(void)
                  0);
 }
 
+static void an_inbox_loses_nothing_below_a_bound_of_its_own(void)
+{
+    troupe_inbox_t *inbox = NULL;
+    troupe_letter_t *letter = NULL;
+    uint64_t sent = 0;
+    uint64_t got = 0;
+    stage_begin(1, 64 * MIB);
+    REQUIRE_OK(
+        troupe_inbox_open(stage_node(0), TROUPE_WITH(inbox, .queue_size_max = 1024 * MIB), &inbox));
+    for (;
+         sent < 2000 && troupe_port_tell(stage.ports[0], troupe_inbox_ref(inbox), (troupe_ref_t){0},
+                                         TROUPE_TYPE_BLOB, zeros, 60000, 30000) == TROUPE_OK;
+         sent++) {
+        stage_sleep(15);
+    }
+    for (; troupe_inbox_receive(inbox, 1000, &letter) == TROUPE_OK; got++) {
+        troupe_letter_free(&letter);
+    }
+    CHECK_GT_U64(sent * 60000, 56 * MIB);
+    CHECK_EQ_U64(got, sent);
+    troupe_inbox_close(&inbox);
+    stage_end();
+}
+
 static void large_messages_are_dropped_for_the_stalled_dispatcher_alone(void)
 {
     CHECK_GT_U64(
@@ -286,6 +310,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_loans_of_many_subscribers_leave_memory_for_other_topics),
     CHECK_CASE(a_hung_pool_delays_no_other_topic),
     CHECK_CASE(many_hung_subscribers_stop_neither_their_topic_nor_their_node),
+    CHECK_CASE(an_inbox_loses_nothing_below_a_bound_of_its_own),
     CHECK_CASE(large_messages_are_dropped_for_the_stalled_dispatcher_alone),
 };
 
