@@ -94,6 +94,7 @@ trp_frame_t *trp_frame_take(trp_frame_pool_t *pool)
     frame->has_sequence = false;
     frame->has_standin = false;
     frame->is_marked = false;
+    frame->has_waited = false;
     frame->is_charged = false;
     return frame;
 }

@@ -53,7 +53,8 @@ struct trp_frame {
     uint8_t lane;
     bool has_sequence;
     bool has_standin;
-    bool is_marked; /* See trp_link_count_marked. */
+    bool is_marked;  /* See trp_link_count_marked. */
+    bool has_waited; /* It was queued already when the session began. */
     TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[];
 };
 
