@@ -232,6 +232,13 @@ static bool is_early_member(const life_t *life, const life_t *founder)
            life->opinions[founder->index].is_member;
 }
 
+static bool is_founder(troupe_node_t *node)
+{
+    troupe_member_t self;
+    MUST(troupe_cluster_member(node, troupe_node_uid(node), &self));
+    return self.up_number == trp_voters_up_number(1, 0);
+}
+
 static void check_founding(life_t *founder)
 {
     record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
@@ -509,7 +516,6 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
                          void *user)
 {
     life_t *life = user;
-    (void)node;
     life->state = state;
     if (state == TROUPE_NODE_UP) {
         life->was_up = !life->is_guest;
@@ -517,6 +523,10 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
         record.hosts[life->host].knows_peers = record.plan->peers_file;
         record.hosts[life->host].has_been_member = true;
         record.hosts[life->host].remembers_split = false;
+    }
+    /* A founder's entities can start before a subscriber gets the event. */
+    if (state == TROUPE_NODE_UP && is_founder(node)) {
+        check_founding(life);
     }
     if (record_check("refused", state == TROUPE_NODE_REFUSED, EXCUSE_NONE)) {
         record_fail("refused", "node %u is refused: %s", life->host, troupe_err_name(reason));
@@ -642,10 +652,6 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
                      (event->kind == TROUPE_MEMBER_EVENT_LEAVING && !member->is_guest);
     if (record_check("membership", opinion->is_up && member->is_guest, EXCUSE_NONE)) {
         record_fail("membership", "guest %u has become a voter", member->host);
-    }
-    if (member == life && event->kind == TROUPE_MEMBER_EVENT_UP &&
-        event->member.up_number == trp_voters_up_number(1, 0)) {
-        check_founding(life);
     }
 }
 

@@ -189,7 +189,8 @@ static void tracking_read_link(tap_t *tap)
     if (tap->node != NULL) {
         trp_balance_sum_shared(&trp_entities_of(tap->node)->link->balance, &user, &system);
         tap->link_drops = user.dropped[TROUPE_DROP_LINK_LOST] + user.dropped[TROUPE_DROP_STALE] +
-                          user.dropped[TROUPE_DROP_NODE_UNREACHABLE];
+                          user.dropped[TROUPE_DROP_NODE_UNREACHABLE] +
+                          user.dropped[TROUPE_DROP_STOPPED];
     }
 }
 
