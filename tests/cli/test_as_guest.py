@@ -22,12 +22,14 @@ PATIENCE = 60 * SLOWNESS
 WAIT = "--timeout=30s"
 # A guest that has not said goodbye stays in the list of members.
 REMEMBERS = {"cluster.stable_after_ms": 600000}
+# The tool would take the seeds of a nightly run for a mistyped TROUPE_CLUSTER_SEEDS, and warn of them.
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.endswith("_SEED")}
 
 
 def tool(*words: str, code: int = 0, given: str = "", **variables: str) -> str:
     """Returns the output, or the complaint if the command is to fail."""
     done = subprocess.run([TOOL, *words], input=given, capture_output=True, text=True, timeout=PATIENCE,
-                          env=os.environ | variables)
+                          env=ENVIRONMENT | variables)
     assert done.returncode == code, done
     return done.stderr if code else done.stdout
 
