@@ -50,7 +50,8 @@ choose_port() {
 
 start_server() {
     [ -e "$1.port" ] || choose_port >"$1.port"
-    is_running "$1" || run pg_ctl start -D "$1" -l "$1.log" -o "-p $(<"$1.port")"
+    is_running "$1" || (run pg_ctl start -D "$1" -l "$1.log" -o "-p $(<"$1.port")") ||
+        fail "its log ends with:"$'\n'"$(tail -n 5 "$1.log")"
 }
 
 # stop_server NAME MODE
