@@ -14,6 +14,8 @@
 #define DATABASE_LEASE_MS 6000u
 
 static uint64_t noticed_ms[RECORD_LIVES_MAX];
+/* A node that has lost its lease needs seconds to write again, after the outage has ended. */
+static bool is_available[RECORD_LIVES_MAX];
 static uint64_t unwitnessed_ms
     [RECORD_LIVES_MAX]; /* When no member could last have shown it that it has a copy. */
 static bool has_given_up[RECORD_LIVES_MAX];
@@ -239,6 +241,7 @@ static bool database_has_witness(const life_t *life)
     const trp_world_host_t *own = &trp_world.hosts[life->host];
     const trp_world_host_t *other = &trp_world.hosts[oldest->host];
     return oldest != life && !oldest->has_ended && !has_given_up[oldest->index] &&
+           is_available[oldest->index] &&
            record_now() >= record.hosts[life->host].hindered_until_ms[oldest->host] &&
            !own->store_is_out && !other->store_is_out &&
            own->store_delay_ns + other->store_delay_ns == 0;
@@ -298,6 +301,7 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
         troupe_kinds(node, database_check_kind, life);
     }
     has_given_up[life->index] = info.has_failed;
+    is_available[life->index] = info.is_available;
     if (life->doubts_store && !life->was_up && !trp_plan_has(player, TRP_FAULT_STORE_COPY, index)) {
         return true; /* Its log asks for a restart with the right URL. */
     }
