@@ -36,6 +36,17 @@ static void on_refused(void *context TRP_UNUSED, trp_dispatcher_t *d TRP_UNUSED,
     }
 }
 
+static void start_end(pair_end_t *end)
+{
+    atomic_store(&is_refused, false);
+    REQUIRE_OK(trp_link_create(&end->options, &end->link));
+    CHECK_OK(trp_link_listen(end->link, TRP_LINK_ON_LINK_THREAD, pair_on_event, end));
+    CHECK_OK(trp_link_listen(end->link, TRP_LINK_ON_LINK_THREAD, on_refused, NULL));
+    CHECK_OK(trp_link_service_register(end->link, TRP_SERVICE_TEST, TRP_LINK_ON_LINK_THREAD,
+                                       pair_on_service, end));
+    REQUIRE_OK(trp_link_start(end->link));
+}
+
 /* The end allows the first `allowed` keys, or has none. A hidden guest advertises an address where nobody listens. */
 static void open_end(uint32_t index, size_t allowed, bool is_hidden)
 {
@@ -47,13 +58,7 @@ static void open_end(uint32_t index, size_t allowed, bool is_hidden)
     end->options.secret_key = allowed > 0 ? &secrets[index] : NULL;
     end->options.allow = keys;
     end->options.allow_len = allowed;
-    atomic_store(&is_refused, false);
-    REQUIRE_OK(trp_link_create(&end->options, &end->link));
-    CHECK_OK(trp_link_listen(end->link, TRP_LINK_ON_LINK_THREAD, pair_on_event, end));
-    CHECK_OK(trp_link_listen(end->link, TRP_LINK_ON_LINK_THREAD, on_refused, NULL));
-    CHECK_OK(trp_link_service_register(end->link, TRP_SERVICE_TEST, TRP_LINK_ON_LINK_THREAD,
-                                       pair_on_service, end));
-    REQUIRE_OK(trp_link_start(end->link));
+    start_end(end);
 }
 
 static void call_server(uint32_t index)
@@ -334,6 +339,22 @@ static void a_server_does_not_dial_a_hidden_guest_that_it_has_lost(void)
     close_all();
 }
 
+/* A guest without a server redials its seeds, and it may reach some of them only through a relay. */
+static void a_redial_of_its_address_does_not_end_the_search_for_a_peer(void)
+{
+    open_end(SERVER, 0, false);
+    open_end(A, 0, true);
+    call_server(A);
+    pair_prepare(&ends[B], UID(B));
+    ends[B].options.is_guest = true; /* Without standby, so only a tunnel can bring the link up. */
+    start_end(&ends[B]);
+    CHECK_OK(trp_link_dial(ends[B].link, NOWHERE, UID(A)));
+    trp_link_redial(ends[B].link, NOWHERE);
+    call_server(B);
+    CHECK_EVENTUALLY(pair_is_up(&ends[B], UID(A)), PAIR_WAIT_MS);
+    close_all();
+}
+
 static void an_older_member_keeps_a_hidden_guest_out_and_is_named(void)
 {
     puppet_t old;
@@ -450,6 +471,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
     CHECK_CASE(a_server_forwards_no_frame_behind_one_that_it_has_dropped),
     CHECK_CASE(a_server_does_not_dial_a_hidden_guest_that_it_has_lost),
+    CHECK_CASE(a_redial_of_its_address_does_not_end_the_search_for_a_peer),
     CHECK_CASE(an_older_member_keeps_a_hidden_guest_out_and_is_named),
     CHECK_CASE(a_server_without_spare_descriptors_refuses_a_new_guest),
     CHECK_CASE(a_server_refuses_one_guest_too_many_until_another_has_gone),

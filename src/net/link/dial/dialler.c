@@ -437,27 +437,21 @@ static void dials_hangup_peer(trp_peer_t *peer, void *context)
     }
 }
 
-static void dials_hangup_peers(trp_link_t *link, const char *address)
-{
-    dials_hangup_t hangup = {link, address};
-    trp_link_peer_table_visit(&link->registry, dials_hangup_peer, &hangup);
-}
-
 void trp_dials_remove(trp_link_t *link, const char *address)
 {
     trp_dial_t *dial = dials_find(&link->dialler, address);
     if (dial != NULL) {
         dial_free(link, dial);
     }
-    dials_hangup_peers(link, address);
+    dials_hangup_t hangup = {link, address};
+    trp_link_peer_table_visit(&link->registry, dials_hangup_peer, &hangup);
 }
 
 /* Keeps the reported failure and the next key. Also keeps a connected attempt, which with a distant peer can outlast
- * the redial interval. */
+ * the redial interval. A peer at that address keeps its own dial, since only that one can take a relay. */
 void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck)
 {
     trp_dial_t *dial = dials_find(&link->dialler, address);
-    dials_hangup_peers(link, address);
     if (dial == NULL) {
         trp_dials_add(link, address);
         return;
