@@ -3,6 +3,8 @@
 
 /* A stop finishes the mail that is queued, with the mail that follows from it, but does not wait for endless mail. */
 
+#include <string.h>
+
 #include <troupe/testkit.h>
 #include <troupe/troupe.h>
 
@@ -27,6 +29,7 @@ static struct {
     troupe_ref_t refs[STAGES_MAX];
     uint64_t stored;
     uint64_t stop_ms;
+    bool has_given_up;
 } world;
 
 static troupe_err_t stage_init(troupe_actor_t *self, void *state, const void *args)
@@ -62,10 +65,18 @@ static troupe_err_t stage_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
+static void note_log(const troupe_log_record_t *record, void *user)
+{
+    (void)user;
+    world.has_given_up = world.has_given_up || strcmp(record->event, "node.work_given_up") == 0;
+}
+
 static void configure(uint32_t index, troupe_node_options_t *options, void *user)
 {
     (void)index;
     options->dispatchers = *(const uint32_t *)user;
+    options->log = note_log;
+    options->log_level = TROUPE_LOG_WARN;
 }
 
 static troupe_err_t run_and_stop(pipeline_t plan, uint32_t dispatchers, uint32_t timeout_ms)
@@ -79,6 +90,7 @@ static troupe_err_t run_and_stop(pipeline_t plan, uint32_t dispatchers, uint32_t
     options.user = &dispatchers;
     world.plan = plan;
     world.stored = 0;
+    world.has_given_up = false;
     REQUIRE_OK(troupe_sim_create(&options, &world.sim));
     REQUIRE_OK(troupe_sim_start_all(world.sim));
     troupe_node_t *node = troupe_sim_node(world.sim, 0);
@@ -118,6 +130,20 @@ static void a_stop_finishes_a_pipeline(void)
             CHECK_OK(run_and_stop(plans[i], dispatchers, 40000));
             CHECK_EQ_U64(world.stored, (uint64_t)plans[i].files * plans[i].rows);
         }
+    }
+}
+
+/* Most of such a burst waits in its sender's outbox, so the receiver's mailbox stays equally full for long. */
+static void a_stop_does_not_take_a_burst_for_endless_work(void)
+{
+    static const pipeline_t plans[] = {
+        {.stages = 2, .files = 1, .rows = 200000, .rows_per_ms = 800},
+        {.stages = 3, .files = 1, .rows = 200000, .rows_per_ms = 800},
+    };
+    for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
+        CHECK_OK(run_and_stop(plans[i], 2, 40000));
+        CHECK_EQ_U64(world.stored, (uint64_t)plans[i].files * plans[i].rows);
+        CHECK(!world.has_given_up);
     }
 }
 
@@ -171,6 +197,7 @@ static void endless_work_need_not_be_proved_twice(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_stop_finishes_a_pipeline),
+    CHECK_CASE(a_stop_does_not_take_a_burst_for_endless_work),
     CHECK_CASE(a_stop_that_gives_a_pipeline_up_says_so),
     CHECK_CASE(a_stop_waits_little_for_tickers_and_rings),
     CHECK_CASE(a_stop_recognizes_slow_endless_work_early),

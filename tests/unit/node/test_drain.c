@@ -16,6 +16,7 @@
 
 #include "actor/api/dispatcher.h"
 #include "actor/api/runtime.h"
+#include "base/clock.h"
 #include "support/check.h"
 
 #define PATIENCE_MS 20000
@@ -279,6 +280,59 @@ static void a_stop_waits_for_mail_that_a_dispatcher_has_collected(void)
     troupe_node_destroy(&node);
 }
 
+#define BURST_LEN 400000u
+
+static troupe_ref_t row_store;
+static uint32_t rows_stored;
+
+static troupe_err_t split_into_rows(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    (void)state;
+    (void)message;
+    for (uint32_t i = 0; i < BURST_LEN; i++) {
+        TROUPE_TRY(troupe_tell(self, row_store, TROUPE_TYPE_BYTES, "", 0));
+    }
+    return TROUPE_OK;
+}
+
+/* Too quick for flow control to take the burst into its mailbox. */
+static troupe_err_t store_row(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    for (const uint64_t end_ns = trp_clock_now() + 800; trp_clock_now() < end_ns;) {
+    }
+    rows_stored++;
+    return TROUPE_OK;
+}
+
+static void a_stop_waits_for_a_burst_in_its_senders_outbox(void)
+{
+    static const troupe_behavior_t splitter = {.size = sizeof(splitter),
+                                               .receive = split_into_rows};
+    static const troupe_behavior_t store = {.size = sizeof(store), .receive = store_row};
+    const troupe_spawn_options_t on_first = {.size = sizeof(on_first), .place = TROUPE_PLACE(0)};
+    const troupe_spawn_options_t on_second = {.size = sizeof(on_second), .place = TROUPE_PLACE(1)};
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.dispatchers = 2;
+    troupe_node_t *node = NULL;
+    troupe_port_t *port = NULL;
+    troupe_ref_t first;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_port_open(node, &port));
+    REQUIRE_OK(troupe_node_spawn(node, &store, &on_second, &row_store));
+    REQUIRE_OK(troupe_node_spawn(node, &splitter, &on_first, &first));
+    CHECK_OK(
+        troupe_port_tell(port, first, (troupe_ref_t){0}, TROUPE_TYPE_BYTES, "", 0, PATIENCE_MS));
+    troupe_port_close(&port);
+    CHECK_OK(troupe_node_stop(node, 10 * PATIENCE_MS));
+    troupe_node_destroy(&node);
+    CHECK_EQ_U64(rows_stored, BURST_LEN);
+}
+
 static troupe_behavior_t successor;
 
 /* Spawns the next actor, until the stop has given up on the node's work. */
@@ -314,6 +368,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_does_not_read_has_its_time_and_no_more),
     CHECK_CASE(a_node_has_a_bound_for_the_clients_of_all_its_listeners),
     CHECK_CASE(a_stop_waits_for_mail_that_a_dispatcher_has_collected),
+    CHECK_CASE(a_stop_waits_for_a_burst_in_its_senders_outbox),
     CHECK_CASE(a_stop_gives_up_on_endless_spawns),
 };
 
