@@ -11,6 +11,7 @@
 #include "support/check.h"
 
 #define STAGES_MAX 12u
+#define LARGE_ROW_SIZE ((size_t)1024 * 1024)
 
 typedef struct pipeline {
     uint32_t stages;
@@ -19,6 +20,7 @@ typedef struct pipeline {
     uint32_t stage_ms;    /* For each message, in every stage. */
     uint32_t rows_per_ms; /* The pace of the last stage. */
     uint32_t tick_ms;     /* A timer feeds the first stage. */
+    bool has_large_rows;
     bool is_ring;
     bool is_scanner; /* The first stage tells itself to go on. */
 } pipeline_t;
@@ -27,6 +29,7 @@ static struct {
     troupe_sim_t *sim;
     pipeline_t plan;
     troupe_ref_t refs[STAGES_MAX];
+    troupe_type_t large_row;
     uint64_t stored;
     uint64_t stop_ms;
     bool has_given_up;
@@ -38,6 +41,18 @@ static troupe_err_t stage_init(troupe_actor_t *self, void *state, const void *ar
     return index == 0 && world.plan.tick_ms != 0
                ? troupe_timer_every(self, 1, world.plan.tick_ms, TROUPE_TYPE_BYTES, "", 0)
                : TROUPE_OK;
+}
+
+static troupe_err_t tell_large_rows(troupe_actor_t *self, troupe_ref_t to, uint32_t len)
+{
+    static const char row[LARGE_ROW_SIZE];
+    troupe_body_t *body = NULL;
+    REQUIRE_OK(troupe_body_create(self, world.large_row, row, sizeof(row), &body));
+    for (uint32_t i = 0; i < len; i++) {
+        CHECK_OK(troupe_tell_shared(self, to, body));
+    }
+    troupe_body_unref(&body);
+    return TROUPE_OK;
 }
 
 static troupe_err_t stage_receive(troupe_actor_t *self, void *state,
@@ -54,6 +69,9 @@ static troupe_err_t stage_receive(troupe_actor_t *self, void *state,
             troupe_sim_sleep(world.sim, 1);
         }
         return TROUPE_OK;
+    }
+    if (index == 0 && plan->has_large_rows) {
+        return tell_large_rows(self, world.refs[1], plan->rows);
     }
     if (index == 0 && plan->is_scanner) {
         CHECK_OK(troupe_tell(self, world.refs[0], TROUPE_TYPE_BYTES, "", 0));
@@ -94,6 +112,9 @@ static troupe_err_t run_and_stop(pipeline_t plan, uint32_t dispatchers, uint32_t
     REQUIRE_OK(troupe_sim_create(&options, &world.sim));
     REQUIRE_OK(troupe_sim_start_all(world.sim));
     troupe_node_t *node = troupe_sim_node(world.sim, 0);
+    const troupe_type_options_t type = {
+        .size = sizeof(type), .name = "row", .size_max = LARGE_ROW_SIZE};
+    REQUIRE_OK(troupe_type_register(node, &type, &world.large_row));
     for (uint32_t i = plan.stages; i-- > 0;) {
         const troupe_spawn_options_t spawn = {.size = sizeof(spawn),
                                               .args = &i,
@@ -139,6 +160,7 @@ static void a_stop_does_not_take_a_burst_for_endless_work(void)
     static const pipeline_t plans[] = {
         {.stages = 2, .files = 1, .rows = 200000, .rows_per_ms = 800},
         {.stages = 3, .files = 1, .rows = 200000, .rows_per_ms = 800},
+        {.stages = 2, .files = 2, .rows = 30000, .rows_per_ms = 200, .has_large_rows = true},
     };
     for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
         CHECK_OK(run_and_stop(plans[i], 2, 40000));
