@@ -488,6 +488,17 @@ static void an_instance_goes_when_its_key_does(void)
     node_end(&first);
 }
 
+/* Keys move one by one, so a call may still reach an old instance. That key has none after its move, until a further
+ * call starts one. */
+static int32_t instances_after_calls(troupe_proxy_t *proxy)
+{
+    uint64_t node = 0;
+    for (int i = 0; i < KEYS; i++) {
+        CHECK_GE_U64(key_call(proxy, i, &node), 1);
+    }
+    return atomic_load(&keys_alive);
+}
+
 /* What is open for a key that moves is answered, and who still calls the old host is passed on. */
 static void no_call_is_lost_when_its_key_moves(void)
 {
@@ -525,7 +536,7 @@ static void no_call_is_lost_when_its_key_moves(void)
         passed += node == second_uid;
     }
     CHECK(passed > 0 && passed < KEYS);
-    CHECK_EVENTUALLY(atomic_load(&keys_alive) == KEYS, 10000);
+    CHECK_EVENTUALLY(instances_after_calls(by_ref) == KEYS, 10000);
     troupe_proxy_close(&by_name);
     troupe_proxy_close(&by_ref);
     node_end(&second);
