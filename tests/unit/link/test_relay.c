@@ -3,7 +3,9 @@
 
 /* Relay records, and whom a server lets in or relays for, with real sockets and keys. */
 
+#include <dlfcn.h>
 #include <sys/resource.h>
+#include <zmq.h>
 
 #include "base/hash.h"
 #include "net/link/relay/detour.h"
@@ -26,6 +28,21 @@ static trp_link_allow_t keys[ENDS];
 static pair_end_t ends[ENDS];
 static char refusal[256];
 static _Atomic bool is_refused;
+
+static _Atomic bool is_late_after_connect;
+
+/* Replaces ZeroMQ's function, to hold up its caller as a busy machine can. The connection goes on meanwhile. */
+int zmq_connect(void *socket, const char *address)
+{
+    int (*real_connect)(void *, const char *) = NULL;
+    void *symbol = dlsym(RTLD_NEXT, "zmq_connect");
+    memcpy((void *)&real_connect, (const void *)&symbol, sizeof(real_connect));
+    const int result = real_connect(socket, address);
+    if (atomic_load(&is_late_after_connect)) {
+        (void)usleep(60000);
+    }
+    return result;
+}
 
 static void on_refused(void *context TRP_UNUSED, trp_dispatcher_t *d TRP_UNUSED,
                        const trp_link_event_t *event)
@@ -241,6 +258,14 @@ static void a_lane_that_a_balancer_leads_to_another_server_opens_again(void)
         close_all();
         proxy_end(&proxy);
     }
+}
+
+/* The other server can end the connection before the guest has queued its first frame. */
+static void a_lane_opens_again_if_it_fails_before_its_first_frame(void)
+{
+    atomic_store(&is_late_after_connect, true);
+    a_lane_that_a_balancer_leads_to_another_server_opens_again();
+    atomic_store(&is_late_after_connect, false);
 }
 
 static void relayed_bytes_count_as_memory_up_to_a_share(void)
@@ -468,6 +493,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_hidden_guest_changes_its_key_and_no_other_takes_its_uid),
     CHECK_CASE(a_hidden_guest_keeps_its_idle_lanes_alive_for_proxies),
     CHECK_CASE(a_lane_that_a_balancer_leads_to_another_server_opens_again),
+    CHECK_CASE(a_lane_opens_again_if_it_fails_before_its_first_frame),
     CHECK_CASE(relayed_bytes_count_as_memory_up_to_a_share),
     CHECK_CASE(a_server_forwards_no_frame_behind_one_that_it_has_dropped),
     CHECK_CASE(a_server_does_not_dial_a_hidden_guest_that_it_has_lost),
