@@ -56,6 +56,9 @@ def await_dismissal(client):
     while (frame := client.read())[0] != CLOSE:
         pass
     check(frame[1], (1001).to_bytes(2, "big") + b"the node has rejoined its cluster")
+    # Each dispatcher closes its own clients when it hears of the return, so a client that is back at once can be closed
+    # again. The node answers a command only after it has told them all.
+    subprocess.check_output([TOOL, "info", "--socket", GUEST_SOCKET])
 
 
 def check_together(**clients):
