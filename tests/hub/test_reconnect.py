@@ -57,8 +57,8 @@ def await_dismissal(client):
         pass
     check(frame[1], (1001).to_bytes(2, "big") + b"the node has rejoined its cluster")
     # Each dispatcher closes its own clients when it hears of the return, so a client that is back at once can be closed
-    # again. The node answers a command only after it has told them all.
-    subprocess.check_output([TOOL, "info", "--socket", GUEST_SOCKET])
+    # again. This command waits for every dispatcher.
+    subprocess.check_output([TOOL, "stats", "--socket", GUEST_SOCKET])
 
 
 def check_together(**clients):

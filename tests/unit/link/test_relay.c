@@ -460,7 +460,10 @@ static void a_server_refuses_one_guest_too_many_until_another_has_gone(void)
     }
     REQUIRE(setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit.rlim_max, limit.rlim_max}) == 0);
     puppet_t puppet;
-    open_end(SERVER, 0, false);
+    pair_prepare(&ends[SERVER], UID(SERVER));
+    /* Puppets send no pings, and under an emulator the last one can join a minute after the first. */
+    ends[SERVER].options.silent_ms = 600000;
+    start_end(&ends[SERVER]);
     open_end(A, 0, false);
     puppet_open(&puppet, UID(B));
     puppet.is_guest = true;
