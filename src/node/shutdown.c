@@ -207,7 +207,9 @@ static troupe_err_t shutdown_run_phases(trp_node_t *node, unsigned reason, uint3
 static const char *shutdown_loss_reason(const trp_node_t *node)
 {
     if (!node->settings.values.node.guest) {
-        return "their node went down during the stop";
+        return node->settings.values.node.store_url != NULL
+                   ? "their node went down during the stop, or their entities had no database"
+                   : "their node went down during the stop";
     }
     return node->settings.values.node.reconnect
                ? "this guest was away, no server took them for their entities, or their node went "

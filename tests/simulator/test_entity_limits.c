@@ -168,6 +168,34 @@ static void mail_without_an_owner_does_not_hold_up_other_kinds(void)
     scene_end();
 }
 
+/* Returns the result of the server's stop. After 15 s of an outage, no member offers the kind. */
+static troupe_err_t stop_in_an_outage(uint32_t nodes, const char *command)
+{
+    scene_prepare(nodes, true);
+    scene_begin();
+    troupe_node_t *node = troupe_sim_node(scene.sim, 0);
+    for (uint32_t i = 0; i < nodes; i++) {
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, i, true));
+    }
+    troupe_sim_sleep(scene.sim, 15000);
+    if (strchr(command, '?') != NULL) {
+        CHECK_ERR(scene_ask(0, "ann", command, 100, NULL), TROUPE_ETIMEOUT);
+    } else {
+        scene_tell(0, "ann", command);
+    }
+    const troupe_err_t err = troupe_node_stop(node, 10000);
+    scene_end();
+    return err;
+}
+
+static void a_stop_without_the_store_reports_the_tells_that_it_drops(void)
+{
+    for (uint32_t nodes = 1; nodes <= 3; nodes += 2) {
+        CHECK_ERR(stop_in_an_outage(nodes, "add"), TROUPE_ETIMEOUT);
+        CHECK_OK(stop_in_an_outage(nodes, "add?")); /* The asker has learnt of the loss. */
+    }
+}
+
 /* ---- entities that misbehave ----------------------------------------------------------------- */
 
 static troupe_err_t poller_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
@@ -234,6 +262,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(replies_that_wait_for_a_commit_do_not_overrun_a_slow_link),
     CHECK_CASE(a_removal_of_events_that_gets_no_answer_is_repeated_in_steps),
     CHECK_CASE(mail_without_an_owner_does_not_hold_up_other_kinds),
+    CHECK_CASE(a_stop_without_the_store_reports_the_tells_that_it_drops),
     CHECK_CASE(an_entity_that_holds_takes_no_reply_without_a_lease),
     CHECK_CASE(an_entity_that_always_fails_is_replaced_at_a_bounded_rate),
 };

@@ -167,19 +167,31 @@ static void router_mark_states(router_search_t *search, bool has_states)
 }
 
 /* An asker learns of a drop, and a durable topic's client repeats its mail. But nobody misses a tell. */
-static bool router_is_guests_tell(const trp_local_t *local, const trp_routes_t *routes,
-                                  const trp_message_t *message)
+static bool router_is_tell(const trp_routes_t *routes, const trp_message_t *message)
 {
-    return local->entities->self.is_guest && routes != NULL && !trp_kind_has_topics(routes->kind) &&
-           !trp_id_is_ask(message->sender);
+    return routes != NULL && !trp_kind_has_topics(routes->kind) && !trp_id_is_ask(message->sender);
+}
+
+/* Whether a dropped tell fails this node's stop. For a server that is so only in an outage of its store, because the
+ * last server of a cluster always drops the tells that its actors send once its entities have stopped. */
+static bool router_reports_tells(trp_entities_t *entities)
+{
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    if (entities->self.is_guest || writer == NULL ||
+        atomic_load(&entities->phase) == TRP_ENTITIES_RUNNING) {
+        return entities->self.is_guest;
+    }
+    troupe_store_info_t store;
+    trp_writer_info(writer, &store);
+    return !store.is_available && store.problem[0] != '\0';
 }
 
 static void router_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
                         troupe_drop_t reason)
 {
     if ((envelope->trailer.flags & TRP_MAIL_CALL) == 0 &&
-        router_is_guests_tell(local, local->kinds[envelope->trailer.origin_kind].routes,
-                              envelope->message)) {
+        router_is_tell(local->kinds[envelope->trailer.origin_kind].routes, envelope->message) &&
+        router_reports_tells(local->entities)) {
         trp_runtime_note_loss(local->d->runtime,
                               &(trp_remote_mail_t){.sender = envelope->message->sender, .len = 1});
     }
@@ -273,11 +285,10 @@ static void router_probe(trp_local_t *local, const router_search_t *search)
     }
 }
 
-static bool router_has_tell(const trp_local_t *local, const trp_routes_t *routes,
-                            const trp_mail_queue_t *queue)
+static bool router_has_tell(const trp_routes_t *routes, const trp_mail_queue_t *queue)
 {
     const trp_message_t *at = queue->first;
-    while (at != NULL && !router_is_guests_tell(local, routes, at)) {
+    while (at != NULL && !router_is_tell(routes, at)) {
         at = at->next;
     }
     return at != NULL;
@@ -289,8 +300,8 @@ static bool router_is_hopeless(const trp_local_t *local, const router_search_t *
     const trp_routes_t *routes = search->routes;
     return trp_runtime_is_closed(local->d->runtime, TRP_CLOSED_SERVERS) ||
            (troupe_ref_is_none(search->asked) && trp_kind_is_withdrawn(routes->kind) &&
-            !router_has_tell(local, routes, &search->returned) &&
-            !router_has_tell(local, routes, &search->waiting));
+            (!local->entities->self.is_guest || (!router_has_tell(routes, &search->returned) &&
+                                                 !router_has_tell(routes, &search->waiting))));
 }
 
 /* The sender of mail to a mistyped kind learns only of a timeout, so the log names the cause. */
