@@ -168,22 +168,20 @@ static void mail_without_an_owner_does_not_hold_up_other_kinds(void)
     scene_end();
 }
 
-/* Returns the result of the server's stop. After 15 s of an outage, no member offers the kind. */
-static troupe_err_t stop_in_an_outage(uint32_t nodes, const char *command)
+/* After that, no member offers the durable kind. */
+static void suffer_a_long_outage(uint32_t nodes)
 {
     scene_prepare(nodes, true);
     scene_begin();
-    troupe_node_t *node = troupe_sim_node(scene.sim, 0);
     for (uint32_t i = 0; i < nodes; i++) {
         REQUIRE_OK(troupe_sim_store_outage(scene.sim, i, true));
     }
     troupe_sim_sleep(scene.sim, 15000);
-    if (strchr(command, '?') != NULL) {
-        CHECK_ERR(scene_ask(0, "ann", command, 100, NULL), TROUPE_ETIMEOUT);
-    } else {
-        scene_tell(0, "ann", command);
-    }
-    const troupe_err_t err = troupe_node_stop(node, 10000);
+}
+
+static troupe_err_t stop_and_end(void)
+{
+    const troupe_err_t err = troupe_node_stop(troupe_sim_node(scene.sim, 0), 10000);
     scene_end();
     return err;
 }
@@ -191,9 +189,40 @@ static troupe_err_t stop_in_an_outage(uint32_t nodes, const char *command)
 static void a_stop_without_the_store_reports_the_tells_that_it_drops(void)
 {
     for (uint32_t nodes = 1; nodes <= 3; nodes += 2) {
-        CHECK_ERR(stop_in_an_outage(nodes, "add"), TROUPE_ETIMEOUT);
-        CHECK_OK(stop_in_an_outage(nodes, "add?")); /* The asker has learnt of the loss. */
+        suffer_a_long_outage(nodes);
+        scene_tell(0, "ann", "add");
+        CHECK_ERR(stop_and_end(), TROUPE_ETIMEOUT);
     }
+}
+
+static troupe_err_t ticker_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                const void *args TRP_UNUSED)
+{
+    return troupe_timer_every(self, 1, 1, TROUPE_TYPE_TEXT, "", 0);
+}
+
+static troupe_err_t ticker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message TRP_UNUSED)
+{
+    return troupe_entity_tell(self, troupe_entity(scene.kinds[0], "ann"), TROUPE_TYPE_TEXT, "add",
+                              3);
+}
+
+static void an_outage_fails_no_stop_for_asks_or_for_kinds_without_a_store(void)
+{
+    static const troupe_behavior_t ticker = {
+        .size = sizeof(ticker), .init = ticker_init, .receive = ticker_receive};
+    troupe_ref_t ref;
+    suffer_a_long_outage(1);
+    CHECK_ERR(scene_ask(0, "ann", "add?", 100, NULL), TROUPE_ETIMEOUT);
+    troupe_node_t *node = troupe_sim_node(scene.sim, 0);
+    troupe_kind_options_t plain = scene.kind;
+    plain.name = "plain";
+    plain.is_durable = false;
+    REQUIRE_OK(troupe_kind_offer(node, &plain, &scene.kinds[0]));
+    REQUIRE_OK(troupe_node_spawn(node, &ticker, NULL, &ref));
+    troupe_sim_sleep(scene.sim, 1000);
+    CHECK_OK(stop_and_end());
 }
 
 /* ---- entities that misbehave ----------------------------------------------------------------- */
@@ -263,6 +292,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_removal_of_events_that_gets_no_answer_is_repeated_in_steps),
     CHECK_CASE(mail_without_an_owner_does_not_hold_up_other_kinds),
     CHECK_CASE(a_stop_without_the_store_reports_the_tells_that_it_drops),
+    CHECK_CASE(an_outage_fails_no_stop_for_asks_or_for_kinds_without_a_store),
     CHECK_CASE(an_entity_that_holds_takes_no_reply_without_a_lease),
     CHECK_CASE(an_entity_that_always_fails_is_replaced_at_a_bounded_rate),
 };

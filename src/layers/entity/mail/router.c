@@ -32,6 +32,7 @@ typedef struct router_search {
     uint64_t probe_serial; /* The same for probes. */
     uint64_t delay_ns;
     uint64_t until_ns;
+    bool lacked_store;  /* At some time nobody offered the kind, and the store was away. */
     bool has_states;    /* The owner must still be told that no more states follow. */
     size_t states_size; /* Sent before the marker that is in flight. */
     trp_mail_queue_t states;
@@ -172,40 +173,39 @@ static bool router_is_tell(const trp_routes_t *routes, const trp_message_t *mess
     return routes != NULL && !trp_kind_has_topics(routes->kind) && !trp_id_is_ask(message->sender);
 }
 
-/* Whether a dropped tell fails this node's stop. For a server that is so only in an outage of its store, because the
- * last server of a cluster always drops the tells that its actors send once its entities have stopped. */
-static bool router_reports_tells(trp_entities_t *entities)
+static void router_note_loss(const trp_local_t *local, const trp_envelope_view_t *envelope)
 {
-    trp_writer_t *writer = atomic_load(&entities->writer);
-    if (entities->self.is_guest || writer == NULL ||
-        atomic_load(&entities->phase) == TRP_ENTITIES_RUNNING) {
-        return entities->self.is_guest;
+    if ((envelope->trailer.flags & TRP_MAIL_CALL) == 0 &&
+        router_is_tell(local->kinds[envelope->trailer.origin_kind].routes, envelope->message)) {
+        trp_runtime_note_loss(local->d->runtime,
+                              &(trp_remote_mail_t){.sender = envelope->message->sender, .len = 1});
     }
-    troupe_store_info_t store;
-    trp_writer_info(writer, &store);
-    return !store.is_available && store.problem[0] != '\0';
 }
 
 static void router_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
                         troupe_drop_t reason)
 {
-    if ((envelope->trailer.flags & TRP_MAIL_CALL) == 0 &&
-        router_is_tell(local->kinds[envelope->trailer.origin_kind].routes, envelope->message) &&
-        router_reports_tells(local->entities)) {
-        trp_runtime_note_loss(local->d->runtime,
-                              &(trp_remote_mail_t){.sender = envelope->message->sender, .len = 1});
+    if (local->entities->self.is_guest) {
+        router_note_loss(local, envelope);
     }
     trp_envelope_drop(local, envelope, reason);
 }
 
-/* Sends a queue with the ticket that was just given, or drops it if that is none. */
-static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mail_queue_t *queue,
+/* Sends a queue with the ticket that was just given, or drops it if that is none.
+ *
+ * A drop fails a server's stop only if an outage of the store has caused it, because the last server of a cluster
+ * always drops the tells that its actors send once its entities have stopped. */
+static void router_empty(trp_local_t *local, const router_search_t *search, trp_mail_queue_t *queue,
                          troupe_ref_t ticket, uint64_t front)
 {
+    const trp_routes_t *routes = search->routes;
     trp_message_t *message = NULL;
     while (queue->first != NULL) {
         trp_envelope_view_t envelope = router_unkeep(local, queue);
         if (troupe_ref_is_none(ticket)) {
+            if (search->lacked_store && trp_kind_is_withdrawn(routes->kind)) {
+                router_note_loss(local, &envelope);
+            }
             router_drop(local, &envelope, TROUPE_DROP_NO_ACTOR);
         } else if ((envelope.trailer.flags & TRP_MAIL_CALL) == 0 || ticket.node == local->d->uid) {
             router_send_to(local, &envelope, ticket);
@@ -256,10 +256,10 @@ static void router_end_search(trp_local_t *local, router_search_t *search, troup
     local->states_size -= search->states_size;
     if (search->has_states) {
         router_mark_states(search, false);
-        router_empty(local, routes, &search->states, ticket, front);
+        router_empty(local, search, &search->states, ticket, front);
     }
-    router_empty(local, routes, &search->returned, ticket, front);
-    router_empty(local, routes, &search->waiting, ticket, front);
+    router_empty(local, search, &search->returned, ticket, front);
+    router_empty(local, search, &search->waiting, ticket, front);
     trp_parking_release(local->d, &search->parking);
     atomic_fetch_sub(&local->entities->routes_waiting, 1);
     trp_free(search);
@@ -304,6 +304,22 @@ static bool router_is_hopeless(const trp_local_t *local, const router_search_t *
                                                  !router_has_tell(routes, &search->waiting))));
 }
 
+/* A kind that this node does not run may be durable. */
+static bool router_lacks_store(const troupe_kind_t *kind)
+{
+    trp_entities_t *entities = kind->entities;
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    if (writer == NULL) {
+        return false;
+    }
+    pthread_mutex_lock(&entities->mutex);
+    const bool may_be_durable = kind->config == NULL || (kind->mode & TRP_OFFER_DURABLE) != 0;
+    pthread_mutex_unlock(&entities->mutex);
+    troupe_store_info_t store;
+    trp_writer_info(writer, &store);
+    return may_be_durable && !store.is_available && store.problem[0] != '\0';
+}
+
 /* The sender of mail to a mistyped kind learns only of a timeout, so the log names the cause. */
 static void router_warn_of_no_offer(const trp_local_t *local, const router_search_t *search)
 {
@@ -329,6 +345,9 @@ static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     router_search_t *search = TRP_CONTAINER_OF(alarm, router_search_t, alarm);
     if (!search->is_flushing) {
         search->asked = trp_kind_locate(search->routes->kind, search->shard);
+    }
+    if (troupe_ref_is_none(search->asked) && router_lacks_store(search->routes->kind)) {
+        search->lacked_store = true;
     }
     bool is_needless = !search->is_flushing && !search->has_states &&
                        search->returned.first == NULL && search->waiting.first == NULL;
