@@ -2,8 +2,17 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The stores and backups of each release since 0.9.0 keep a job queue: entries with keys, delayed entries, a dead
-letter's error, the removal of finished entries, and the entries that a consumer has skipped. So do those of this build.
+"""The stores and backups of each release since 0.9.0 keep a job queue, and so do those of this build. Each topic has
+one subject:
+
+    jobs     entries with keys, and the removal of finished entries
+    leased   the leases of entries with keys that a worker has taken in a batch, and has not kept
+    later    delayed entries with their due times, ids, keys and types, and the timer that starts their topic
+    reborn   the era of a deleted topic, which voids a delayed entry from before the deletion
+    held     a delayed entry that still waits in an entity's outbox
+    retried  a retry whose delay the handler has chosen
+    dead     a dead letter's error
+    skipped  the entries that a consumer has skipped by its start
 
     test_queue.py --record FOLDER    records the stores of the build that the environment names
 """
@@ -14,14 +23,17 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from test_leases import new_database, restore
-from test_stores import HERE, output, postgres, save
+from test_leases import new_database, restore, sql
+from test_stores import BUILD, HERE, OUTBOX_SHARD, output, postgres, save
 
 sys.path.insert(0, str(HERE.parent / "nats"))
 from harness import CLEANUP, SCRATCH, Client, Node, block, equal, run, until  # noqa: E402
+from fleet import wait  # noqa: E402
 
 RECORDS = sorted(HERE.glob("*/queue"))
-SOON_S, YEAR_S = 3, 366 * 86400
+SOON_S, RETRY_S, YEAR_S = 3, 49 * 86400, 366 * 86400  # The last two are as in programs/jobs.c.
+DELAYED_SHARD = (1 << 62) + 4
+CELL = "shard, key, name, seq, time_ms, type, version, body"
 
 
 def pull(client: Client, topic: str):
@@ -32,9 +44,22 @@ def describe(node: Node, topic: str) -> dict:
     return json.loads(node.tool("durable", topic, "--json"))
 
 
+def bodies(node: Node, topic: str) -> list[str]:
+    return [json.loads(line)["body"] for line in node.tool("durable", topic, "read", "--json").splitlines()]
+
+
+def blob(store: str, text: str) -> str:
+    return f"CAST('{text}' AS {'blob' if store.endswith('.db') else 'bytea'})"
+
+
+def count(store: str, rows: str) -> int:
+    return int(sql(store, f"SELECT count(*) FROM {rows}").split()[-1])
+
+
 # ---- Recording ----
 
-def write_queue(store: str, end: Callable[[Node], None]) -> None:
+def write_entries(store: str) -> None:
+    """Leaves the table `spare` with the cell of a delayed entry whose topic has been deleted since."""
     node = Node(f"--store.url={store}")
     client = Client(node)
     node.tool("durable", "jobs", "remove-finished", "on", "--yes")
@@ -42,22 +67,62 @@ def write_queue(store: str, end: Callable[[Node], None]) -> None:
         client.request("troupe.append.jobs", body, block(f"Troupe-Order-Key: {key}"))
     client.add_consumer("jobs", "work")
     client.request(pull(client, "jobs").reply, "+TERM")
-    node.tool("pub", "--durable", "skipped", "unread")
+    for body in "a1", "a2", "b1":
+        node.tool("pub", "--durable", "leased", body, "--key", body[0])
+    for topic in "skipped", "dead", "retried", "held":
+        node.tool("pub", "--durable", topic, "first")
     client.add_consumer("skipped", "work", deliver_policy="new")
-    for body, seconds in ("next year", YEAR_S), ("soon", SOON_S):
-        node.tool("pub", "--durable", "later", body, "--delay", f"{seconds}s")
-    end(node)
+
+    delayed = f"troupe_cells WHERE shard = {DELAYED_SHARD}"
+    node.tool("pub", "--durable", "reborn", "void", "--delay", f"{YEAR_S}s")
+    sql(store, f"CREATE TABLE spare AS SELECT {CELL} FROM {delayed}")
+    node.tool("durable", "reborn", "delete", "--yes")
+    until(lambda: count(store, delayed) == 0)
+    node.tool("pub", "--durable", "reborn", "fresh", "--delay", f"{YEAR_S}s")
+    node.stop()
+
+
+def write_queue(program: str, store: str, end: Callable[[Node], str | None]) -> None:
+    """`end` ends the server while the guest still has its batch, and may return a copy of the store."""
+    write_entries(store)
+    # While `held` has an unreadable cell, its new entries stay in the outbox.
+    held = f"troupe_cells WHERE key = {blob(store, 'held')} AND name = "
+    sql(store, f"INSERT INTO troupe_cells ({CELL}) SELECT shard, key, {blob(store, 'x')}, 0, 0, type, 0, body "
+               f"FROM {held}{blob(store, 's')}")
+    server = Node(f"--store.url={store}", program=[program], seed=True, listens=False)
+    guest = Node("--cluster.guest=true", program=[program], seed=server, listens=False)
+
+    def workers_have(topic: str, figure: str, number: int) -> bool:
+        return [consumer[figure] for consumer in describe(server, topic)["consumers"]] == [number]
+
+    until(lambda: workers_have("leased", "in_flight", 2) and workers_have("retried", "retrying", 1))
+    until(lambda: describe(server, "dead")["dead_letters"] == 1)
+    until(lambda: count(store, f"troupe_cells WHERE shard = {OUTBOX_SHARD}") > 0)
+    server.tool("pub", "--durable", "leased", "later")
+    server.tool("pub", "--durable", "later", "next year", "--delay", f"{YEAR_S}s")
+    server.tool("pub", "--durable", "later", "soon", "--delay", f"{SOON_S}s", "--id", "reminder", "--key", "ann",
+                "--type", "troupe.bytes")
+    store = end(server) or store
+    guest.crash()
+    # The void cell comes back, as if the writer had ended before it could remove that cell.
+    sql(store, f"DELETE FROM {held}{blob(store, 'x')}; INSERT INTO troupe_cells ({CELL}) SELECT * FROM spare; "
+               "DROP TABLE spare")
 
 
 def record(target: Path, server: str) -> None:
-    def back_up(node: Node) -> None:
+    def back_up(node: Node) -> str:
         node.tool("backup", f"{folder}/backup.db")
         node.crash()
+        return f"{folder}/backup.db"
 
     folder, url = SCRATCH.name, new_database(server)
-    write_queue(f"{folder}/crashed.db", Node.crash)
-    write_queue(f"{folder}/live.db", back_up)
-    write_queue(url, Node.crash)
+    program = f"{folder}/jobs"
+    output("cc", "-pthread", "-o", program, HERE / "programs" / "jobs.c", f"-I{HERE.parents[1]}/include", f"-L{BUILD}",
+           f"-Wl,-rpath,{BUILD}", "-ltroupe")
+    write_queue(program, f"{folder}/crashed.db", Node.crash)
+    write_queue(program, f"{folder}/live.db", back_up)
+    sql(f"{folder}/backup.db", "PRAGMA wal_checkpoint(TRUNCATE)")
+    write_queue(program, url, Node.crash)
     output("pg_dump", "--no-owner", "--file", f"{folder}/postgres.sql", url)
     target.parent.mkdir(exist_ok=True)
     save(folder, ["crashed.db", "crashed.db-wal", "backup.db", "postgres.sql"], target)
@@ -66,20 +131,7 @@ def record(target: Path, server: str) -> None:
 
 # ---- Checking ----
 
-def check_delays(node: Node, age_s: float) -> None:
-    """Which entries are due depends on the day of the test. A clock may even be behind that of the recording."""
-    due = ["soon"] * (age_s > -60) + ["next year"] * (age_s > YEAR_S)
-    until(lambda: describe(node, "later")["entries"] >= len(due))
-    state = describe(node, "later")
-    equal(state["entries"] + state["delayed"], 2)
-    assert state["delayed"] >= 1 or age_s > YEAR_S - 60
-    equal(node.tool("durable", "later", "read").splitlines()[:len(due)],
-          [f"{seq}: {body}" for seq, body in enumerate(due, 1)])
-
-
-def check_queue(source: Path, name: str, server: str | None = None) -> None:
-    node = Node(f"--store.url={restore(source, name, server)}")
-    client = Client(node)
+def check_jobs(node: Node, client: Client) -> None:
     first, other = pull(client, "jobs"), pull(client, "jobs")
     equal([first.body, other.body, pull(client, "jobs").body], ["first", "other", ""])
     equal(node.metric('durable_consumer_blocked{topic="jobs",consumer="work"}'), 1)
@@ -88,25 +140,69 @@ def check_queue(source: Path, name: str, server: str | None = None) -> None:
     equal((second := pull(client, "jobs")).body, "second")
     client.request(second.reply, "+ACK")
     until(lambda: describe(node, "jobs")["entries"] == 0)
-    letter = json.loads(node.tool("durable", "jobs", "dead", "--json"))
-    equal([letter["body"], letter["last_error"]], ["bad", "given_up"])
+    for topic, letter in ("jobs", ["bad", "given_up"]), ("dead", ["first", "no price in €"]):
+        found = json.loads(node.tool("durable", topic, "dead", "--json"))
+        equal([found["body"], found["last_error"]], letter)
     equal(describe(node, "skipped")["skipped"], 1)
-    check_delays(node, time.time() - int((source / "time").read_text()))
-    node.crash()
+
+
+def check_due_entry(node: Node, store: str) -> None:
+    """The entry comes before anybody has asked for its topic."""
+    until(lambda: count(store, f"troupe_log WHERE key = {blob(store, 'later')}") > 0)
+    entry = json.loads(node.tool("durable", "later", "read", "--json").splitlines()[0])
+    equal([entry["body"], entry["id"], entry["type"], entry["headers"]],
+          ["soon", "reminder", "troupe.bytes", [{"name": "Troupe-Order-Key", "value": "ann"}]])
+
+
+def check_delays(node: Node, client: Client, age_s: float) -> None:
+    for topic, last, total in ("later", "next year", 2), ("reborn", "fresh", 1), ("held", "next year", 3):
+        until(lambda: (state := describe(node, topic))["entries"] + state["delayed"] == total)
+        if age_s > YEAR_S:
+            until(lambda: bodies(node, topic)[-1:] == [last])
+        else:
+            assert last not in bodies(node, topic), topic
+    equal(pull(client, "retried").body, "first" if age_s > RETRY_S else "")
+
+
+def check_leases(client: Client) -> None:
+    """The guest never returns, so its entries come again, without a failure. The next entry of a key still waits."""
+    entries = []
+
+    def take() -> bool:
+        if (entry := pull(client, "leased")).body:
+            entries.append((entry.body, int(entry.reply.split(".")[6])))
+        return len(entries) == 2
+
+    wait(60, "the leased entries come", take)
+    equal([entries, pull(client, "leased").body], [[("a1", 1), ("b1", 1)], ""])
+
+
+def check_queues(sources: list[Path], names: list[str], server: str | None = None) -> None:
+    """Which entries are due depends on the day of the test. A clock may even be behind that of the recording."""
+    clients = []
+    for source in sources:
+        age_s = time.time() - int((source / "time").read_text())
+        for name in names:
+            store = restore(source, name, server)
+            node = Node(f"--store.url={store}")
+            clients.append(client := Client(node))
+            equal([pull(client, "leased").body, pull(client, "leased").body], ["later", ""])
+            if age_s > -SOON_S:
+                check_due_entry(node, store)
+            check_jobs(node, client)
+            check_delays(node, client, age_s)
+    for client in clients:  # All nodes wait at once.
+        check_leases(client)
 
 
 def test_sqlite_keeps_a_job_queue() -> None:
-    for source in RECORDS:
-        for name in "crashed.db", "backup.db":
-            check_queue(source, name)
+    check_queues(RECORDS, ["crashed.db", "backup.db"])
 
 
 def test_postgres_and_an_imported_backup_keep_it_also_from_this_build() -> None:
     server, fresh = CLEANUP[-1].enter_context(postgres()), Path(SCRATCH.name, "queue")
     record(fresh, server)
-    for source in *RECORDS, fresh:
-        for name in "postgres.sql", "backup.db":
-            check_queue(source, name, server)
+    check_queues([*RECORDS, fresh], ["postgres.sql", "backup.db"], server)
 
 
 if sys.argv[1:2] == ["--record"]:

@@ -23,7 +23,7 @@ from skips import Skip, need  # noqa: E402
 
 STORED = os.environ.get("TROUPE_STORED", BUILD / "tests" / "troupe-stored")
 ENTRIES = os.environ.get("TROUPE_ENTRIES", BUILD / "tests" / "troupe-entries")
-RELEASES = [path.parent for path in sorted(HERE.glob("*/commit"))]
+RELEASES = sorted((path.parent for path in HERE.glob("*/commit")), key=lambda path: [*map(int, path.name.split("."))])
 OUTBOX_SHARD = (1 << 62) + 1
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("PG")}
 
