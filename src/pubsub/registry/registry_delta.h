@@ -26,8 +26,8 @@ void trp_registry_probe(trp_registry_t *registry, trp_registry_peer_t *peer, uin
 bool trp_registry_sweep(trp_registry_t *registry, trp_registry_peer_t *peer, int64_t *budget);
 
 void trp_registry_on_want(trp_registry_t *registry, trp_registry_peer_t *peer,
-                          const trp_gossip_t *want);
+                          const trp_registry_message_t *want);
 troupe_err_t trp_registry_on_delta(trp_registry_t *registry, trp_registry_peer_t *peer,
-                                   const trp_gossip_t *delta, uint64_t now);
+                                   const trp_registry_message_t *delta, uint64_t now);
 
 #endif

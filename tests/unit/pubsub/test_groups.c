@@ -16,7 +16,7 @@ static town_t town;
 static void open_town(uint32_t nodes)
 {
     town_options_t options = {.nodes = nodes, .dispatchers = 2};
-    options.pubsub.gossip_interval_ns = 200 * UINT64_C(1000000);
+    options.pubsub.retry_interval_ns = 200 * UINT64_C(1000000);
     town_open(&town, &options);
 }
 

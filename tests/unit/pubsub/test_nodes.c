@@ -14,7 +14,7 @@ static town_t town;
 static void open_town(uint32_t nodes)
 {
     town_options_t options = {.nodes = nodes, .dispatchers = 2};
-    options.pubsub.gossip_interval_ns = 200 * UINT64_C(1000000);
+    options.pubsub.retry_interval_ns = 200 * UINT64_C(1000000);
     town_open(&town, &options);
 }
 
@@ -344,14 +344,14 @@ static void paths_are_reached_on_other_nodes(void)
 /* Node 0 tells node 1 of a subscription in the name of node 2. */
 static void forge_bucket(void)
 {
-    trp_gossip_t delta = {
+    trp_registry_message_t delta = {
         .owner = town.nodes[2].uid, .from = 0, .to = 1000, .head = 1000, .len = 1};
-    const trp_gossip_element_t element = {
+    const trp_registry_element_t element = {
         .name = trp_view_from_string("forged"), .version = 1000, .weight = 1};
     trp_buf_t buf;
-    trp_buf_init(&buf, TRP_GOSSIP_SIZE_MAX);
-    CHECK_OK(trp_gossip_put_delta(&buf, &delta));
-    CHECK_OK(trp_gossip_put_element(&buf, &element));
+    trp_buf_init(&buf, TRP_REGISTRY_MESSAGE_SIZE_MAX);
+    CHECK_OK(trp_registry_put_delta(&buf, &delta));
+    CHECK_OK(trp_registry_put_element(&buf, &element));
     CHECK_OK(trp_link_control_send(town.nodes[0].link, town.nodes[1].uid, TRP_SERVICE_PUBSUB,
                                    buf.data, buf.size));
     trp_buf_fini(&buf);
@@ -378,7 +378,7 @@ static void a_forged_bucket_and_garbage_are_refused_and_counted(void)
     CHECK_EQ_U64(town_count_all(&town, 1, "forged"), 0);
     for (uint32_t i = 0; i < 5; i++) {
         CHECK_OK(trp_link_control_send(town.nodes[0].link, town.nodes[1].uid, TRP_SERVICE_PUBSUB,
-                                       "\x95\x05garbage", 9));
+                                       "\x95\x02garbage", 9));
     }
     CHECK_EVENTUALLY(troupe_pubsub_stats(&town.nodes[1].node, &stats) == TROUPE_OK &&
                          stats.refused == before + 6,
