@@ -7,6 +7,7 @@ bound, other versions, other keys."""
 
 import contextlib
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -24,7 +25,7 @@ TOPIC = hexed("news")
 
 
 class Relay:
-    """Carries TCP connections from a port of its own to a target; `change` may alter what a client says."""
+    """Carries TCP connections from a port of its own to a target; `change` may alter what either side says."""
 
     def __init__(self, target, change=lambda data: data):
         self.target = target
@@ -51,14 +52,14 @@ class Relay:
                 except OSError:
                     near.close()
                     continue
-                for pair in ((near, far, self.change), (far, near, lambda data: data)):
+                for pair in ((near, far), (far, near)):
                     threading.Thread(target=self.carry, args=pair, daemon=True).start()
 
-    def carry(self, source, target, change):
+    def carry(self, source, target):
         with contextlib.suppress(OSError):
             for data in iter(lambda: source.recv(1 << 16), b""):
                 self.carried += len(data)
-                target.sendall(change(data))
+                target.sendall(self.change(data))
         for end in (source, target):
             with contextlib.suppress(OSError):
                 end.shutdown(socket.SHUT_RDWR)
@@ -180,17 +181,55 @@ def check_refused(fleet, joiner, reason):
     assert fleet[0].members() == before and are_whole(fleet.nodes[:2]), "the cluster has changed"
 
 
-def another_version_is_refused_on_both_sides():
-    def speak_other(data):
-        return data.replace(b"\xa1v\x01\xa3min\x01", b"\xa1v\x63\xa3min\x63")
+RELEASE = subprocess.check_output([TOOL, "--version"], text=True).split()[-1]
+OTHER_RELEASE = re.sub(r"\d", "7", RELEASE)
 
-    with Fleet(3) as fleet, Relay(("127.0.0.1", fleet[0].port), speak_other) as relay:
+
+@contextlib.contextmanager
+def joiner_with_changed_handshake(change):
+    """Two members, and a third node that reaches them through a relay which changes the handshake."""
+    with Fleet(3) as fleet, Relay(("127.0.0.1", fleet[0].port), change) as relay:
         for node in fleet.nodes[:2]:
             node.seeds = [fleet[0].address]
             node.start()
         wait(10, "two members", lambda: are_whole(fleet.nodes[:2]))
         fleet[2].seeds = [f"127.0.0.1:{relay.port}"]
-        check_refused(fleet, fleet[2], "EVERSION")
+        yield fleet
+
+
+def as_other_release(data):
+    return data.replace(RELEASE.encode(), OTHER_RELEASE.encode())
+
+
+def as_protocol(version, data):
+    return re.sub(b"\xa1v.\xa3min.", b"\xa1v%c\xa3min%c" % (version, version), data)
+
+
+def check_both_name_the_releases(fleet, other):
+    check_refused(fleet, fleet[2], "EVERSION")
+    for node in fleet[0], fleet[2]:
+        assert f"release {RELEASE} cannot form a cluster with release {other}; stop all nodes" in node.log()
+
+
+def another_version_is_refused_on_both_sides():
+    for version in 1, 99:
+        with joiner_with_changed_handshake(lambda data: as_protocol(version, as_other_release(data))) as fleet:
+            check_both_name_the_releases(fleet, OTHER_RELEASE)
+
+
+def a_node_that_names_no_release_has_the_first_protocol():
+    def as_nameless(data):
+        return as_protocol(1, data.replace(b"\xa7release", b"\xa7ignored"))
+
+    with joiner_with_changed_handshake(as_nameless) as fleet:
+        check_both_name_the_releases(fleet, "0.9.0 or earlier")
+
+
+def another_release_with_the_same_protocol_joins():
+    with joiner_with_changed_handshake(as_other_release) as fleet:
+        fleet[2].start()
+        wait(10, "three members", lambda: are_whole(fleet.nodes))
+        assert fleet[0].links()[fleet[2].address]["release"] == OTHER_RELEASE
 
 
 def make_key(path):
@@ -246,6 +285,8 @@ CASES = [
     a_host_with_an_underscore_is_found,
     a_node_behind_a_forwarder_is_a_full_member,
     another_version_is_refused_on_both_sides,
+    a_node_that_names_no_release_has_the_first_protocol,
+    another_release_with_the_same_protocol_joins,
     another_key_is_refused_on_both_sides,
     a_seed_is_found_wherever_its_key_stands,
 ]

@@ -8,8 +8,6 @@
 - stores with an entry that a guest's worker has taken alone and not kept, which is a lease too;
 - a guest's configuration with `node.reconnect` and `security.trust_servers`.
 
-shared_store.py checks that a guest is found by its stored uid after a reconnect, because that takes a running guest.
-
     test_guests.py --record FOLDER    records the stores of the build that the environment names
 """
 

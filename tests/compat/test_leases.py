@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """The stores of each release since 0.4.0 keep workers' leases and delays, JetStream consumers' settings, unfinished
-trims and the cluster's lease. shared_store.py checks the forms that only running nodes exchange.
+trims and the cluster's lease.
 
     test_leases.py --record FOLDER    records the stores of the build that the environment names; needs libfaketime
 """

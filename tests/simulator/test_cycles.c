@@ -255,13 +255,12 @@ static void indexer_thread(troupe_node_t *node TRP_UNUSED, void *inbox)
 
 /* ---- cycles through questions ---------------------------------------------------------------- */
 
-static void begin(way_t way, uint32_t nodes, bool uses_thread)
+static void start(way_t way, uint32_t nodes, bool uses_thread)
 {
     static const troupe_behavior_t front = {.size = sizeof(front), .receive = front_receive};
     static const troupe_behavior_t indexer = {
         .size = sizeof(indexer), .init = indexer_init, .receive = indexer_receive};
     cycle = (struct cycle){.way = way};
-    stage_begin(nodes, 128 * MIB);
     catalogue_start(nodes - 1);
     if (way == WAY_FORWARD || way == WAY_NESTED || way == WAY_HELD || way == WAY_HIDDEN) {
         cycle.asked = stage_spawn(0, &front, "front");
@@ -274,6 +273,12 @@ static void begin(way_t way, uint32_t nodes, bool uses_thread)
         (void)stage_spawn(nodes - 1, &indexer, "indexer");
     }
     stage_sleep(3000);
+}
+
+static void begin(way_t way, uint32_t nodes, bool uses_thread)
+{
+    stage_begin(nodes, 128 * MIB);
+    start(way, nodes, uses_thread);
 }
 
 static void feed(void)
@@ -306,6 +311,28 @@ static void a_subscriber_can_ask_its_publisher_in_any_way(void)
             check_progress();
         }
     }
+}
+
+static void configure_guest_and_server(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    stage_configure(index, options, user);
+    options->seeds = (troupe_string_list_t){options->seeds.items + 1, 1};
+    options->guest = index == 0;
+    options->reconnect = true;
+}
+
+/* The guest's actors keep the uid of its start, and the server knows it by a later one. */
+static void a_cycle_through_a_guest_that_has_reconnected_keeps_moving(void)
+{
+    stage_begin_with(2, 128 * MIB, configure_guest_and_server);
+    REQUIRE_OK(troupe_sim_pause(stage.sim, 0, true));
+    stage_sleep(10000);
+    REQUIRE_OK(troupe_sim_pause(stage.sim, 0, false));
+    stage_sleep(10000);
+    CHECK(strstr(stage.warnings, "node.back") != NULL);
+    start(WAY_ASK, 2, false);
+    feed();
+    check_progress();
 }
 
 static void a_publisher_that_feeds_itself_runs_only_to_answer(void)
@@ -502,6 +529,7 @@ static void a_coordinator_that_gets_its_results_back_slows_its_feeder(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_subscriber_can_ask_its_publisher_in_any_way),
+    CHECK_CASE(a_cycle_through_a_guest_that_has_reconnected_keeps_moving),
     CHECK_CASE(a_publisher_that_feeds_itself_runs_only_to_answer),
     CHECK_CASE(a_health_check_does_not_defeat_back_pressure),
     CHECK_CASE(a_question_that_nobody_waits_for_is_no_cycle),

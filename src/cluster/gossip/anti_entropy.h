@@ -31,7 +31,7 @@ void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpa
 
 /* Tells a newcomer when it knows all members. The voter set cannot, because it lists no guests.
  *
- * A peer answers in order, so a ping marks the end of the answers to all earlier messages, with peers of any release:
+ * A peer answers in order, so a ping marks the end of the answers to all earlier messages:
  *
  *     SYNC, PING -->    <-- VECTORs, ACK    wanted records, PING -->    <-- RECORDS, ACK
  *

@@ -84,19 +84,16 @@ static void item_put_status(trp_pack_t *pack, const trp_item_t *item, size_t ext
 
 static void item_put_member(trp_pack_t *pack, const trp_item_t *item)
 {
-    bool has_strategy = item->identity.strategy != 0;
-    bool has_key = has_strategy && item->identity.key.size > 0;
-    item_put_status(pack, item, has_key ? 6 : has_strategy ? 5 : 3);
+    const bool has_key = item->identity.key.size > 0;
+    item_put_status(pack, item, has_key ? 6 : 5);
     trp_pack_text(pack, item->identity.address);
     trp_pack_text(pack, item->identity.name);
     trp_pack_array(pack, item->identity.roles_len);
     for (size_t i = 0; i < item->identity.roles_len; i++) {
         trp_pack_text(pack, item->identity.roles[i]);
     }
-    if (has_strategy) {
-        trp_pack_u64(pack, item->identity.strategy);
-        trp_pack_u64(pack, item->identity.quorum_len);
-    }
+    trp_pack_u64(pack, item->identity.strategy);
+    trp_pack_u64(pack, item->identity.quorum_len);
     if (has_key) {
         trp_pack_text(pack, item->identity.key);
     }
@@ -206,10 +203,8 @@ static bool item_take_identity(trp_unpack_t *fields, trp_identity_view_t *identi
     for (size_t i = 0; i < roles.len; i++) {
         identity->roles[i] = trp_unpack_string(&roles, TRP_UNPACK_TEXT, SIZE_MAX);
     }
-    if (trp_unpack_has_more(fields)) {
-        identity->strategy = trp_unpack_u32(fields);
-        identity->quorum_len = trp_unpack_u32(fields);
-    }
+    identity->strategy = trp_unpack_u32(fields);
+    identity->quorum_len = trp_unpack_u32(fields);
     if (trp_unpack_has_more(fields)) {
         identity->key = trp_unpack_string(fields, TRP_UNPACK_TEXT, SIZE_MAX);
     }

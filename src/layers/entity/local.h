@@ -180,7 +180,7 @@ static inline troupe_text_t trp_entity_key(const trp_entity_t *entity)
     return (troupe_text_t){(const char *)entity - entity->key_size, entity->key_size};
 }
 
-/* A second key in the entity's shard, which release 0.2 does not load. It is longer than any entity's key. */
+/* A second key in the entity's shard. It is longer than any entity's key. */
 static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity,
                                                 char out[TROUPE_ENTITY_KEY_SIZE_MAX + 1])
 {

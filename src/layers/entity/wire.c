@@ -39,10 +39,12 @@ static void wire_get_set(const uint8_t *in, trp_shard_set_t *ret_set)
 static size_t wire_fields_size(uint8_t kind)
 {
     switch (kind) {
-    case TRP_CONTROL_STATUS:
     case TRP_CONTROL_CHALLENGE:
         return sizeof(uint64_t);
-    case TRP_CONTROL_LAST_WRITE: /* Two numbers, as in a claim. A third is optional. */
+    case TRP_CONTROL_STATUS:
+        return 2 * sizeof(uint64_t);
+    case TRP_CONTROL_LAST_WRITE:
+        return 3 * sizeof(uint64_t);
     case TRP_CONTROL_CLAIM:
         return WIRE_CLAIM_SIZE;
     case TRP_CONTROL_GRANT:
@@ -57,19 +59,24 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
     uint8_t bytes[WIRE_HEAD_SIZE + WIRE_GRANT_SIZE] = {control->kind, control->flags};
     uint8_t *fields = bytes + WIRE_HEAD_SIZE;
     trp_store_le64(bytes + 2, control->id);
-    trp_store_le64(fields, wire_fields_size(control->kind) == sizeof(uint64_t) ? control->serial
-                                                                               : control->epoch);
-    trp_store_le64(fields + 8,
-                   control->kind == TRP_CONTROL_CLAIM ? control->digest : control->floor);
-    if (control->kind == TRP_CONTROL_LAST_WRITE) {
+    if (control->kind == TRP_CONTROL_STATUS) {
+        trp_store_le64(fields, control->serial);
+        trp_store_le64(fields + 8, control->went_back);
+    } else if (control->kind == TRP_CONTROL_CHALLENGE) {
+        trp_store_le64(fields, control->serial);
+    } else if (control->kind == TRP_CONTROL_LAST_WRITE) {
         trp_store_le64(fields, control->serial);
         trp_store_le64(fields + 8, control->writer);
-        trp_store_le64(fields + WIRE_CLAIM_SIZE, control->mark_turn);
-        const size_t mark_size = control->mark_turn != 0 ? sizeof(uint64_t) : 0;
-        return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + WIRE_CLAIM_SIZE + mark_size);
+        trp_store_le64(fields + 16, control->mark_turn);
+    } else if (control->kind == TRP_CONTROL_CLAIM) {
+        trp_store_le64(fields, control->epoch);
+        trp_store_le64(fields + 8, control->digest);
+    } else if (control->kind == TRP_CONTROL_GRANT) {
+        trp_store_le64(fields, control->epoch);
+        trp_store_le64(fields + 8, control->floor);
+        wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
+        wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
     }
-    wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
-    wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
     return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + wire_fields_size(control->kind));
 }
 
@@ -111,6 +118,7 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
         trp_wire_offer_t offer;
         control.offers = data;
         control.serial = trp_load_le64(fields);
+        control.went_back = trp_load_le64(fields + 8);
         while (data.size > 0) {
             if (!trp_control_take_offer(&data, &offer)) {
                 return TROUPE_EPROTOCOL;
@@ -121,7 +129,7 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
     } else if (control.kind == TRP_CONTROL_LAST_WRITE) {
         control.serial = trp_load_le64(fields);
         control.writer = trp_load_le64(fields + 8);
-        control.mark_turn = data.size >= sizeof(uint64_t) ? trp_load_le64(data.data) : 0;
+        control.mark_turn = trp_load_le64(fields + 16);
     } else if (control.kind == TRP_CONTROL_CLAIM) {
         control.epoch = trp_load_le64(fields);
         control.digest = trp_load_le64(fields + 8);

@@ -114,7 +114,6 @@ typedef enum trp_control_kind {
     TRP_CONTROL_RESUME = 9,
     TRP_CONTROL_ASK_WRITE = 10,
     TRP_CONTROL_LAST_WRITE = 11,
-    TRP_CONTROL_WENT_BACK = 12,
 } trp_control_kind_t;
 
 /* The flags of a RESUME. */
@@ -122,13 +121,8 @@ enum { TRP_RESUME_STORE = 1 << 0, TRP_RESUME_ENTITIES = 1 << 1 };
 
 enum {
     TRP_STATUS_LEASED = 1 << 0,  /* The node may run entities on a lease from its peers. */
-    TRP_STATUS_WRITES = 1 << 1,  /* Its writer must not be ended. */
-    TRP_STATUS_PROVES = 1 << 2,  /* It answers a CHALLENGE. */
-    TRP_STATUS_STOPPED = 1 << 3, /* Its writer has failed, and waits for a RESUME. */
-    TRP_STATUS_YIELDS =
-        1 << 4, /* While it lacks a link to a member with this flag, its offers are leaving. */
-    TRP_STATUS_TELLS_WRITE = 1 << 5, /* It has a store, and answers an ASK_WRITE. */
-    TRP_STATUS_QUEUES = 1 << 6,      /* Its durable topics know keys and delays. */
+    TRP_STATUS_WRITES = 1 << 1,  /* Its writer must not be ended, and it answers a CHALLENGE. */
+    TRP_STATUS_STOPPED = 1 << 2, /* Its writer has failed, and waits for a RESUME. */
 };
 
 enum {
@@ -152,11 +146,12 @@ typedef struct trp_control {
     /* STATUS. PROOF: 1 if the sender's database has that turn. LAST_WRITE: 1 if the sender is active. */
     uint8_t flags;
     /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. HEARD: a status's serial.
-     * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. WENT_BACK: see fence/loss/losses.h. */
+     * CHALLENGE, PROOF: a writer's. ASK_WRITE, LAST_WRITE: the asker's round. */
     uint64_t id;
     uint64_t serial;        /* STATUS. CHALLENGE, LAST_WRITE: the writer's turn. */
     uint64_t writer;        /* LAST_WRITE. */
     uint64_t mark_turn;     /* LAST_WRITE. */
+    uint64_t went_back;     /* STATUS: see fence/loss/losses.h. */
     trp_view_t offers;      /* STATUS. */
     uint64_t epoch;         /* CLAIM, GRANT. */
     uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */

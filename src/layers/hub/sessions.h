@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Finds, refreshes and disconnects the connections of a session. An *order* does so on all nodes. It is a cast to a
- * connection that does not exist, so older nodes ignore it. Its data is the array [session, groups...].
+ * connection that does not exist. Its data is the array [session, groups...].
  *
  * Thread rule: in a shard actor's callbacks. */
 

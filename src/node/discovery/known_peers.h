@@ -7,8 +7,8 @@
  *     events of members --> list (newest first) --> actor, once a second --> offload: file
  *
  * A member that left in order is removed. One that died stays until newer ones push it out, since it may
- * return. The file also holds the last view of a node that lost a split, in lines that release 0.1.0
- * skips as comments:
+ * return. The file also holds the last view of a node that lost a split, in lines that look like
+ * comments:
  *
  *     # cluster 0c0ffee00c0ffee0             the mark of the cluster, which the file always has
  *     # lost-split member 10.0.0.1:7000      or "self" or "gone" in place of "member"

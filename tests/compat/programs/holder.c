@@ -1,17 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The guest of test_guests.py and shared_store.py, which is built with a release since 0.8.0. For each topic, a thread
- * takes the first entries, and says so. Three threads keep their entries and never settle them. The fourth takes one
- * entry alone, and stays in its callback until the file that FINISH_FILE names exists. */
+/* The guest with which test_guests.py records leases. For each topic, a thread takes the first entries, and says so.
+ * Three threads keep their entries and never settle them. The fourth takes one entry alone, and stays in its
+ * callback. */
 
 #include <pthread.h>
-#include <stdlib.h>
 
 #include "expect.h"
 
 #define HOUR_MS 3600000u
-#define POLL_US 50000u
 
 typedef struct holder {
     const char *topic;
@@ -31,14 +29,10 @@ static troupe_err_t holder_keep(const troupe_entry_t *entry, void *context)
 
 static troupe_err_t holder_work(const troupe_entry_t *entry, void *context)
 {
-    /* NOLINTNEXTLINE(concurrency-mt-unsafe): nothing sets a variable. */
-    const char *path = getenv("FINISH_FILE");
     (void)entry;
     (void)context;
     (void)fputs("the worker has begun\n", stderr);
-    while (path == NULL || access(path, F_OK) != 0) {
-        (void)usleep(POLL_US);
-    }
+    (void)pause();
     return TROUPE_EEND;
 }
 

@@ -30,7 +30,7 @@ typedef struct remote_hello {
     bool
         takes_detour; /* An answer comes on the node's DEALER, and any other HELLO through a tunnel. */
     const remote_t *via; /* The server of that tunnel. */
-    uint64_t flipped;    /* Capabilities that differ from those of this release. */
+    uint64_t flipped;    /* Capabilities that differ from the usual ones. */
     uint64_t next_ordinary, next_control, tables;
 } remote_hello_t;
 

@@ -75,7 +75,6 @@ static void an_envelope_is_read_as_written_whatever_its_options(void)
                                          .target = UINT64_C(0xaabbccdd11223344),
                                          .sender = 99,
                                          .sender_node = 1000,
-                                         .trace = {1, 2},
                                          .deadline_ms = 3,
                                          .token = 4};
         uint8_t *body = trp_wire_put_envelope(bytes, &envelope);
@@ -93,7 +92,7 @@ static void an_envelope_is_read_as_written_whatever_its_options(void)
         CHECK_EQ_U64(read.type, envelope.type);
         CHECK_EQ_U64(read.flags, envelope.flags);
         CHECK_EQ_U64(read.sender_node, (flags & TRP_ENVELOPE_FOREIGN) != 0 ? 1000 : 0);
-        CHECK_EQ_U64(read.trace[1], (flags & TRP_ENVELOPE_TRACE) != 0 ? 2 : 0);
+        CHECK_EQ_U64(read.deadline_ms, (flags & TRP_ENVELOPE_DEADLINE) != 0 ? 3 : 0);
         CHECK_EQ_U64(read.token, (flags & TRP_ENVELOPE_TOKEN) != 0 ? 4 : 0);
         for (size_t cut = 0; cut < whole; cut++) {
             view = trp_view_make(bytes, cut);
@@ -204,7 +203,7 @@ static void the_documented_hello_is_understood(void)
     CHECK_EQ_U64(hello.version, TRP_LINK_VERSION);
     CHECK_EQ_U64(hello.version_min, TRP_LINK_VERSION_MIN);
     CHECK_EQ_U64(hello.uid, UINT64_C(0x99aabbccddeeff00));
-    CHECK_EQ_U64(hello.capabilities, TRP_LINK_CAPS);
+    CHECK_EQ_U64(hello.capabilities, TRP_LINK_CAP_ENTITIES);
     CHECK(trp_view_equal_string(hello.cluster, "shop"));
     CHECK(trp_view_equal_string(hello.name, "b"));
     CHECK(trp_view_equal_string(hello.address, "10.0.0.2:7000"));

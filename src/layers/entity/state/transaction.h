@@ -60,7 +60,7 @@ void trp_transaction_fini(trp_local_t *local);
  * is removed once the entity has started and its due timers have fired. An entity that finds its guard is a *suspect*.
  * Suspects start one at a time, so only the culprit's count goes on rising, until it is refused for a while.
  *
- * The cell looks like a timer that never fires, which release 0.2 can load.
+ * The cell is stored as a timer that never fires.
  *
  * Thread rule: owner dispatcher. */
 

@@ -59,11 +59,9 @@ uint8_t *trp_wire_put_envelope(uint8_t *out, const trp_envelope_t *envelope)
         trp_store_le64(out, envelope->sender_node);
         out += 8;
     }
-    if ((envelope->flags & TRP_ENVELOPE_TRACE) != 0) {
-        trp_store_le64(out, envelope->trace[0]);
-        trp_store_le64(out + 8, envelope->trace[1]);
-        trp_store_le64(out + 16, envelope->deadline_ms);
-        out += 24;
+    if ((envelope->flags & TRP_ENVELOPE_DEADLINE) != 0) {
+        trp_store_le64(out, envelope->deadline_ms);
+        out += 8;
     }
     if ((envelope->flags & TRP_ENVELOPE_TOKEN) != 0) {
         trp_store_le64(out, envelope->token);
@@ -79,11 +77,9 @@ static void wire_get_extra(const uint8_t *in, trp_envelope_t *envelope)
         envelope->sender_node = trp_load_le64(in);
         in += 8;
     }
-    if ((envelope->flags & TRP_ENVELOPE_TRACE) != 0) {
-        envelope->trace[0] = trp_load_le64(in);
-        envelope->trace[1] = trp_load_le64(in + 8);
-        envelope->deadline_ms = trp_load_le64(in + 16);
-        in += 24;
+    if ((envelope->flags & TRP_ENVELOPE_DEADLINE) != 0) {
+        envelope->deadline_ms = trp_load_le64(in);
+        in += 8;
     }
     if ((envelope->flags & TRP_ENVELOPE_TOKEN) != 0) {
         envelope->token = trp_load_le64(in);

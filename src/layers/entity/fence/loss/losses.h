@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The stored record of lost commits: three numbers in cells of the shard 2^62, which older releases ignore.
+/* The stored record of lost commits: three numbers in cells of the shard 2^62.
  *
  *     went_back   rises when a node sees that confirmed writes are lost; outdates earlier deliveries to workers
  *     stopped     rises with it, unless that node has store.resume_after_loss, or finds its loss after a resume

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Three nodes of a release are replaced by today's, one at a time, while all of them publish.
+"""Three nodes are replaced one at a time, as in a rolling upgrade, while all of them publish.
 
 Every process publishes numbered messages to each of the two others. Such a stream has its own topic and one
 subscriber, so a publish has exactly one outcome. A node leaves while streams run to it and from it. Its counters are
@@ -13,8 +13,8 @@ read after it has left and before its process ends, because a stopped node has n
 1. A subscriber gets its stream from the first message on, in order, without a gap or a repeat. Only the end of a
    stream can be missing.
 2. A message arrives if it was published before either of its two nodes was asked to leave. So the streams between
-   today's nodes are complete.
-3. The counters of each process balance. Today's nodes end with nothing in flight. A node that has left can no longer
+   the new nodes are complete.
+3. The counters of each process balance. The new nodes end with nothing in flight. A node that has left can no longer
    send, so its links keep what it still publishes. Its counters show these messages as in flight, and they end with
    the process. They are called stranded here, and cannot be more than that node published after it was asked to leave.
    Such a node refuses to publish, which ends its streams.
@@ -24,24 +24,19 @@ read after it has left and before its process ends, because a stopped node has n
    first two terms, and the nodes count the others.
 
 The nodes count no single peer's messages. So one loss could hide in the range of rule 4: the very end of a stream that
-a leaving node's link acknowledges and never counts as received.
-
-`.ci/nightly compat` runs this, with the variables of mixed_cluster.py."""
+a leaving node's link acknowledges and never counts as received."""
 
 import concurrent.futures
 import copy
 import dataclasses
 import itertools
-import os
 import subprocess
 import sys
 import threading
 from pathlib import Path
 
-OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUILD_DIR"])
-os.environ.update(TROUPE_TOOL=str(NEW / "troupe"), TROUPE_PUPPET=str(NEW / "tests" / "troupe-puppet"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from fleet import Fleet, Puppets, are_whole, hexed, is_balanced, quiet, run, wait  # noqa: E402
+from fleet import TOOL, Fleet, Puppets, are_whole, hexed, is_balanced, quiet, run, wait  # noqa: E402
 
 BATCH = 100
 MESSAGES_PER_STEP = 3000  # For each stream, between two changes of the cluster.
@@ -55,11 +50,6 @@ class SharedPuppets(Puppets):
     def tell(self, command):
         with self.lock:
             return super().tell(command)
-
-    def start_from(self, build):
-        self.program = build / "tests" / "troupe-puppet"
-        self.start()
-        assert os.path.samefile(f"/proc/{self.process.pid}/exe", self.program)
 
 
 @dataclasses.dataclass
@@ -155,7 +145,7 @@ class Upgrade:
         """Waits until the three are one cluster, in which no process has changed its uid, and starts new streams."""
         for node in newcomers:
             assert node.wait_event(event="up")["error"] == "TROUPE_OK"
-            subprocess.run([NEW / "troupe", "ready", "--wait", "30s", "--socket", node.admin], check=True,
+            subprocess.run([TOOL, "ready", "--wait", "30s", "--socket", node.admin], check=True,
                            stdout=subprocess.DEVNULL)
         wait(30, "one cluster", lambda: are_whole(self.nodes))
         members = self.nodes[0].members()
@@ -202,12 +192,11 @@ def a_rolling_upgrade_keeps_one_cluster_and_accounts_for_every_message():
     with Fleet(3, SharedPuppets) as fleet, concurrent.futures.ThreadPoolExecutor(6) as pool:
         upgrade = Upgrade(fleet.nodes, pool)
         try:
-            for node in fleet.nodes:
-                node.start_from(OLD)
+            fleet.start()
             upgrade.admit(fleet.nodes)
             for node in fleet.nodes:  # The first seed goes first: it must join, and not found a second cluster.
                 upgrade.retire(node)
-                node.start_from(NEW)
+                node.start()
                 upgrade.admit([node])
             upgrade.finish()
         finally:
