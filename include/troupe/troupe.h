@@ -10,7 +10,8 @@
  * - Outputs come last, and are named `ret_...`. Unless a function says otherwise, they are written
  *   only on success.
  * - Options are structs whose first field is their `sizeof`. Zero means the default. Write them in
- *   place with TROUPE_WITH, or start from their `_INIT` macro, which sets only the sizes.
+ *   place with TROUPE_WITH, or start from their `_INIT` macro, which sets only the sizes. A call
+ *   refuses any other `size` with EINVAL.
  * - Names that begin with troupe_detail or TROUPE_DETAIL are internal.
  * - A `T **` argument gives the object away. The pointer is set to NULL once the function has taken
  *   or freed the object.
