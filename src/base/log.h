@@ -38,6 +38,10 @@ typedef struct trp_log_limit {
 
 void trp_log_init(trp_log_t *log, troupe_log_fn sink, void *user, troupe_log_level_t level);
 
+/* These find the level or the module of that name, in any case of its letters. ENOENT: there is none. */
+troupe_err_t trp_log_level_parse(const char *name, troupe_log_level_t *ret_level);
+troupe_err_t trp_log_room_parse(const char *name, troupe_log_room_t *ret_room);
+
 /* Level of one room; may be changed while others log. */
 void trp_log_set_level(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level);
 

@@ -13,6 +13,7 @@
 #include "base/ascii.h"
 #include "base/attr.h"
 #include "base/json.h"
+#include "base/log.h"
 #include "base/text.h"
 
 static const char *const log_level_names[] = {"?",    "trace", "debug", "info",
@@ -34,7 +35,7 @@ const char *troupe_log_room_name(troupe_log_room_t room)
     return (size_t)room < TRP_ARRAY_LEN(log_room_names) ? log_room_names[room] : "?";
 }
 
-troupe_err_t troupe_log_level_parse(const char *name, troupe_log_level_t *ret_level)
+troupe_err_t trp_log_level_parse(const char *name, troupe_log_level_t *ret_level)
 {
     if (name == NULL || ret_level == NULL) {
         return TROUPE_EINVAL;
@@ -48,7 +49,7 @@ troupe_err_t troupe_log_level_parse(const char *name, troupe_log_level_t *ret_le
     return TROUPE_ENOENT;
 }
 
-troupe_err_t troupe_log_room_parse(const char *name, troupe_log_room_t *ret_room)
+troupe_err_t trp_log_room_parse(const char *name, troupe_log_room_t *ret_room)
 {
     if (name == NULL || ret_room == NULL) {
         return TROUPE_EINVAL;

@@ -9,11 +9,6 @@
 #define VERSION_TEXT(major, minor, patch)                                                          \
     VERSION_TEXT_OF(major) "." VERSION_TEXT_OF(minor) "." VERSION_TEXT_OF(patch)
 
-int troupe_version_number(void)
-{
-    return TROUPE_VERSION_NUMBER;
-}
-
 const char *troupe_version_text(void)
 {
     return VERSION_TEXT(TROUPE_VERSION_MAJOR, TROUPE_VERSION_MINOR, TROUPE_VERSION_PATCH);

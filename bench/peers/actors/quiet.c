@@ -68,8 +68,6 @@ int main(void)
     troupe_node_t *node;
     troupe_port_t *port;
     troupe_ref_t ref;
-    peer_require(troupe_version_number() == TROUPE_VERSION_NUMBER,
-                 "the library is of another release");
     options.dispatchers = 1;
     options.log_level = TROUPE_LOG_ERROR;
     quiet_check(troupe_node_create(&options, &node));

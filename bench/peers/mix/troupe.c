@@ -44,8 +44,6 @@ static void transport_start_node(bool is_first)
     char address[MIX_ADDRESS_SIZE];
     const char *seed = address;
     (void)snprintf(address, sizeof(address), "127.0.0.1:%u", mix_options.ports[0]);
-    peer_require(troupe_version_number() == TROUPE_VERSION_NUMBER,
-                 "the library is of another release");
     options.bind = is_first ? address : "127.0.0.1:0";
     options.seeds = (troupe_string_list_t){&seed, is_first ? 0 : 1};
     if (mix_options.processes == 0 && mix_options.dispatchers == 0) {

@@ -164,7 +164,6 @@ int main(int argc, char **argv)
         load = strcmp(argv[1], loads[i].name) == 0 ? &loads[i] : load;
     }
     load_check(load != NULL ? TROUPE_OK : TROUPE_EINVAL);
-    load_check(troupe_version_number() == TROUPE_VERSION_NUMBER ? TROUPE_OK : TROUPE_EVERSION);
     options.dispatchers = 2;
     options.log_level = TROUPE_LOG_ERROR;
     spawn.place = TROUPE_PLACE(0);

@@ -75,7 +75,6 @@ static void library_and_headers_are_of_one_version(void)
     (void)snprintf(text, sizeof(text), "%d.%d.%d", TROUPE_VERSION_MAJOR, TROUPE_VERSION_MINOR,
                    TROUPE_VERSION_PATCH);
     CHECK_EQ_STR(troupe_version_text(), text);
-    CHECK_EQ_I64(troupe_version_number(), TROUPE_VERSION_NUMBER);
 }
 
 static void misuse_is_noticed(void)

@@ -149,20 +149,20 @@ static void names_of_levels_and_rooms_round_trip(void)
 {
     for (int i = TROUPE_LOG_TRACE; i <= TROUPE_LOG_OFF; i++) {
         troupe_log_level_t level = TROUPE_LOG_OFF;
-        CHECK_OK(troupe_log_level_parse(troupe_log_level_name((troupe_log_level_t)i), &level));
+        CHECK_OK(trp_log_level_parse(troupe_log_level_name((troupe_log_level_t)i), &level));
         CHECK_EQ_I64(level, i);
     }
     for (int i = 0; i < TROUPE_LOG_ROOM_COUNT; i++) {
         troupe_log_room_t room = TROUPE_LOG_USER;
-        CHECK_OK(troupe_log_room_parse(troupe_log_room_name((troupe_log_room_t)i), &room));
+        CHECK_OK(trp_log_room_parse(troupe_log_room_name((troupe_log_room_t)i), &room));
         CHECK_EQ_I64(room, i);
     }
     troupe_log_level_t level = TROUPE_LOG_OFF;
     troupe_log_room_t room = TROUPE_LOG_USER;
-    CHECK_ERR(troupe_log_level_parse("?", &level), TROUPE_ENOENT);
-    CHECK_ERR(troupe_log_room_parse("attic", &room), TROUPE_ENOENT);
-    CHECK_ERR(troupe_log_level_parse(NULL, &level), TROUPE_EINVAL);
-    CHECK_ERR(troupe_log_room_parse("link", NULL), TROUPE_EINVAL);
+    CHECK_ERR(trp_log_level_parse("?", &level), TROUPE_ENOENT);
+    CHECK_ERR(trp_log_room_parse("attic", &room), TROUPE_ENOENT);
+    CHECK_ERR(trp_log_level_parse(NULL, &level), TROUPE_EINVAL);
+    CHECK_ERR(trp_log_room_parse("link", NULL), TROUPE_EINVAL);
     CHECK_EQ_STR(troupe_log_level_name((troupe_log_level_t)99), "?");
     CHECK_EQ_STR(troupe_log_room_name((troupe_log_room_t)99), "?");
 }

@@ -116,6 +116,8 @@ static inline trp_connector_t *trp_connector_of(trp_session_origin_t *source)
 trp_connector_t *trp_connector_find(trp_gateway_t *gateway, uint64_t id);
 /* As troupe_connector_get. Any thread. */
 void trp_connector_get(trp_connector_t *connector, troupe_connector_info_t *ret_info);
+/* Returns a static text such as "resolving", or "?" for an unknown value. Any thread. */
+const char *trp_connector_state_name(troupe_connector_state_t state);
 /* Implements trp_session_origin_ops_t.free. */
 void trp_connector_free(trp_session_origin_t *source);
 

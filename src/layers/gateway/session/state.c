@@ -3,8 +3,6 @@
 
 #include "gateway/session/state.h"
 
-#include <troupe/session.h>
-
 #include "base/assert.h"
 #include "base/attr.h"
 
@@ -133,7 +131,7 @@ static const char *const unsent_names[] = {
 
 _Static_assert(TRP_ARRAY_LEN(unsent_names) == TROUPE_UNSENT_LEN, "each reason has its name");
 
-const char *troupe_unsent_name(troupe_unsent_t reason)
+const char *trp_session_unsent_name(troupe_unsent_t reason)
 {
     return (size_t)reason < TRP_ARRAY_LEN(unsent_names) ? unsent_names[reason] : "?";
 }

@@ -23,6 +23,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <troupe/session.h>
+
 typedef enum trp_session_phase {
     TRP_SESSION_HANDSHAKE, /* No actor exists yet. */
     TRP_SESSION_OPEN,      /* The actor runs. */
@@ -80,6 +82,9 @@ typedef enum trp_session_event {
 bool trp_session_state_allows(trp_session_state_t state, trp_session_event_t event);
 /* Makes the transition. It asserts that the state allows the event. */
 void trp_session_state_apply(trp_session_state_t *state, trp_session_event_t event);
+
+/* Returns a static text such as "overtaken", or "?" for an unknown value. Any thread. */
+const char *trp_session_unsent_name(troupe_unsent_t reason);
 
 /* Whether frames are still read for the actor. */
 static inline bool trp_session_takes_input(const trp_session_state_t *state)
