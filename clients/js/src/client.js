@@ -142,9 +142,9 @@ export class HubClient {
     }
 
     // If no token can be made, the login stays, and the hub repeats its notice.
-    async #renewSession(verb) {
+    async #renewSession() {
         const connection = this.#connection;
-        const command = await this.#session.renew(verb).catch((cause) => {
+        const command = await this.#session.renew().catch((cause) => {
             this.#events.emit("error", new HubError("callback", "no token was made", { cause }));
         });
         const done = (error) =>
@@ -261,7 +261,7 @@ export class HubClient {
         } else if (action === "@presence") {
             this.#events.emit("presence", data);
         } else if (action === "@expiring") {
-            this.#renewSession(data?.renew ? "renew" : "auth");
+            this.#renewSession();
             this.#events.emit("expiring", data);
         } else if (action !== "@skip") {
             this.#subscribers.emit(action, data, broadcast);

@@ -65,10 +65,10 @@ export class Session {
     // Makes the next token while requests go on. Resolves to the command, or to nothing if the
     // client has no token. The command does nothing if the program has changed the session,
     // or if a later renewal has overtaken it.
-    async renew(verb) {
+    async renew() {
         const number = ++this.#renewals;
         const credential = this.#credential;
-        const text = credential === LOGGED_OUT ? undefined : await commandOf(credential, verb);
+        const text = credential === LOGGED_OUT ? undefined : await commandOf(credential, "renew");
         const command = async (connection) => {
             const isWanted = credential === this.#credential && number > this.#lastSentRenewal;
             const wanted = Promise.resolve(isWanted ? text : undefined);

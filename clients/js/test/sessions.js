@@ -117,7 +117,7 @@ for (const [kind, token] of Object.entries({ callback: fail, timeout: never })) 
     });
 }
 
-const EXPIRING = { id: "@", action: "@expiring", data: { ms: 500 } };
+const EXPIRING = { id: "@", action: "@expiring", data: { ms: 500, renew: true } };
 
 async function loggedIn({ accept }) {
     const peer = await accept();
@@ -158,7 +158,7 @@ scene("a login is renewed while requests go on", { retriesOnClose: 1 }, async (s
     give("new");
     await settle();
     requests.push(client.request("b"));
-    peer.hear("a", "auth:new");
+    peer.hear("a", "renew:new");
     equal(notices.join(), "500");
     await peer.drop(); // The renewal costs no request its retry, and fails none that waits.
     const later = await loggedIn(stage);
@@ -195,7 +195,7 @@ scene("a token that cannot be renewed leaves the connection open", {}, async (st
 
 scene("a renewal that the hub cannot check fails no request", { token: "t" }, async (stage) => {
     const peer = await loggedIn(stage);
-    await peer.say({ ...EXPIRING, data: { ms: 500, renew: true } });
+    await peer.say(EXPIRING);
     const request = stage.client.request("a");
     peer.hear("renew:t");
     await peer.say("auth:later");
@@ -212,5 +212,5 @@ scene("a token that comes late does not replace a newer one", {}, async (stage) 
     await peer.say("auth:success");
     give("late");
     await settle();
-    peer.hear("auth:newer");
+    peer.hear("renew:newer");
 });
