@@ -36,7 +36,7 @@ function(troupe_add_peer harness system source)
     target_compile_options(${name} PRIVATE ${troupe_lto_options})
     target_link_options(${name} PRIVATE ${troupe_lto_options})
     target_link_libraries(${name} PRIVATE troupe_flags Threads::Threads m ${ARGN})
-    # All releases have one soname. An RPATH, unlike a RUNPATH, comes before LD_LIBRARY_PATH.
+    # An installed copy may have the same soname. An RPATH, unlike a RUNPATH, comes before LD_LIBRARY_PATH.
     target_link_options(${name} PRIVATE LINKER:--disable-new-dtags)
     add_dependencies(bench-topic-peers ${name})
 endfunction()

@@ -32,6 +32,6 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # The compatibility tests read earlier releases.
+          fetch-depth: 0 # The compatibility tests read the last release.
           persist-credentials: false
       - run: .ci/run

@@ -76,11 +76,6 @@ reaches worker --via worker
 reaches worker --socket "$first"
 TROUPE_ADMIN_SOCKET=$first reaches worker
 
-# A node before 0.7 binds its socket, and does not write to the lock file.
-touch -d '1 hour ago' "$first.lock"
-reaches worker
-touch "$first.lock"
-
 # The server gets its commands while other nodes are paused, and after the guest has gone.
 halt "$worker"
 halt "$stranger"

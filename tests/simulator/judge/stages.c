@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Runs the stages of a program, and counts what they send and handle. Only the public API of release 0.3.0 is used. */
+/* Runs the stages of a program, and counts what they send and handle. Only the public API is used, so that it also builds with the last release. */
 
 #include "stages.h"
 

@@ -526,8 +526,8 @@ static void a_login_that_expires_is_renewed_on_its_socket(void)
     EXPECT("auth:+");
     say("auth:success");
     EXPECT("'a:slow'");
-    say("{'id':'@','action':'@expiring','data':{'ms':500}}");
-    EXPECT("auth:++");
+    say("{'id':'@','action':'@expiring','data':{'ms':500,'renew':true}}");
+    EXPECT("renew:++");
     say("auth:success");
     answer(last_id, "'data':1");
     REPLY(pending, "1");

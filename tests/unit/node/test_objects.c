@@ -147,7 +147,7 @@ static void a_struct_replaces_only_bytes_whose_users_can_read_it(void)
     CHECK(troupe_type_forms(node, packed).object.id == object.id);
     CHECK(troupe_type_forms(node, object).bytes.id == packed.id);
 
-    /* The C++ header of release 0.3 registers these options. */
+    /* A program may also register these options itself. */
     const troupe_type_options_t bytes = {sizeof(bytes), "old", .layout = &layouts[1]};
     CHECK_OK(troupe_type_register_packed(node, bytes.layout, &packed));
     CHECK_OK(troupe_type_register(node, &bytes, &again));

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A node with a keyed service, which also builds with release 0.1.0. mixed_cluster.py drives it.
+/* A node with a keyed service, which core_mixed.sh drives.
  *
  *     keyed [SEED]
  *
