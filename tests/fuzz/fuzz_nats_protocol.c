@@ -46,7 +46,8 @@ static void check_jetstream(const trp_nats_message_t *message)
     TRP_ASSERT(request.window <= TROUPE_CONSUMER_WINDOW_MAX &&
                (request.ack_timeout_ms | request.settlement.delay_ms) <= UINT32_MAX);
     const troupe_lease_t lease = request.settlement.lease;
-    const trp_durable_frame_t answer = {.id = lease.id, .seq = lease.generation, .len = UINT64_MAX};
+    const trp_durable_pulled_t answer = {
+        .lease_id = lease.id, .generation = lease.generation, .undelivered_len = UINT64_MAX};
     const trp_durable_entry_t entry = {
         .seq = lease.seq, .time_ms = UINT64_MAX, .failures = UINT32_MAX};
     const bool is_read = trp_js_request_parse(

@@ -248,13 +248,12 @@ static void tell_batch(troupe_node_t *node, uint64_t id)
     uint8_t bytes[64];
     trp_buf_t items = trp_buf_fixed(bytes, sizeof(bytes));
     const trp_type_t *type = trp_types_at(&trp_node_runtime(node)->types, TROUPE_TYPE_BYTES.id);
-    const trp_durable_entry_t entry = {.version = type->version,
-                                       .type = trp_view_from_string(type->name),
-                                       .body = trp_view_make(&id, sizeof(id))};
-    CHECK_OK(trp_durable_put_entry(&items, &entry));
-    tell_topic(node,
-               &(trp_durable_frame_t){
-                   .op = TRP_DURABLE_PUBLISH, .id = id, .seq = 1, .items = trp_buf_view(&items)});
+    const trp_durable_new_entry_t entry = {.version = type->version,
+                                           .type = trp_view_from_string(type->name),
+                                           .body = trp_view_make(&id, sizeof(id))};
+    CHECK_OK(trp_durable_put_new_entry(&items, &entry));
+    tell_topic(node, &(trp_durable_frame_t){.op = TRP_DURABLE_PUBLISH,
+                                            .publish = {id, 1, trp_buf_view(&items)}});
 }
 
 static void a_retry_that_waits_out_a_long_outage_is_stored_once(void)

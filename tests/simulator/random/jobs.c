@@ -172,7 +172,8 @@ static troupe_err_t jobs_append(troupe_actor_t *self, const jobs_member_t *membe
 /* The public call blocks, so an actor sends its frame. */
 static void jobs_ask_for_removal(troupe_actor_t *self)
 {
-    const trp_durable_frame_t frame = {.op = TRP_DURABLE_REMOVE_FINISHED, .len = 1};
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_REMOVE_FINISHED,
+                                       .remove_finished.is_on = true};
     trp_durable_client_t client;
     MUST(trp_durable_client_init(&client, troupe_actor_node(self), JOBS_TOPIC));
     (void)!trp_durable_client_ask(self, &client, &frame, jobs_on_receipt, &is_removing);

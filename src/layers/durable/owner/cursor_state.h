@@ -18,10 +18,12 @@ typedef struct trp_cursor_waiter {
     uint64_t worker;
     uint64_t serial;
     uint64_t len;
-    uint64_t flags;
     uint64_t until_ns;
     uint32_t pulls_len; /* The open pulls of its NATS client. */
     bool is_pull;
+    bool is_by_speed; /* These three are as in a FETCH. */
+    bool is_watched;
+    bool is_on_guest;
 } trp_cursor_waiter_t;
 
 typedef struct trp_cursor {
@@ -63,7 +65,10 @@ trp_cursor_t *trp_cursor_find(const trp_durable_topic_t *topic, trp_view_t name)
 /* NULL: no memory. */
 trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name);
 void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter);
-/* Gives each waiting worker an empty answer. */
+/* Answers a FETCH or a PULL without a look for entries. */
+troupe_err_t trp_cursor_answer_empty(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                                     const trp_cursor_waiter_t *waiter);
+/* Gives each waiting worker such an answer. */
 void trp_cursor_dismiss_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Removes the stored cells too. */
 troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor);

@@ -132,8 +132,8 @@ void trp_window_set_state(trp_window_slot_t *slot, trp_window_state_t state);
 void trp_window_init(trp_window_t *window, uint64_t finished);
 void trp_window_fini(trp_window_t *window);
 
-/* Stores the options that a FETCH was given. */
-void trp_window_take_options(trp_window_t *window, const trp_durable_frame_t *frame);
+/* Stores the options that a request has given. */
+void trp_window_take_options(trp_window_t *window, const trp_durable_options_t *given);
 
 /* NULL: the entry has no slot. */
 trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq);

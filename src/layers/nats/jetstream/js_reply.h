@@ -23,9 +23,8 @@ void trp_js_reply_at_once(trp_nats_client_t *client, trp_view_t reply,
                           const trp_js_request_t *request);
 void trp_js_reply_stored(trp_nats_client_t *client, trp_view_t reply, const char *topic,
                          uint64_t seq, bool is_duplicate);
-/* `answer` is the topic's answer to a DESCRIBE or a CONFIGURE. */
 void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, trp_js_call_t call,
-                           const trp_js_names_t *names, const trp_durable_frame_t *answer);
+                           const trp_js_names_t *names, const trp_durable_described_t *answer);
 void trp_js_reply_deleted(trp_nats_client_t *client, trp_view_t reply);
 
 /* A topic, as far as a stream shows it. All zeros describe an empty topic. */
@@ -38,8 +37,7 @@ typedef struct trp_js_stream {
     trp_js_limits_t limits;
 } trp_js_stream_t;
 
-/* Reads the topic's answer to an INFO. EPROTOCOL. */
-troupe_err_t trp_js_read_stream(const trp_durable_frame_t *answer, trp_js_stream_t *ret_stream);
+trp_js_stream_t trp_js_stream_from_info(const trp_durable_topic_info_t *info);
 /* Writes the members of a stream's description into the open object. */
 void trp_js_write_stream(trp_json_t *json, const trp_js_names_t *names,
                          const trp_js_stream_t *stream);
@@ -54,7 +52,7 @@ void trp_js_reply_status(trp_nats_client_t *client, trp_view_t reply, const char
                          uint64_t unsent);
 /* Sends an entry of the answer to a PULL. False: there is no memory, or the output has refused it. */
 bool trp_js_reply_entry(trp_nats_client_t *client, trp_nats_subscription_t *subscription,
-                        const trp_js_names_t *names, const trp_durable_frame_t *answer,
+                        const trp_js_names_t *names, const trp_durable_pulled_t *answer,
                         const trp_durable_entry_t *entry);
 
 /* ---- js list --------------------------------------------------------------------------------- */

@@ -411,17 +411,15 @@ static bool request_create(request_parser_t *parser, trp_view_t filter, trp_view
 }
 
 /* This is JetStream's form of 12 tokens. The lease takes the places of the account's hash and of the random token. */
-trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_frame_t *answer,
+trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_pulled_t *answer,
                               const trp_durable_entry_t *entry, char room[TRP_JS_SUBJECT_SIZE])
 {
-    const uint64_t pending =
-        answer->serial != 0 ? answer->serial - 1 : answer->len - trp_min(answer->len, entry->seq);
-    const size_t size =
-        trp_text_format(room, TRP_JS_SUBJECT_SIZE,
-                        "$JS.ACK._.%" PRIu64 ".%s.%s.%" PRIu64 ".%" PRIu64 ".%" PRIu64 ".%" PRIu64
-                        "000000.%" PRIu64 ".%" PRIu64,
-                        answer->seq, names->stream, names->consumer, entry->failures + 1,
-                        entry->seq, entry->seq, entry->time_ms, pending, answer->id);
+    const size_t size = trp_text_format(room, TRP_JS_SUBJECT_SIZE,
+                                        "$JS.ACK._.%" PRIu64 ".%s.%s.%" PRIu64 ".%" PRIu64
+                                        ".%" PRIu64 ".%" PRIu64 "000000.%" PRIu64 ".%" PRIu64,
+                                        answer->generation, names->stream, names->consumer,
+                                        entry->failures + 1, entry->seq, entry->seq, entry->time_ms,
+                                        answer->undelivered_len, answer->lease_id);
     return trp_view_make(room, size);
 }
 

@@ -83,7 +83,7 @@ bool trp_js_name_topic(trp_view_t topic, trp_js_names_t *names);
 trp_view_t trp_js_subject_of(const char *topic, char room[TRP_JS_SUBJECT_SIZE]);
 
 /* Writes the reply subject for an entry of the answer to a PULL. */
-trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_frame_t *answer,
+trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_pulled_t *answer,
                               const trp_durable_entry_t *entry, char room[TRP_JS_SUBJECT_SIZE]);
 
 /* ---- js rights ------------------------------------------------------------------------------- */

@@ -1,0 +1,134 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Writes and reads entries and their wrappers. */
+
+#include "durable/entry.h"
+
+#include "base/bytes.h"
+
+/* ---- numbers --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_durable_put_numbers(trp_buf_t *out, const uint64_t *numbers, size_t len)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (out->capacity - out->size >= TRP_VARINT_SIZE_MAX) {
+            out->size += trp_varint_put(out->data + out->size, TRP_VARINT_SIZE_MAX, numbers[i]);
+        } else {
+            TROUPE_TRY(trp_buf_append_varint(out, numbers[i]));
+        }
+    }
+    return TROUPE_OK;
+}
+
+bool trp_durable_take_numbers(trp_view_t *in, uint64_t *const *numbers, size_t len)
+{
+    size_t taken = 0;
+    while (taken < len && trp_view_take_varint(in, numbers[taken]) == TROUPE_OK) {
+        taken++;
+    }
+    return taken == len;
+}
+
+/* ---- entries --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_durable_put_entry(trp_buf_t *out, const trp_durable_entry_t *entry)
+{
+    const uint64_t numbers[] = {entry->seq,      entry->time_ms,    entry->missed,
+                                entry->failures, entry->origin_seq, entry->version};
+    const trp_view_t blocks[] = {entry->consumer, entry->type, entry->body};
+    troupe_err_t err = trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(blocks) && err == TROUPE_OK; i++) {
+        err = trp_buf_append_block(out, blocks[i].data, blocks[i].size);
+    }
+    return err;
+}
+
+bool trp_durable_take_entry(trp_view_t *in, trp_durable_entry_t *ret_entry)
+{
+    trp_view_t rest = *in;
+    trp_durable_entry_t entry;
+    uint64_t *const numbers[] = {&entry.seq,      &entry.time_ms,    &entry.missed,
+                                 &entry.failures, &entry.origin_seq, &entry.version};
+    if (!trp_durable_take_numbers(&rest, numbers, TRP_ARRAY_LEN(numbers)) ||
+        trp_view_take_block(&rest, TROUPE_DURABLE_NAME_SIZE_MAX, &entry.consumer) != TROUPE_OK ||
+        trp_view_take_block(&rest, TROUPE_TYPE_NAME_SIZE_MAX, &entry.type) != TROUPE_OK ||
+        trp_view_take_block(&rest, TRP_DURABLE_WRAPPED_SIZE_MAX, &entry.body) != TROUPE_OK) {
+        return false;
+    }
+    *in = rest;
+    *ret_entry = entry;
+    return true;
+}
+
+/* The outbox stores a new entry in the form of any other, with the delay in the place of the time. */
+troupe_err_t trp_durable_put_new_entry(trp_buf_t *out, const trp_durable_new_entry_t *entry)
+{
+    trp_durable_entry_t form = trp_durable_entry_of(entry);
+    form.time_ms = entry->delay_ms;
+    return trp_durable_put_entry(out, &form);
+}
+
+bool trp_durable_take_new_entry(trp_view_t *in, trp_durable_new_entry_t *ret_entry)
+{
+    trp_durable_entry_t form;
+    if (!trp_durable_take_entry(in, &form)) {
+        return false;
+    }
+    *ret_entry = (trp_durable_new_entry_t){form.time_ms, form.version, form.type, form.body};
+    return true;
+}
+
+/* ---- wrappers -------------------------------------------------------------------------------- */
+
+troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras,
+                              trp_durable_entry_t *entry)
+{
+    trp_buf_clear(out);
+    troupe_err_t err = trp_buf_append_block(out, extras->id.data, extras->id.size);
+    if (err == TROUPE_OK) {
+        err = trp_buf_append_block(out, extras->headers.data, extras->headers.size);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_durable_put_entry(out, entry);
+    }
+    *entry = (trp_durable_entry_t){.type = trp_view_from_string(TRP_DURABLE_WRAPPER),
+                                   .body = trp_buf_view(out)};
+    return err == TROUPE_OK && out->size > TRP_DURABLE_WRAPPED_SIZE_MAX ? TROUPE_ETOOBIG : err;
+}
+
+trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry)
+{
+    trp_durable_extras_t extras;
+    trp_durable_entry_t inner;
+    trp_view_t in = entry->body;
+    if (!trp_view_equal_string(entry->type, TRP_DURABLE_WRAPPER) ||
+        trp_view_take_block(&in, TROUPE_ENTRY_ID_SIZE_MAX, &extras.id) != TROUPE_OK ||
+        trp_view_take_block(&in, 2 * (size_t)TROUPE_ENTRY_HEADERS_SIZE_MAX, &extras.headers) !=
+            TROUPE_OK ||
+        !trp_durable_take_entry(&in, &inner) || inner.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
+        return (trp_durable_extras_t){0};
+    }
+    entry->version = inner.version;
+    entry->type = inner.type;
+    entry->body = inner.body;
+    if (entry->consumer.size == 0) {
+        entry->consumer = inner.consumer;
+        entry->origin_seq = inner.origin_seq;
+    }
+    return extras;
+}
+
+trp_view_t trp_durable_key(const trp_durable_extras_t *extras)
+{
+    trp_view_t in = extras->headers;
+    trp_view_t name;
+    trp_view_t value;
+    while (in.size > 0 && trp_view_take_block(&in, in.size, &name) == TROUPE_OK &&
+           trp_view_take_block(&in, in.size, &value) == TROUPE_OK) {
+        if (trp_view_equal_string(name, TROUPE_ENTRY_KEY_HEADER)) {
+            return value;
+        }
+    }
+    return trp_view_make(NULL, 0);
+}
