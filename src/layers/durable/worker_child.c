@@ -1,0 +1,285 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The actor that fetches entries for its parent. */
+
+#include "durable/worker_child.h"
+
+#include <troupe/timer.h>
+
+#include "base/clock.h"
+#include "entity/state.h"
+#include "entity/state/stored.h"
+
+#define WORKER_PAUSE_MAX_MS 500u /* Between two looks at a parent that is stuck. */
+#define WORKER_PAUSE_TIMER 2u
+
+static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
+                                      const troupe_reply_t *reply, void *context);
+
+/* A stop or a move would have to cut the last of an endless row of handlers short. */
+static bool worker_must_retire(troupe_actor_t *self, const trp_worker_t *worker)
+{
+    const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    if (parent != NULL && (parent->flags & TRP_CELL_ENTITY) != 0 &&
+        trp_entity_holds_up_move(trp_entity_of(parent))) {
+        return true;
+    }
+    return worker->has_waited && trp_worker_is_node_stopping(worker);
+}
+
+/* Entries would time out in the mailbox of such a parent, and become dead letters without a try. */
+static bool worker_is_parent_stuck(troupe_actor_t *self, const trp_worker_t *worker)
+{
+    const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    return parent != NULL && worker->timeout_ms != 0 &&
+           trp_clock_add(trp_handler_since(parent), trp_clock_from_ms(worker->timeout_ms)) <=
+               troupe_now(self);
+}
+
+void trp_worker_set_verdicts(trp_worker_t *worker, trp_view_t verdicts)
+{
+    worker->fetch.blames_all = false;
+    worker->verdicts.size = worker->settled_size;
+    (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
+}
+
+/* A batch that is still in the parent's mailbox goes back without failures. */
+static void worker_withdraw_unread(troupe_actor_t *self, trp_worker_t *worker)
+{
+    const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    if (worker->is_unread && parent != NULL && trp_cell_has_mail(parent)) {
+        trp_worker_set_verdicts(worker, trp_view_make("", 0));
+    }
+}
+
+static troupe_err_t worker_fetch(troupe_actor_t *self, trp_worker_t *worker)
+{
+    worker->is_stuck = worker_is_parent_stuck(self, worker);
+    worker->is_retired = worker_must_retire(self, worker);
+    worker->went_back = trp_worker_went_back(worker->client.node);
+    const trp_durable_frame_t frame = trp_worker_next_request(worker, TRP_WORKER_WAIT_MS);
+    if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
+        return trp_durable_client_pause(self, &worker->client);
+    }
+    if (!worker->is_retired ||
+        worker->verdicts.size == 0) { /* A stop waits for the last verdicts. */
+        trp_ask_set_poll(self);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
+                                       const troupe_reply_t *reply, void *context);
+
+void trp_worker_blame_batch(trp_worker_t *worker, troupe_err_t error)
+{
+    trp_durable_frame_t frame;
+    trp_durable_entry_t entry;
+    if (trp_durable_read_frame(trp_buf_view(&worker->batch), &frame) != TROUPE_OK) {
+        return;
+    }
+    worker->verdicts.size = worker->settled_size;
+    worker->fetch.blames_all = true;
+    while (trp_durable_take_entry(&frame.batch.entries, &entry)) {
+        trp_durable_settlement_t verdict = {
+            .lease = {entry.seq, frame.batch.lease_id, frame.batch.generation},
+            .verdict = TROUPE_LEASE_RETRY};
+        if (error != TROUPE_OK && entry.seq == worker->attempt.lease.seq) {
+            verdict = trp_worker_verdict(&worker->attempt, error);
+        }
+        (void)!trp_durable_put_settlement(&worker->verdicts, &verdict);
+    }
+}
+
+static troupe_err_t worker_ask_parent(troupe_actor_t *self, trp_worker_t *worker,
+                                      trp_durable_frame_t frame)
+{
+    const uint64_t timeout_ms =
+        trp_min(frame.batch.ack_timeout_ms + frame.batch.ack_timeout_ms / TRP_DURABLE_BATCH_PART,
+                TROUPE_ASK_TIMEOUT_MAX_MS);
+    trp_buf_t before = worker->batch; /* The frame may point into it. */
+    trp_buf_init(&worker->batch, UINT32_MAX);
+    troupe_err_t err = trp_durable_put_frame(&worker->batch, &frame);
+    if (err == TROUPE_OK) {
+        err = troupe_ask(self, troupe_parent(self), worker->client.type, worker->batch.data,
+                         worker->batch.size, (uint32_t)timeout_ms, worker_on_verdicts, NULL);
+    }
+    worker->settled_size = worker->verdicts.size;
+    worker->is_unread = err == TROUPE_OK;
+    if (err == TROUPE_OK) {
+        trp_worker_blame_batch(worker, TROUPE_OK);
+    }
+    trp_buf_fini(&before);
+    return err == TROUPE_OK ? err : trp_durable_client_pause(self, &worker->client);
+}
+
+/* Gives the entries after the last one with a verdict. False: there are none, or there is no time for them. */
+static bool worker_find_rest(const trp_worker_t *worker, trp_durable_frame_t *ret_frame)
+{
+    trp_view_t verdicts = trp_buf_view(&worker->verdicts);
+    trp_durable_settlement_t last = {0};
+    trp_durable_entry_t entry;
+    if (trp_clock_now() >= worker->batch_until_ns || trp_worker_time_left(worker) == 0 ||
+        trp_durable_read_frame(trp_buf_view(&worker->batch), ret_frame) != TROUPE_OK) {
+        return false;
+    }
+    while (trp_durable_take_settlement(&verdicts, &last)) {
+    }
+    while (trp_durable_take_entry(&ret_frame->batch.entries, &entry) &&
+           entry.seq != last.lease.seq) {
+    }
+    return ret_frame->batch.entries.size > 0;
+}
+
+static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
+                                       const troupe_reply_t *reply, void *context)
+{
+    trp_worker_t *worker = state;
+    trp_view_t verdicts = trp_view_make(reply->message.body, reply->message.size);
+    uint8_t outcome = TRP_WORKER_GOES_ON;
+    (void)context;
+    if (reply->error == TROUPE_OK && reply->message.type.id == worker->client.type.id &&
+        trp_view_take_u8(&verdicts, &outcome) == TROUPE_OK) {
+        worker->is_ending = outcome == TRP_WORKER_ENDS;
+        trp_worker_set_verdicts(worker, verdicts);
+    } else if (reply->error == TROUPE_ETIMEOUT || reply->error == TROUPE_ESTOPPED) {
+        worker_withdraw_unread(self, worker);
+    }
+    worker->is_unread = false;
+    if (worker->commit != NULL) { /* The store is late, which is no entry's fault. */
+        if (reply->error == TROUPE_ETIMEOUT) {
+            trp_worker_set_verdicts(worker, trp_view_make("", 0));
+        }
+        worker->commit->worker = NULL;
+        worker->commit = NULL;
+    }
+    trp_durable_frame_t rest;
+    worker->has_waited |= outcome == TRP_WORKER_HELD;
+    if (outcome == TRP_WORKER_HELD && !worker_must_retire(self, worker) &&
+        worker_find_rest(worker, &rest)) {
+        return worker_ask_parent(self, worker, rest);
+    }
+    trp_buf_fini(&worker->batch);
+    trp_worker_size_next_batch(worker);
+    return outcome == TRP_WORKER_LACKS_MEMORY ? trp_durable_client_pause(self, &worker->client)
+                                              : worker_fetch(self, worker);
+}
+
+static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
+                                      const troupe_reply_t *reply, void *context)
+{
+    trp_worker_t *worker = state;
+    trp_durable_frame_t frame;
+    (void)context;
+    trp_durable_client_note(&worker->client, true, reply->error);
+    if (reply->error != TROUPE_OK ||
+        trp_durable_client_read(&worker->client, &reply->message, TRP_DURABLE_FETCH, &frame) !=
+            TROUPE_OK) {
+        return trp_durable_client_pause(self, &worker->client);
+    }
+    worker->client.misses = 0;
+    trp_worker_note_answer(worker, &frame.batch);
+    if (worker->is_ending) {
+        troupe_stop(self);
+        return TROUPE_OK;
+    }
+    if (worker_must_retire(self, worker)) {
+        return worker->is_retired && frame.batch.entries.size == 0 ? TROUPE_OK
+                                                                   : worker_fetch(self, worker);
+    }
+    if (worker->is_stuck) {
+        const uint64_t pause_ms =
+            trp_min(frame.batch.ack_timeout_ms / TRP_DURABLE_BATCH_PART + 1, WORKER_PAUSE_MAX_MS);
+        return troupe_timer_once(self, WORKER_PAUSE_TIMER, pause_ms, worker->client.type, NULL, 0);
+    }
+    trp_durable_frame_t receipt;
+    if (trp_worker_make_receipt(worker, frame.batch.entries, &receipt)) {
+        (void)!trp_durable_client_send(self, &worker->client, &receipt, NULL);
+    }
+    worker->timeout_ms = (uint32_t)frame.batch.ack_timeout_ms;
+    worker->batch_until_ns =
+        trp_clock_now() +
+        trp_clock_from_ms((uint32_t)frame.batch.ack_timeout_ms) / TRP_DURABLE_BATCH_PART;
+    return frame.batch.entries.size > 0 ? worker_ask_parent(self, worker, frame)
+                                        : worker_fetch(self, worker);
+}
+
+static troupe_err_t worker_start(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(trp_worker_t));
+    return worker_fetch(self, state);
+}
+
+/* Its only mail is the end of a pause. */
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    trp_worker_t *worker = state;
+    return message->type.id == worker->client.type.id ? worker_fetch(self, worker) : TROUPE_OK;
+}
+
+/* Gives back what the worker holds. If the parent has failed in a batch, that counts as a failure of its entries. */
+static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    trp_worker_t *worker = state;
+    (void)reason;
+    worker->is_ending = true;
+    trp_buf_fini(&worker->batch);
+    if (worker->commit != NULL) {
+        worker->commit->stopped = *worker;
+        worker->commit->worker = &worker->commit->stopped;
+        return;
+    }
+    worker_withdraw_unread(self, worker);
+    const trp_durable_frame_t frame = trp_worker_frame(worker, 0);
+    (void)!trp_durable_client_send(self, &worker->client, &frame, NULL);
+    if (worker->verdicts.size > 0) {
+        trp_durable_client_warn_of_verdicts(&worker->client, frame.consumer);
+    }
+    trp_worker_fini(worker);
+}
+
+static const troupe_behavior_t worker_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.worker",
+    .state_size = sizeof(trp_worker_t),
+    .init = worker_start,
+    .receive = worker_receive,
+    .stop = worker_stop,
+};
+
+bool trp_worker_is_near(const trp_dispatcher_t *d, troupe_ref_t asker)
+{
+    return asker.node == d->uid && trp_id_is_ask(asker.id) &&
+           trp_id_dispatcher(asker.id) == d->index;
+}
+
+trp_worker_t *trp_worker_find(trp_dispatcher_t *d, troupe_ref_t asker)
+{
+    const troupe_actor_t *owner = trp_worker_is_near(d, asker) ? trp_ask_owner(d, asker.id) : NULL;
+    return owner != NULL && owner->behavior == &worker_behavior
+               ? (void *)trp_cell_find(d, owner->id)->state
+               : NULL;
+}
+
+troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_options_t *options,
+                                   troupe_ref_t *ret_child)
+{
+    trp_worker_t worker;
+    troupe_ref_t child;
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(worker);
+    spawn.place = TROUPE_PLACE_SAME;
+    troupe_err_t err = trp_is_here(self)
+                           ? trp_worker_init(&worker, troupe_actor_node(self), options)
+                           : trp_here_error(self);
+    if (err == TROUPE_OK && (self->flags & TRP_CELL_ENTITY) != 0) {
+        trp_entity_extra_t *extra = trp_entity_extra(trp_entity_of(self));
+        if (extra == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        extra->is_consumer = true;
+    }
+    TROUPE_TRY(err);
+    return troupe_spawn(self, &worker_behavior, &spawn, ret_child != NULL ? ret_child : &child);
+}
