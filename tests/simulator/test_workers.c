@@ -3,6 +3,8 @@
 
 /* Workers of a durable topic share any mix of jobs, choose their retries, and say what goes wrong. */
 
+#include <troupe/entity.h>
+
 #include "simulator/workers.h"
 
 static const troupe_consumer_options_t defaults;
@@ -141,6 +143,11 @@ static troupe_err_t end_held_job(troupe_actor_t *self, void *state TRP_UNUSED,
 static troupe_err_t begin_job(const troupe_entry_t *entry, void *self)
 {
     memcpy(&held_job, entry->bytes.data, sizeof(held_job));
+    if (held_job.end == JOB_ABORTS && entry->failures == 0) {
+        (void)work_note_try(entry);
+        troupe_abort(self, TROUPE_ABORT_CRASH, TROUPE_EEND, NULL);
+        return TROUPE_OK;
+    }
     if (held_job.ms == 0 || (held_job.good_try != 0 && entry->failures >= held_job.good_try)) {
         return work_handle(entry, NULL);
     }
@@ -175,6 +182,74 @@ static void start_worker(bool is_actor)
     }
 }
 
+static uint64_t bytes_sent(void)
+{
+    troupe_sim_stats_t stats = {.size = sizeof(stats)};
+    REQUIRE_OK(troupe_sim_stats(stage.sim, &stats));
+    return stats.bytes_sent;
+}
+
+static void the_worker_of_a_stuck_actor_does_not_flood_its_topic(void)
+{
+    work_begin((troupe_consumer_options_t){.ack_timeout_ms = 2000});
+    work_add((job_t){.ms = 60000}, 1);
+    start_worker(true);
+    stage_sleep(5000);
+    const uint64_t before = bytes_sent();
+    stage_sleep(10000);
+    CHECK_LE_U64(bytes_sent() - before, 50000);
+    stage_end();
+}
+
+static troupe_err_t save_and_stop(const troupe_entry_t *entry, void *self)
+{
+    TROUPE_TRY(troupe_entity_save(self, TROUPE_TYPE_TEXT, "done", 4));
+    troupe_stop(self);
+    return work_handle(entry, NULL);
+}
+
+static troupe_err_t saver_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                  const troupe_message_t *message)
+{
+    (void)troupe_consumer_receive(self, message, save_and_stop, self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t saver_start(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    return troupe_consumer_spawn(self, &work.options, NULL);
+}
+
+static troupe_err_t saver_restore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                  const troupe_message_t *saved TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
+/* The entity's child has ended by the time of the commit, which the verdict must wait for. */
+static void an_entity_that_stops_before_its_commit_still_acknowledges_its_job(void)
+{
+    static const troupe_behavior_t saver = {.size = sizeof(saver), .receive = saver_receive};
+    troupe_kind_t *kind = NULL;
+    work_begin(defaults);
+    work_add((job_t){0}, 1);
+    REQUIRE_OK(
+        troupe_kind_offer(stage_node(SERVER),
+                          TROUPE_WITH(kind, .name = "saver", .behavior = &saver, .is_durable = true,
+                                      .start = saver_start, .restore = saver_restore),
+                          &kind));
+    REQUIRE_OK(troupe_sim_store_delay(stage.sim, SERVER, 200));
+    REQUIRE_OK(troupe_inbox_entity_tell(stage_inbox(SERVER, NULL), troupe_entity(kind, "s"),
+                                        TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS));
+    stage_sleep(10000);
+    CHECK_EQ_U64(work.done, 1);
+    CHECK_EQ_U64(work_consumer().lag, 0);
+    work_start_threads(GUEST, 1);
+    stage_sleep(PATIENCE_MS);
+    CHECK_EQ_U64(work.tries[1], 1);
+    stage_end();
+}
+
 /* ---- retries and errors ---------------------------------------------------------------------- */
 
 static void a_retry_comes_after_its_own_delay_also_through_a_crash(void)
@@ -197,6 +272,43 @@ static void a_retry_comes_after_its_own_delay_also_through_a_crash(void)
         CHECK_EQ_U64(work.begun, 4);
         stage_end();
     }
+}
+
+static void an_abort_fails_its_job_whatever_its_error(void)
+{
+    work_begin(defaults);
+    work_add((job_t){.end = JOB_ABORTS}, 1);
+    start_worker(true);
+    stage_sleep(10000);
+    CHECK_EQ_U64(work.tries[1], 2);
+    stage_end();
+}
+
+static void a_retry_keeps_its_delay_if_a_later_job_of_the_batch_fails_the_actor(void)
+{
+    for (uint32_t i = 0; i < 2; i++) {
+        work_begin((troupe_consumer_options_t){.batch_len = 2});
+        work_add((job_t){.end = JOB_RETRIES, .delay_ms = 300000, .good_try = 1}, 1);
+        work_add(i == 0 ? (job_t){.end = JOB_ABORTS} : (job_t){100, JOB_CRASHES, .good_try = 1}, 1);
+        start_worker(true);
+        stage_sleep(290000);
+        CHECK_EQ_U64(work.tries[1], 1);
+        CHECK_EQ_U64(work.tries[2], 2);
+        stage_sleep(20000);
+        CHECK_EQ_U64(work.tries[1], 2);
+        stage_end();
+    }
+}
+
+/* The first try fails while the second one runs, which then times out. */
+static void a_dead_letter_does_not_get_the_late_text_of_an_earlier_try(void)
+{
+    work_begin((troupe_consumer_options_t){.ack_timeout_ms = 1000, .tries_max = 2});
+    work_add((job_t){3000, .end = JOB_FAILS_WITH_TEXT}, 1);
+    work_start_threads(GUEST, 2);
+    stage_sleep(10000);
+    CHECK_EQ_STR(work_dead_letters(), "1:timed_out ");
+    stage_end();
 }
 
 static troupe_err_t fail_in_outage(const troupe_entry_t *entry, void *context TRP_UNUSED)
@@ -345,7 +457,12 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_failure_before_a_slow_job_keeps_its_delay_and_its_text),
     CHECK_CASE(large_jobs_occupy_all_workers),
     CHECK_CASE(only_the_job_that_kills_its_process_becomes_a_dead_letter),
+    CHECK_CASE(the_worker_of_a_stuck_actor_does_not_flood_its_topic),
+    CHECK_CASE(an_entity_that_stops_before_its_commit_still_acknowledges_its_job),
     CHECK_CASE(a_retry_comes_after_its_own_delay_also_through_a_crash),
+    CHECK_CASE(an_abort_fails_its_job_whatever_its_error),
+    CHECK_CASE(a_retry_keeps_its_delay_if_a_later_job_of_the_batch_fails_the_actor),
+    CHECK_CASE(a_dead_letter_does_not_get_the_late_text_of_an_earlier_try),
     CHECK_CASE(a_delay_and_a_text_outlast_an_outage_and_their_thread),
     CHECK_CASE(a_dead_letter_keeps_its_last_error),
     CHECK_CASE(the_text_of_an_abort_is_the_dead_letters_error),

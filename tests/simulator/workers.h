@@ -28,6 +28,7 @@ typedef enum job_end {
     JOB_GIVES_UP,
     JOB_RETRIES, /* After `delay_ms`. */
     JOB_CRASHES, /* It sets `must_crash`, and the test then kills the guest. */
+    JOB_ABORTS,  /* Only for an actor, which fails at once with the error TROUPE_EEND. */
 } job_end_t;
 
 /* An entry's body begins with it. */

@@ -44,6 +44,35 @@ void trp_worker_set_verdicts(trp_worker_t *worker, trp_view_t verdicts)
     (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
 }
 
+void trp_worker_amend_failures(trp_worker_t *worker, trp_view_t verdicts)
+{
+    if (!worker->fetch.blames_all || worker->verdicts.size == worker->settled_size) {
+        return;
+    }
+    trp_view_t prepared = trp_view_make(worker->verdicts.data + worker->settled_size,
+                                        worker->verdicts.size - worker->settled_size);
+    trp_durable_settlement_t failure;
+    trp_durable_settlement_t verdict;
+    trp_buf_t amended;
+    trp_buf_init(&amended, TRP_DURABLE_VERDICTS_SIZE_MAX);
+    bool has_verdict = trp_durable_take_settlement(&verdicts, &verdict);
+    troupe_err_t err = trp_buf_append(&amended, worker->verdicts.data, worker->settled_size);
+    while (err == TROUPE_OK && trp_durable_take_settlement(&prepared, &failure)) {
+        if (has_verdict && verdict.lease.seq == failure.lease.seq) {
+            failure.delay_ms = verdict.verdict == TROUPE_LEASE_RETRY ? verdict.delay_ms : 0;
+            failure.text = verdict.text;
+            has_verdict = trp_durable_take_settlement(&verdicts, &verdict);
+        }
+        err = trp_durable_put_settlement(&amended, &failure);
+    }
+    if (err != TROUPE_OK) {
+        trp_buf_fini(&amended);
+        return;
+    }
+    trp_buf_fini(&worker->verdicts);
+    worker->verdicts = amended;
+}
+
 /* A batch that is still in the parent's mailbox goes back without failures. */
 static void worker_withdraw_unread(troupe_actor_t *self, trp_worker_t *worker)
 {
@@ -72,23 +101,15 @@ static troupe_err_t worker_fetch(troupe_actor_t *self, trp_worker_t *worker)
 static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
                                        const troupe_reply_t *reply, void *context);
 
-void trp_worker_blame_batch(trp_worker_t *worker, troupe_err_t error)
+/* Prepares failures as the verdicts. They stand if the parent fails or is late. */
+static void worker_blame_batch(trp_worker_t *worker, trp_durable_batch_t batch)
 {
-    trp_durable_frame_t frame;
     trp_durable_entry_t entry;
-    if (trp_durable_read_frame(trp_buf_view(&worker->batch), &frame) != TROUPE_OK) {
-        return;
-    }
-    worker->verdicts.size = worker->settled_size;
     worker->fetch.blames_all = true;
-    while (trp_durable_take_entry(&frame.batch.entries, &entry)) {
-        trp_durable_settlement_t verdict = {
-            .lease = {entry.seq, frame.batch.lease_id, frame.batch.generation},
-            .verdict = TROUPE_LEASE_RETRY};
-        if (error != TROUPE_OK && entry.seq == worker->attempt.lease.seq) {
-            verdict = trp_worker_verdict(&worker->attempt, error);
-        }
-        (void)!trp_durable_put_settlement(&worker->verdicts, &verdict);
+    while (trp_durable_take_entry(&batch.entries, &entry)) {
+        const trp_durable_settlement_t failure = {
+            .lease = {entry.seq, batch.lease_id, batch.generation}, .verdict = TROUPE_LEASE_RETRY};
+        (void)!trp_durable_put_settlement(&worker->verdicts, &failure);
     }
 }
 
@@ -108,7 +129,7 @@ static troupe_err_t worker_ask_parent(troupe_actor_t *self, trp_worker_t *worker
     worker->settled_size = worker->verdicts.size;
     worker->is_unread = err == TROUPE_OK;
     if (err == TROUPE_OK) {
-        trp_worker_blame_batch(worker, TROUPE_OK);
+        worker_blame_batch(worker, frame.batch);
     }
     trp_buf_fini(&before);
     return err == TROUPE_OK ? err : trp_durable_client_pause(self, &worker->client);

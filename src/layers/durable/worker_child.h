@@ -34,9 +34,10 @@ bool trp_worker_is_near(const trp_dispatcher_t *d, troupe_ref_t asker);
 /* Finds the state of the child that has sent a batch. NULL: the child is elsewhere, or has stopped waiting for this batch. */
 trp_worker_t *trp_worker_find(trp_dispatcher_t *d, troupe_ref_t asker);
 
-/* Prepares failures as the verdicts. They stand if the parent fails or is late. `error` is that of the running entry. */
-void trp_worker_blame_batch(trp_worker_t *worker, troupe_err_t error);
-/* Replaces the failures that the child has prepared. */
+/* For each batch, the child prepares a failure of every entry, which stands if the parent fails or is late. This gives
+ * those failures the delays and the texts of `verdicts`, which are in the batch's order. Without memory, it does nothing. */
+void trp_worker_amend_failures(trp_worker_t *worker, trp_view_t verdicts);
+/* Replaces the prepared failures. */
 void trp_worker_set_verdicts(trp_worker_t *worker, trp_view_t verdicts);
 
 #endif

@@ -16,6 +16,7 @@ typedef struct worker_parent {
     void *context;
     trp_durable_delivery_t delivery;
     trp_span_t *open_span; /* The span of the entry whose handler goes on, or NULL. */
+    bool has_failures;     /* Some entry has failed. */
     bool has_failed; /* The actor fails, and may have discarded the work for earlier entries. */
 } worker_parent_t;
 
@@ -103,16 +104,30 @@ static trp_worker_t *worker_find_running(troupe_actor_t *self)
                : NULL;
 }
 
+/* Gives the prepared failure of the running entry its delay and its text. */
+static void worker_amend_running(trp_worker_t *worker, const trp_durable_settlement_t *failure)
+{
+    uint8_t bytes[TRP_DURABLE_SETTLEMENT_SIZE_MAX];
+    trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
+    (void)!trp_durable_put_settlement(&out, failure);
+    trp_worker_amend_failures(worker, trp_buf_view(&out));
+}
+
 /* The failure is noted at once, because an actor that fails takes its child with it. */
 static void worker_on_abort(troupe_actor_t *self, troupe_err_t error, const char *text)
 {
     trp_worker_t *worker = worker_find_running(self);
-    if (worker != NULL) {
-        const bool has_text = text != NULL || worker->attempt.text[0] != '\0';
-        trp_durable_try_set_text(
-            &worker->attempt, has_text || error == TROUPE_EFAILED ? text : troupe_err_name(error));
-        trp_worker_blame_batch(worker, error);
+    if (worker == NULL) {
+        return;
     }
+    trp_durable_try_t *attempt = &worker->attempt;
+    attempt->is_aborted = true;
+    trp_durable_try_set_text(attempt, text);
+    if (attempt->text[0] == '\0' && error != TROUPE_EFAILED) {
+        trp_durable_try_set_text(attempt, troupe_err_name(error));
+    }
+    const trp_durable_settlement_t failure = trp_worker_failure(attempt, error);
+    worker_amend_running(worker, &failure);
 }
 
 troupe_err_t troupe_consumer_retry(troupe_actor_t *self, uint32_t delay_ms)
@@ -138,12 +153,13 @@ static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *contex
     const bool was_held = trp_handler_goes_on(parent->self);
     const troupe_err_t result = parent->fn(entry, parent->context);
     const trp_aborted_t aborted = trp_handler_take_aborted(parent->self);
+    const bool is_good = result == TROUPE_OK || result == TROUPE_EEND;
+    parent->has_failures |= !is_good;
     if (aborted != TRP_ABORTED_NO) {
         parent->has_failed = aborted == TRP_ABORTED_ACTOR;
         return parent->has_failed ? TROUPE_ECANCELED : TROUPE_EFAILED;
     }
-    if ((result != TROUPE_OK && result != TROUPE_EEND) || parent->delivery.is_kept || was_held ||
-        !trp_handler_goes_on(parent->self)) {
+    if (!is_good || parent->delivery.is_kept || was_held || !trp_handler_goes_on(parent->self)) {
         return result;
     }
     parent->delivery.is_open = true;
@@ -152,14 +168,29 @@ static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *contex
     return result;
 }
 
+/* A handler that a stop has cut short did not choose to fail, so its delay and its text do not apply. */
+static trp_durable_settlement_t worker_open_verdict(const trp_durable_try_t *attempt,
+                                                    troupe_err_t error)
+{
+    if (error == TROUPE_OK) {
+        return (trp_durable_settlement_t){.lease = attempt->lease, .verdict = TROUPE_LEASE_DONE};
+    }
+    if (error == TROUPE_ESTOPPED && !attempt->is_aborted) {
+        return (trp_durable_settlement_t){.lease = attempt->lease, .verdict = TROUPE_LEASE_RETRY};
+    }
+    return trp_worker_failure(attempt, error);
+}
+
 static void worker_on_handled(troupe_actor_t *self, void *context, troupe_err_t error)
 {
     worker_reply_t *reply = context;
     trp_span_end(&reply->span, error);
-    const trp_worker_t *worker = trp_worker_find(self->dispatcher, reply->to);
+    trp_worker_t *worker = trp_worker_find(self->dispatcher, reply->to);
     const trp_durable_settlement_t verdict =
-        trp_worker_verdict(worker != NULL ? &worker->attempt : &reply->attempt,
-                           error == TROUPE_EEND ? TROUPE_EFAILED : error);
+        worker_open_verdict(worker != NULL ? &worker->attempt : &reply->attempt, error);
+    if (worker != NULL && error != TROUPE_OK) {
+        worker_amend_running(worker, &verdict);
+    }
     (void)!trp_durable_put_settlement(&reply->buf, &verdict);
     if (error != TROUPE_OK) { /* The actor may be ending, so the rest goes back to the topic. */
         reply->bytes[0] = TRP_WORKER_GOES_ON;
@@ -253,6 +284,9 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         trp_worker_handle(node, &frame.batch, worker, &parent.delivery, &out);
     self->dispatcher->handler = handler_before;
     out.data[0] = (uint8_t)outcome;
+    if (worker != NULL && parent.has_failures) {
+        trp_worker_amend_failures(worker, trp_view_make(out.data + 1, out.size - 1));
+    }
     worker_end_batch(&parent, message, &out);
     trp_buf_fini(&out);
     return true;
