@@ -5,20 +5,15 @@
 
 #include "durable/entry.h"
 
-#include "base/bytes.h"
-
 /* ---- numbers --------------------------------------------------------------------------------- */
 
 troupe_err_t trp_durable_put_numbers(trp_buf_t *out, const uint64_t *numbers, size_t len)
 {
-    for (size_t i = 0; i < len; i++) {
-        if (out->capacity - out->size >= TRP_VARINT_SIZE_MAX) {
-            out->size += trp_varint_put(out->data + out->size, TRP_VARINT_SIZE_MAX, numbers[i]);
-        } else {
-            TROUPE_TRY(trp_buf_append_varint(out, numbers[i]));
-        }
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+        err = trp_buf_append_varint(out, numbers[i]);
     }
-    return TROUPE_OK;
+    return err;
 }
 
 bool trp_durable_take_numbers(trp_view_t *in, uint64_t *const *numbers, size_t len)

@@ -14,7 +14,8 @@
 
 /* One item of each kind. */
 #define ENTRY "\x01\x02\x03\x04\x05\x06\x01w\x01t\x01x"
-#define SETTLEMENT "\x09\x08\x07\x02\x05\x01x"
+#define LEASE "\x09\0\0\0\0\0\0\0\x08\0\0\0\0\0\0\0\x07\0\0\0\0\0\0\0"
+#define SETTLEMENT LEASE "\x05\0\0\0\x02\x01x"
 #define RECEIPT "\x09\x01"
 #define CONSUMER "\x01w\x01\x02\x03\x04\x05\x06\x07\x08\x09\x0a\x0b\x0c\x0d\x0e\x0f\x10\0"
 
@@ -127,6 +128,22 @@ static void the_outbox_keeps_an_entrys_delay_in_the_place_of_its_time(void)
     CHECK(trp_view_equal(trp_buf_view(&out), stored));
 }
 
+static void a_settlement_is_written_as_specified_and_read_back(void)
+{
+    const trp_durable_settlement_t settlement = {{9, 8, 7}, TROUPE_LEASE_RETRY, 5, VIEW("x")};
+    const trp_view_t specified = VIEW(SETTLEMENT);
+    uint8_t bytes[2 * TRP_DURABLE_SETTLEMENT_SIZE_MAX];
+    trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
+    trp_view_t in = specified;
+    trp_durable_settlement_t back;
+    CHECK_OK(trp_durable_put_settlement(&out, &settlement));
+    CHECK(trp_view_equal(trp_buf_view(&out), specified));
+    REQUIRE(trp_durable_take_settlement(&in, &back));
+    trp_buf_clear(&out);
+    CHECK_OK(trp_durable_put_settlement(&out, &back));
+    CHECK(trp_view_equal(trp_buf_view(&out), specified));
+}
+
 static void a_frame_that_is_too_short_or_too_long_is_refused(void)
 {
     for (size_t i = 0; i < TRP_ARRAY_LEN(examples); i++) {
@@ -162,9 +179,8 @@ static void a_field_out_of_range_is_refused(void)
         VIEW("\x26\0"),                                     /* No consumer. */
         VIEW("\x21\x01w\x01\x01\x89\x27\x01\x01"),          /* A wait of 5,001 ms. */
         VIEW("\x21\x01w\x01\x01\x01\x01\x02"),              /* More new pulls than pulls. */
-        VIEW("\x23\x01w\x01\x01\x01\0\0\0"),                /* The verdicts 0 and 7. */
-        VIEW("\x23\x01w\x01\x01\x01\x07\0\0"),
-        VIEW("\x23\x01w\x01\x01\x01\x02\x80\x80\x80\x80\x10\0"), /* A delay of 2^32 ms. */
+        VIEW("\x23\x01w" LEASE "\0\0\0\0\0\0"),             /* The verdicts 0 and 7. */
+        VIEW("\x23\x01w" LEASE "\0\0\0\0\x07\0"),
         VIEW("\x28\x01w\0\x81\x08\0\0\0\0\0\0\0"),          /* A window of 1,025. */
     };
     /* clang-format on */
@@ -180,7 +196,7 @@ static void a_frame_holds_a_whole_batch_of_the_largest_settlements_and_no_more(v
     const trp_durable_settlement_t settlement = {
         {UINT64_MAX, UINT64_MAX, UINT64_MAX}, TROUPE_LEASE_RETRY, UINT32_MAX, {text, sizeof(text)}};
     trp_buf_t out;
-    trp_buf_init(&out, TRP_DURABLE_VERDICTS_SIZE_MAX);
+    trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
     REQUIRE_OK(trp_durable_put_frame(&out, &frame));
     for (uint32_t i = 0; i < TRP_DURABLE_BATCH_LEN; i++) {
         REQUIRE_OK(trp_durable_put_settlement(&out, &settlement));
@@ -195,6 +211,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(every_op_is_written_as_specified_and_read_back),
     CHECK_CASE(the_frames_of_stored_timers_keep_their_bytes),
     CHECK_CASE(the_outbox_keeps_an_entrys_delay_in_the_place_of_its_time),
+    CHECK_CASE(a_settlement_is_written_as_specified_and_read_back),
     CHECK_CASE(a_frame_that_is_too_short_or_too_long_is_refused),
     CHECK_CASE(a_frame_that_does_not_fit_leaves_the_buffer_as_it_was),
     CHECK_CASE(a_field_out_of_range_is_refused),
