@@ -28,7 +28,7 @@ FOREIGN = [
                   r"src/net/link/direct/psk\.c|bench/|tests/"),
     (r"msgpack", r"src/base/(un)?pack\.c|src/layers/protocol/msgpack_body\.c|tests/|bench/"),
     (r"zlib\.h", r"src/layers/gateway/websocket/deflate\.c|tests/"),
-    (r"llhttp\.h", r"src/layers/gateway/websocket/http\.c"),
+    (r"llhttp\.h", r"src/layers/gateway/websocket/http\.c|src/layers/modules/trace/answer\.c"),
     (r"hiredis/", r"src/layers/hub/backplane/redis_connection\.c|bench/|tests/"),
     (r"sqlite3\.h", r"src/layers/store/sqlite/|bench/|tests/"),
     (r"libpq-fe\.h", r"src/layers/store/postgres/|bench/|tests/"),

@@ -14,6 +14,7 @@ from fleet import wait
 
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
 
     def setup(self):
         self.timeout = self.server.idle_s
@@ -29,8 +30,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         collector.times.append(time.time())
         if collector.script:
             answer = collector.script.pop(0)
-            self.close_connection = not answer
-            self.wfile.write(answer.encode())
+            pieces = [answer] if isinstance(answer, str) else answer
+            self.close_connection = not pieces[-1]
+            for index, piece in enumerate(pieces):
+                time.sleep(0.002 if index else 0)  # So that the node is likely to read each piece alone.
+                self.wfile.write(piece.encode())
             return
         if status == 200:
             collector.spans += spans_of(body)
@@ -68,7 +72,7 @@ class Collector(http.server.ThreadingHTTPServer):
         self.requests, self.spans = [], []
         self.status = 200
         self.times = []
-        self.script = []  # The next answers, whole. An empty one closes the connection.
+        self.script = []  # The next answers, whole or as lists of pieces. An empty end closes the connection.
         self.idle_s = None
         self.connections = 0
         self.is_chunked = False

@@ -279,6 +279,55 @@ def the_log_has_the_path_and_the_reason_of_a_refusal() -> None:
                 assert f"answered 404 at /a: {reason}" in node.log() and "s3cret" not in node.log()
 
 
+def an_answer_is_read_whole_however_it_is_framed_and_split() -> None:
+    body = '{"partialSuccess":\r\n0\r\n\r\n{"rejectedSpans":"1"}}'  # Its middle looks like a last chunk.
+    chunks = "".join(f"1;a=b\r\n{letter}\r\n" for letter in body) + "00\r\nTrailer: x\r\n\r\n"
+    good = "HTTP/1.1 200 OK\r\n"
+    lasting = [good + with_length(body), good + chunked(body), good + "Transfer-Encoding: chunked\r\n\r\n" + chunks,
+               "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Hints\r\nLink: </a>\r\n\r\n" + good + with_length(body)]
+    closing = [good + "\r\n" + body, "HTTP/1.0 200 OK\r\n\r\n" + body,
+               good + "Connection: close\r\n" + with_length(body)]
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+        answers = [*lasting, *map(list, lasting), *([answer, ""] for answer in closing), [*closing[0], ""]]
+        for count, answer in enumerate(answers, 1):
+            collector.script = [answer]
+            node.call()
+            wait(30, "the batch is settled", lambda: node.counts()["exported"] >= count)
+            assert node.counts()["lost"]["export"] == count, answer
+            assert collector.connections == 1 or count > 2 * len(lasting)
+
+
+def an_answer_without_a_body_needs_no_length() -> None:
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+        for count, rest in enumerate(("\r\n", "Content-Length: 2\r\n\r\n"), 1):
+            collector.script = ["HTTP/1.1 204 No Content\r\n" + rest]
+            node.call()
+            wait(30, "the spans are accepted", lambda: node.counts()["exported"] == 2 * count)
+        assert collector.connections == 1 and "trace.export_failed" not in node.log()
+
+
+def an_answer_without_an_end_counts_when_its_time_is_over() -> None:
+    with Collector() as collector, Relay(f"--trace.endpoint={collector.url}", OTEL_EXPORTER_OTLP_TIMEOUT="900") as node:
+        collector.script = ["HTTP/1.1 200 OK\r\n\r\n"]
+        node.call()
+        wait(30, "the spans are accepted", lambda: node.counts()["exported"] == 2)
+        assert "trace.export_failed" not in node.log()
+
+
+def a_batch_is_sent_again_after_a_broken_answer() -> None:
+    good = "HTTP/1.1 200 OK\r\n"
+    for answer, reason in (("SSH-2.0-OpenSSH\r\n", "not valid HTTP"), ("\0\0\0\4\0\0\0\0\0", "not valid HTTP"),
+                           (good + "Content-Length: -1\r\n\r\n", "not valid HTTP"),
+                           (good + "Transfer-Encoding: chunked\r\n\r\nzz\r\n", "not valid HTTP"),
+                           ([good + with_length("{}")[:-1], ""], "ended before the answer"),
+                           (["HTTP/1.1 100 Continue\r\n\r\n", ""], "ended before the answer")):
+        with Collector() as collector, Relay(f"--trace.endpoint={collector.url}") as node:
+            collector.script = [answer]
+            node.call(SAMPLED)
+            await_tree(collector, nested(CLIENT, SERVER))
+            assert reason in node.log() and node.counts()["lost"]["export"] == 0, answer
+
+
 def an_answer_above_4_mib_is_not_retried() -> None:
     body = " " * (5 << 20)
     for answer in "200 OK\r\n" + with_length(body), "200 OK\r\n" + chunked(body), "503 No\r\n" + with_length(body):
@@ -461,6 +510,10 @@ if __name__ == "__main__":
         only_passing_failures_are_retried_and_not_too_early,
         rejected_spans_of_a_partial_success_are_lost,
         the_log_has_the_path_and_the_reason_of_a_refusal,
+        an_answer_is_read_whole_however_it_is_framed_and_split,
+        an_answer_without_a_body_needs_no_length,
+        an_answer_without_an_end_counts_when_its_time_is_over,
+        a_batch_is_sent_again_after_a_broken_answer,
         an_answer_above_4_mib_is_not_retried,
         a_url_that_has_the_path_does_not_get_it_twice,
         a_stop_does_not_wait_for_the_back_off,
