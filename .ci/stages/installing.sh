@@ -89,9 +89,6 @@ root_with_glibc_2_28() {
         cmake make pkg-config
     conda_install gcc-7-libraries libstdcxx-ng=7 libgcc-ng=7
     cp -a "$sysroot"/lib64/*.so* build/conda/gcc-7-libraries/lib/lib{stdc++,gcc_s}.so* "$1/lib64"
-    # RHEL 8's libcrypt lacks this function.
-    build/portable/tools/bin/patchelf --rename-dynamic-symbols <(echo crypt_checksalt crypt_checksalt_gone) \
-        --set-soname libcrypt.so.1 --output "$1/lib64/libcrypt.so.1" build/portable/tools/lib/libcrypt.so.2
     cp "$sysroot"/usr/bin/{getconf,ldd} "$1/usr/bin"
     ln -s usr/bin "$1/bin"
     ln -s bash "$1/usr/bin/sh"

@@ -94,9 +94,9 @@ def the_images_steps_give_a_node_with_a_store() -> None:
         image{program} pub orders tea --durable""")
 
 
-def nats_passwords_work_with_the_systems_libcrypt() -> None:
-    """The root with glibc 2.28 has a libcrypt without crypt_checksalt, as RHEL 8 does."""
+def nats_passwords_work_with_the_bundled_libcrypt() -> None:
     printed = typed(UNPACK + f"""
+        ldd troupe/lib/libtroupe.so | grep /troupe/libcrypt-
         (umask 077 && printf 'user ann\\npassword %s\\n' '{HASH_OF_TEA}' >users)
         troupe node --node.bind=127.0.0.1:7001 --nats.address=127.0.0.1:4222 --nats.users_file=users &
         troupe ping --up --via 127.0.0.1:7001 --timeout 30000
@@ -164,4 +164,4 @@ if __name__ == "__main__":
         sys.exit(run([the_checksums_cover_all_files, contracts_and_engines_work_with_cmake,
                       postgresql_works_over_tls_beside_the_systems_libraries]))
     sys.exit(run([the_readme_runs_from_the_tarball, both_libraries_link_after_a_move, the_test_kit_links_and_runs,
-                  the_images_steps_give_a_node_with_a_store, nats_passwords_work_with_the_systems_libcrypt]))
+                  the_images_steps_give_a_node_with_a_store, nats_passwords_work_with_the_bundled_libcrypt]))
