@@ -9,14 +9,17 @@
 #define TROUPE_TOOL_RECORDING_H
 
 #include "base/buf.h"
+#include "base/text_file.h"
 #include "input.h"
 
 typedef struct tool_recording {
     tool_input_t input;
-    int64_t size;        /* A regular file's size at the start, or -1. */
-    size_t line;         /* The number of the current one. */
-    const char *problem; /* Why the reading has ended early, or NULL. Static. */
-    uint64_t time_ms;    /* The last time that was read; UINT64_MAX: none. */
+    trp_text_file_t converted; /* The text of a file in UTF-16. */
+    FILE *converted_stream;    /* Reads that text; or NULL. */
+    int64_t size;              /* A regular file's size at the start, or -1. */
+    size_t line;               /* The number of the current one. */
+    const char *problem;       /* Why the reading has ended early, or NULL. Static. */
+    uint64_t time_ms;          /* The last time that was read; UINT64_MAX: none. */
     /* The current message. */
     uint64_t pause_ms;
     trp_buf_t topic;
@@ -26,7 +29,7 @@ typedef struct tool_recording {
     bool has_both_forms; /* The line has the packed bytes beside the JSON. */
 } tool_recording_t;
 
-/* The stream is borrowed. */
+/* The stream is borrowed. After a failure, the first tool_recording_next reports the `problem`. */
 void tool_recording_init(tool_recording_t *recording, FILE *stream);
 void tool_recording_fini(tool_recording_t *recording);
 
