@@ -114,5 +114,4 @@ stage_portable() {
     PATH=$PWD/build/conda/oldest/bin:$PWD/build/bison/usr/bin:$PATH BISON_PKGDATADIR=$PWD/build/bison/usr/share/bison \
         CC=gcc-11 TROUPE_TEST_FULL=1 bash tests/install/test_subproject.sh
     PATH=$PWD/build/conda/newest/bin:$PATH CC=clang TROUPE_TEST_FULL=1 bash tests/install/test_subproject.sh
-    quietly tests/install/musl.sh build/musl
 }

@@ -121,7 +121,7 @@ static bool file_write(const char *path, const void *data, size_t size)
 /* Makes a rename survive a power failure, if the folder can be opened and its file system can do that. Changes `path`. */
 static bool file_sync_folder(char *path)
 {
-    /* NOLINTNEXTLINE(concurrency-mt-unsafe): dirname keeps no state in glibc and musl. */
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): dirname keeps no state in glibc. */
     TRP_CLEANUP(file_close) int fd = open(dirname(path), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     return fd < 0 || fsync(fd) == 0 || errno == EINVAL;
 }

@@ -15,9 +15,7 @@ static inline void trp_mutex_init_brief(pthread_mutex_t *mutex)
 {
     pthread_mutexattr_t attributes;
     (void)pthread_mutexattr_init(&attributes);
-#ifdef __GLIBC__ /* All of musl's mutexes spin first. */
     (void)pthread_mutexattr_settype(&attributes, PTHREAD_MUTEX_ADAPTIVE_NP);
-#endif
     (void)pthread_mutex_init(mutex, &attributes);
     (void)pthread_mutexattr_destroy(&attributes);
 }

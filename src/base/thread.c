@@ -175,8 +175,7 @@ int trp_thread_niceness(void)
 {
     const uint64_t now = trp_clock_coarse();
     if (now >= thread_priority.valid_until) {
-        /* musl has no working sched_getscheduler. */
-        const long policy = syscall(SYS_sched_getscheduler, 0) & ~SCHED_RESET_ON_FORK;
+        const int policy = sched_getscheduler(0) & ~SCHED_RESET_ON_FORK;
         const bool is_background = policy == SCHED_BATCH || policy == SCHED_IDLE;
         const int offset = is_background          ? THREAD_NICE_RANGE
                            : policy > SCHED_OTHER ? -THREAD_NICE_RANGE
@@ -190,15 +189,9 @@ int trp_thread_niceness(void)
 troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,
                               pthread_t *ret_thread)
 {
-    pthread_attr_t attributes;
-    (void)pthread_attr_init(&attributes);
-#ifndef __GLIBC__ /* Callbacks get the usual 8 MiB of stack, not musl's 128 KiB. */
-    (void)pthread_attr_setstacksize(&attributes, (size_t)8 << 20);
-#endif
     sigset_t before;
     trp_signals_block(&before);
-    int failed = pthread_create(ret_thread, &attributes, run, context);
-    (void)pthread_attr_destroy(&attributes);
+    int failed = pthread_create(ret_thread, NULL, run, context);
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (failed != 0) {
         return TROUPE_ESYSTEM;

@@ -7,12 +7,10 @@
 #include <fcntl.h>
 #include <libgen.h>
 #include <limits.h>
-#include <linux/fs.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/text.h"
@@ -216,7 +214,7 @@ int trp_sqlite_file_publish(const char *from, const char *to)
     char folder[PATH_MAX];
     trp_text_copy(folder, sizeof(folder), to);
     int error = file_sync(from);
-    if (error == 0 && syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) != 0) {
+    if (error == 0 && renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) != 0) {
         error = errno == EINVAL && link(from, to) == 0 ? 0 : errno; /* NFS has no such rename. */
     }
     if (error == 0) {
