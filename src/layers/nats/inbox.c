@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Reply subjects that a session invents. SipHash is implemented here, because OpenSSL's would allocate for each
- * request. */
+/* Reply subjects that a session invents. SipHash is implemented here, because OpenSSL's EVP_MAC adds about 1,300
+ * instructions to an actor's request of 7,000, even with a context that is reused. */
 
 #include "nats/inbox.h"
 
