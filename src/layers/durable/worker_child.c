@@ -91,8 +91,8 @@ static troupe_err_t worker_fetch(troupe_actor_t *self, trp_worker_t *worker)
     if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
         return trp_durable_client_pause(self, &worker->client);
     }
-    if (!worker->is_retired ||
-        worker->verdicts.size == 0) { /* A stop waits for the last verdicts. */
+    /* A stop waits for the last verdicts. */
+    if (!worker->is_retired || worker->verdicts.size == 0) {
         trp_ask_set_poll(self);
     }
     return TROUPE_OK;

@@ -195,8 +195,8 @@ static void worker_on_handled(troupe_actor_t *self, void *context, troupe_err_t 
     if (error != TROUPE_OK) { /* The actor may be ending, so the rest goes back to the topic. */
         reply->bytes[0] = TRP_WORKER_GOES_ON;
     }
-    if (error != TROUPE_ESTOPPED &&
-        (self->flags & TRP_CELL_HELD) == 0) { /* It was not cut short. */
+    /* Only a handler that was not cut short has its verdicts recorded. */
+    if (error != TROUPE_ESTOPPED && (self->flags & TRP_CELL_HELD) == 0) {
         worker_record(self, reply->to, trp_view_make(reply->bytes + 1, reply->buf.size - 1));
     }
     (void)!troupe_tell(self, reply->to, reply->type, reply->bytes, reply->buf.size);

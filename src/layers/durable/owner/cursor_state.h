@@ -38,8 +38,8 @@ typedef struct trp_cursor {
     uint64_t backlog_end;     /* The last entry that has waited behind a batch of one. */
     uint64_t missed_logged;   /* The part of the window's `missed` that the log has had. */
     uint64_t finished;        /* The window's position when the cursor was last served. */
-    uint32_t
-        logged_key; /* The hash of the key that the log has named as filling the window; 0: none. */
+    /* The hash of the key that the log has named as filling the window; 0: none. */
+    uint32_t logged_key;
     bool has_leases;     /* At the last review. So some jobs may be slow. */
     bool has_worker;     /* A worker has come since the load. Until then, no entries are loaded. */
     uint64_t reading;    /* The first entry of the page that is being read; 0: none. */

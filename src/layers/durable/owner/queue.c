@@ -33,7 +33,8 @@ troupe_err_t trp_durable_queue_restore(trp_durable_topic_t *topic, trp_view_t bo
         queue->era > queue->serial) {
         return TROUPE_EBODY;
     }
-    if (deleted_last != topic->deleted_last) { /* An older release has deleted the topic. */
+    /* A release before 0.9 leaves this cell behind when it deletes the topic. */
+    if (deleted_last != topic->deleted_last) {
         trp_durable_queue_reset(topic);
     }
     atomic_store(&topic->gauge.waiting, queue->delayed_len);
@@ -66,8 +67,8 @@ troupe_err_t trp_durable_queue_note_start(trp_durable_topic_t *topic, uint64_t h
                                           uint64_t start)
 {
     trp_durable_queue_t *queue = &topic->queue;
-    if (trp_durable_queue_skipped_len(topic) ==
-        0) { /* So what any consumer calls finished, a worker has had. */
+    /* Without skipped entries, a worker has had every entry that any consumer calls finished. */
+    if (trp_durable_queue_skipped_len(topic) == 0) {
         queue->handled = trp_max(queue->handled, highest);
     }
     if (start > trp_max(queue->skipped, queue_handled(topic))) {

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The *queue cell*, which has a topic's state as a job queue, and the removal of finished entries. Older releases take that
- * cell for the archive of an unknown consumer, and leave it alone.
+/* The *queue cell*, which has a topic's state as a job queue, and the removal of finished entries.
  *
  * A consumer that starts behind the others counts the entries before its start as finished, although no worker may have had
  * them. So the topic keeps one range of such entries, and removes nothing from there on:

@@ -6,15 +6,15 @@
  *     finished | slot  done  done  slot  slot  done | not looked at
  *                                               high
  *
- * Two cells store the window. The first has the format of release 0.2, and covers 1,024 numbers. The second has the
+ * Two cells store the window. The first covers 1,024 numbers, and is the only one in stores of 0.2. The second has the
  * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
- * merged whichever release wrote last.
+ * merged even if the first is newer.
  *
- * A slot that is held, delayed or doomed also has a *record*. The records are the `type` of the first cell, so any
- * release that writes the position also replaces or clears them. If they outgrow WINDOW_RECENT_SIZE_MAX, they move to a
+ * A slot that is held, delayed or doomed also has a *record*. The records are the `type` of the first cell, so each
+ * write of the position also replaces or clears them. If they outgrow WINDOW_RECENT_SIZE_MAX, they move to a
  * third cell, the *archive*, and later saves hold only the records that have changed since.
  *
- * The `type` of the second cell is `start_seq`, unless that is 0.
+ * The `type` of the second cell has `start_seq` and the settings that a NATS client has stated, unless all are absent.
  *
  * Thread rule: as log.h. */
 
@@ -50,8 +50,8 @@ typedef struct trp_window_slot {
     uint64_t seq;
     uint64_t due_ns; /* The timeout of a held entry, or else the end of its back-off. */
     uint64_t worker; /* The worker or lease that holds the entry; 0 in the other states. */
-    uint64_t
-        node; /* The worker's node; 0: the worker is outside the cluster, and has pulled the entry. */
+    /* The worker's node; 0: the worker is outside the cluster, and has pulled the entry. */
+    uint64_t node;
     uint64_t serial; /* The serial of the FETCH that took the entry. */
     uint64_t spent;  /* The last lease whose worker has reported a failure. */
     uint32_t failures;
@@ -72,8 +72,8 @@ typedef struct trp_window_options {
     uint64_t ack_timeout_ms;
     uint64_t tries_max;
     uint64_t backoff_ms;
-    uint64_t
-        start_seq; /* From the CONFIGURE that created the consumer. NATS clients compare it with their own. */
+    /* From the CONFIGURE that created the consumer. NATS clients compare it with their own. */
+    uint64_t start_seq;
     uint64_t stated_len; /* They also compare these two, which are neither lowered nor rounded. */
     uint64_t stated_timeout_ns;
     uint64_t stated_waiting; /* The most pulls that may wait; 0: no limit. */
