@@ -229,7 +229,9 @@ def another_release_with_the_same_protocol_joins():
     with joiner_with_changed_handshake(as_other_release) as fleet:
         fleet[2].start()
         wait(10, "three members", lambda: are_whole(fleet.nodes))
-        assert fleet[0].links()[fleet[2].address]["release"] == OTHER_RELEASE
+        listed = subprocess.run([TOOL, "members", "--socket", fleet[0].admin],
+                                check=True, capture_output=True, text=True)
+        assert OTHER_RELEASE in listed.stdout, listed.stdout
 
 
 def make_key(path):
