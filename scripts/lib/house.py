@@ -25,7 +25,7 @@ from refusals import check_refusals
 FOREIGN = [
     (r"zmq\.h", r"src/net/link/|src/testkit/(connection|fake_zmq)\.c|bench/|tests/"),
     (r"openssl/", r"src/layers/gateway/(tls/|websocket/websocket_handshake)|src/layers/gateway/connector/client_socket\.c|"
-                  r"src/net/link/direct/psk\.c|bench/|tests/"),
+                  r"src/net/link/(keys/|direct/direct\.c)|bench/|tests/"),
     (r"msgpack", r"src/base/(un)?pack\.c|src/layers/protocol/msgpack_body\.c|tests/|bench/"),
     (r"zlib\.h", r"src/layers/gateway/websocket/deflate\.c|tests/"),
     (r"llhttp\.h", r"src/layers/gateway/websocket/http\.c|src/layers/modules/trace/answer\.c"),

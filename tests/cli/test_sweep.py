@@ -110,7 +110,7 @@ def a_shortfall_within_the_noise_is_no_miss():
         for own, text in (96, "holds"), (81, "within the noise of 1.25"), (79, "FALLS SHORT"):
             assert text in result("asks", {"troupe": own, last: 100, f"{last}:again": again})
     for again, text in (100, "within the noise of 1.30"), (129, "FALLS SHORT"):
-        assert text in result("tls-mix-actors", {"troupe": 130, "zenoh": 100, "troupe:again": again}, bound=1.4)
+        assert text in result("keys-mix-actors", {"troupe": 130, "zenoh": 100, "troupe:again": again}, bound=1.4)
 
 
 CASES = [

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Fuzzes both ends of a handover (direct/handover.h): any frames, and ZeroMQ's events in any order. The connections are
- * socket pairs, so descriptors are really copied, closed and used again. Their far ends know no TLS, so no lane opens.
+ * socket pairs, so descriptors are really copied, closed and used again. TLS is null (link/null_tls.h).
  *
  * The node must write to no connection that the ROUTER still has, and must keep no copy of a descriptor. The input is a
  * script (link/script.h). */
@@ -16,8 +16,8 @@
 #include <unistd.h>
 
 #include "base/assert.h"
-#include "fuzz/link/mock_network.h"
 #include "fuzz/link/node.h"
+#include "fuzz/link/null_tls.h"
 #include "fuzz/link/script.h"
 #include "net/link/direct/direct.h"
 #include "net/link/direct/lane.h"
@@ -115,8 +115,8 @@ static void router_take_step(trp_link_t *link, const script_step_t *step)
         }
     } else if (step->kind == STEP_RECEIVE) {
         const uint8_t routing_id = (uint8_t)(connection - connections);
-        mock_deliver(link->router, trp_view_make(&routing_id, 1), true, connection->fd);
-        mock_deliver(link->router, step->bytes, false, connection->fd);
+        null_tls_deliver_id(link->router, trp_view_make(&routing_id, 1), connection->fd);
+        null_tls_deliver(link->router, step->bytes, false, connection->fd);
     } else {
         drop_in_turn(step, link->acceptor.monitor, router_drop, connection);
     }
@@ -151,7 +151,7 @@ static void dealer_take_step(const script_step_t *step)
             mock_report(monitor, ZMQ_EVENT_HANDSHAKE_SUCCEEDED, 0);
         }
     } else if (step->kind == STEP_RECEIVE) {
-        mock_deliver(dealer, step->bytes, false, dealer->connection_fd);
+        null_tls_deliver(dealer, step->bytes, false, dealer->connection_fd);
     } else {
         drop_in_turn(step, monitor, dealer_drop, &lane->handover.socket);
     }
@@ -190,9 +190,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static trp_link_t *link;
     if (link == NULL) {
         link = node_start(&(node_options_t){.has_keys = true, .is_direct = true});
-    }
-    if (link->direct == NULL) {
-        return 0; /* Without AES instructions, a node with keys has no direct lanes. */
     }
     script_run(link, trp_view_make(data, size), take_step);
     ((mock_socket_t *)link->acceptor.monitor)->on_drained = NULL;

@@ -339,7 +339,7 @@ const tool_command_t tool_commands[] = {
      0, tool_no_flags, TOOL_ONE_NODE, false, tool_run_found},
     {"log", "LEVEL", "change the log level of the running node", 0, 1, 1, tool_log_flags,
      TOOL_ONE_NODE, false, tool_run_log},
-    {"keygen", "", "make a pair of CURVE keys", 0, 0, 0, tool_keygen_flags, TOOL_LOCAL, false,
+    {"keygen", "", "make a node's pair of keys", 0, 0, 0, tool_keygen_flags, TOOL_LOCAL, false,
      tool_run_keygen},
     {"bench", "...", "run the benchmark (troupe-bench), with its own arguments",
      "It also answers --help and --version itself.\n", 0, TOOL_ARGS_MAX, tool_no_flags, TOOL_LOCAL,

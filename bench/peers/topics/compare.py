@@ -205,6 +205,7 @@ MIX_PEERS = {"zenoh": MIX, "zeromq": MIX, "nats": [*MIX, "backlog=20000"]}
 # The summary, the flags, and the backlogs of peers. ZeroMQ's own mark of 1,000 messages would queue a gigabyte.
 KEYS_LOADS = {
     "mix": ("the mix", MIX, {"nats": 20000}),
+    "32": ("a flood of 32 B", ["size=32"], {"nats": 20000}),
     "1k": ("a flood of 1 KiB", ["size=1024"], {"nats": 20000}),
     "16k": ("a flood of 16 KB", ["size=16000"], {"nats": 2000}),
     "100k": ("a flood of 100 KB", ["size=100000"], {"nats": 320}),
@@ -246,13 +247,13 @@ def release_case(summary: str, load: Callable[[Run], Results] | str, flags: list
 
 
 def other_builds(flags: list[str]) -> dict[str, list[str]]:
-    """With link.direct, Troupe also runs without that option, and without the tarball, in the same rounds."""
-    return {"troupe:defaults": [*flags, "direct=0"], SOURCE_BUILD: flags} if "direct=1" in flags else {}
+    """With default options, Troupe also runs without the tarball, and with link.direct, in the same rounds."""
+    return {SOURCE_BUILD: flags, "troupe:direct": [*flags, "direct=1"]} if "direct=0" in flags else {}
 
 
 def keys_cases() -> Iterator[tuple[str, Case]]:
     """Each load with keys, once with defaults and once with link.direct."""
-    for name, text, direct in ("keys", "keys", 0), ("tls", "keys and link.direct", 1):
+    for name, text, direct in ("keys", "keys", 0), ("keys-direct", "keys and link.direct", 1):
         for load, (summary, flags, backlogs) in KEYS_LOADS.items():
             flags = [*flags, "keys=1"]
             peers = {peer: [*flags, f"backlog={backlogs.get(peer, 0)}"] for peer in MIX_PEERS}
@@ -264,9 +265,9 @@ def keys_cases() -> Iterator[tuple[str, Case]]:
                 yield f"{name}-{load}-{ends}", case
         flags = [*REQUESTS, "keys=1"]
         yield f"{name}-requests", Case(f"{text}: 64 requests in flight between threads", "mix",
-                                       [*flags, f"direct={direct}"], {"zeromq": flags})
+                                       [*flags, f"direct={direct}"], {"zeromq": flags, "zenoh": flags})
         yield f"{name}-requests-actors", Case(f"{text}: the same between actors", "mix",
-                                              [*flags, f"direct={direct}", "actors=1"], {"zeromq": flags})
+                                              [*flags, f"direct={direct}", "actors=1"], {"zeromq": flags, "zenoh": flags})
         flags = ["keys=1", f"direct={direct}"]
         own = [*flags, *ROUND_TRIP]
         peers = {"zenoh": own, "zeromq": [*own, "short_queue=1"]}
@@ -332,8 +333,6 @@ CASES = {
                           {"zeromq": ROUND_TRIP}),
     "direct-threads": Case("link.direct: the same between two plain threads", load_round_trip,
                            ["direct=1", *ROUND_TRIP], {"zeromq": ROUND_TRIP}),
-    "direct-keys": Case("link.direct: an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024),
-                        ["direct=1", "keys=1"], {"troupe:curve": ["keys=1"]}),
     "stress": release_case("one node: five pairs publish across dispatchers", "node-peer", ["stress"]),
     "ping-pong": release_case("one node: two actors of one dispatcher tell each other", "node-peer", ["ping-pong"]),
     "asks": release_case("one node: asks in turn on one dispatcher", "node-peer", ["asks"]),
@@ -494,7 +493,7 @@ def parse_arguments() -> argparse.Namespace:
         prog="scripts/bench peers", formatter_class=argparse.RawDescriptionHelpFormatter,
         description="Compares topics with other systems. Prints medians. In brackets is Troupe's result over the "
                     "peer's:\nthe median of the rounds, and their range.",
-        epilog="Cases:\n" + "\n".join(f"  {name:<19} {case.summary}" for name, case in CASES.items()))
+        epilog="Cases:\n" + "\n".join(f"  {name:<27} {case.summary}" for name, case in CASES.items()))
     parser.add_argument("--programs", required=True, metavar="FOLDER", help="where the troupe-peer-* programs are")
     parser.add_argument("--case", default=",".join(CASES), metavar="NAME,...", help="the cases to run (all)")
     parser.add_argument("--peer", metavar="NAME,...",

@@ -27,6 +27,7 @@ static size_t sockets_len;
 /* A message has no room for these, but the link asks only about the part that it has received last. */
 static bool last_has_more;
 static int last_source_fd;
+static void (*send_watcher)(mock_socket_t *socket, trp_view_t bytes, bool has_more);
 
 void mock_deliver(mock_socket_t *socket, trp_view_t bytes, bool has_more, int source_fd)
 {
@@ -63,6 +64,11 @@ static void mock_drain(mock_socket_t *socket)
     }
 }
 
+void mock_watch_sends(void (*on_send)(mock_socket_t *socket, trp_view_t bytes, bool has_more))
+{
+    send_watcher = on_send;
+}
+
 size_t mock_count_sockets(void)
 {
     return sockets_len;
@@ -78,11 +84,12 @@ int getaddrinfo(const char *host TRP_UNUSED, const char *service TRP_UNUSED,
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
-void *zmq_socket(void *context TRP_UNUSED, int type TRP_UNUSED)
+void *zmq_socket(void *context TRP_UNUSED, int type)
 {
     mock_socket_t *socket = malloc(sizeof(*socket));
     TRP_ASSERT(socket != NULL);
-    *socket = (mock_socket_t){.signal_fd = eventfd(0, EFD_CLOEXEC), .connection_fd = -1};
+    *socket = (mock_socket_t){
+        .signal_fd = eventfd(0, EFD_CLOEXEC), .connection_fd = -1, .is_router = type == ZMQ_ROUTER};
     TRP_ASSERT(socket->signal_fd >= 0);
     trp_list_init(&socket->parts);
     sockets_len++;
@@ -113,9 +120,12 @@ int zmq_getsockopt(void *handle, int option, void *value, size_t *size TRP_UNUSE
     return 0;
 }
 
-int zmq_setsockopt(void *handle TRP_UNUSED, int option TRP_UNUSED, const void *value TRP_UNUSED,
-                   size_t size TRP_UNUSED)
+int zmq_setsockopt(void *handle, int option, const void *value TRP_UNUSED, size_t size TRP_UNUSED)
 {
+    mock_socket_t *socket = handle;
+    if (option == ZMQ_PLAIN_SERVER || option == ZMQ_PLAIN_USERNAME) {
+        socket->has_keys = true;
+    }
     return 0;
 }
 
@@ -136,9 +146,9 @@ int zmq_connect(void *handle TRP_UNUSED, const char *endpoint TRP_UNUSED)
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-int zmq_send(void *handle, const void *data, size_t size, int flags TRP_UNUSED)
+int zmq_send(void *handle, const void *data, size_t size, int flags)
 {
-    const mock_socket_t *socket = handle;
+    mock_socket_t *socket = handle;
     const volatile uint8_t *bytes = data;
     if (socket->is_cut) {
         errno = EAGAIN;
@@ -146,6 +156,9 @@ int zmq_send(void *handle, const void *data, size_t size, int flags TRP_UNUSED)
     }
     if (size > 0) { /* A sanitizer then notices bytes that were freed, or are too few. */
         (void)(bytes[0] + bytes[size - 1]);
+    }
+    if (send_watcher != NULL) {
+        send_watcher(socket, trp_view_make(data, size), (flags & ZMQ_SNDMORE) != 0);
     }
     return (int)size;
 }

@@ -19,8 +19,11 @@ typedef struct mock_socket {
     trp_list_t parts;
     int signal_fd;     /* Readable from a delivery until a read finds nothing. */
     int connection_fd; /* Closed with the socket; or -1. */
+    bool is_router;
     bool is_signalled;
-    bool is_cut; /* Sends fail. */
+    bool is_cut;      /* Sends fail. */
+    bool has_keys;    /* It uses the PLAIN mechanism. */
+    bool has_greeted; /* For null_tls.c: the DEALER has had the server's handshake. */
     /* Called once, just after a read has found nothing. It models what ZeroMQ's thread does between two reads. */
     void (*on_drained)(void *context);
     void *context;
@@ -30,6 +33,9 @@ typedef struct mock_socket {
 void mock_deliver(mock_socket_t *socket, trp_view_t bytes, bool has_more, int source_fd);
 /* Queues a ZMQ_EVENT_* on a monitor. */
 void mock_report(mock_socket_t *monitor, uint16_t event, int value);
+
+/* From now on, the function sees each part that the link sends. */
+void mock_watch_sends(void (*on_send)(mock_socket_t *socket, trp_view_t bytes, bool has_more));
 
 size_t mock_count_sockets(void);
 

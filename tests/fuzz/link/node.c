@@ -74,10 +74,10 @@ static void node_on_service(void *context TRP_UNUSED, trp_dispatcher_t *d TRP_UN
 
 static trp_link_t *node_create_link(trp_runtime_t *runtime, const node_options_t *options)
 {
-    static const trp_link_allow_t allow = {.public_key = {MOCK_KEY}};
+    static const trp_link_key_t allow = {MOCK_KEY};
     static const trp_link_topic_hooks_t hooks = {
         .define = node_define, .mask = node_mask, .deliver = node_deliver};
-    const trp_link_key_t *key = options->has_keys ? &allow.public_key : NULL;
+    const trp_link_key_t *key = options->has_keys ? &allow : NULL;
     const trp_link_options_t link_options = {.runtime = runtime,
                                              .uid = NODE_UID,
                                              .cluster = NODE_CLUSTER,
@@ -107,6 +107,8 @@ static void node_open_link(trp_link_t *link)
     link->work_queue.waker = &link->channel_set.waker;
     link->shared_read.index = TRP_SHARED_READ_NOBODY;
     link->shared_read.wait_fd = -1;
+    link->tls = trp_psk_tls_context_create();
+    TRP_ASSERT(link->tls != NULL);
     TRP_ASSERT(trp_router_open(link) == TROUPE_OK);
     TRP_ASSERT(trp_direct_open(link) == TROUPE_OK);
     atomic_store(&link->is_running, true);
@@ -223,6 +225,7 @@ void node_reset(trp_link_t *link)
     TRP_ASSERT(link->hops.len == 0 && trp_list_is_empty(&link->routes));
     TRP_ASSERT(trp_list_is_empty(&link->conns) && mock_count_sockets() == node_sockets_len);
     TRP_ASSERT(trp_list_is_empty(&link->acceptor.inbounds_order));
+    TRP_ASSERT(trp_table_len(&link->tls_server.connections) == 0);
     TRP_ASSERT(link->direct == NULL ||
                (link->direct->charged_size == 0 && trp_list_is_empty(&link->direct->handovers)));
     (void)pthread_mutex_lock(&link->registry.mutex);

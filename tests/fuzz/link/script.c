@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/number.h"
-#include "fuzz/link/mock_network.h"
 #include "fuzz/link/node.h"
+#include "fuzz/link/null_tls.h"
 #include "net/link/link.h"
 
 #define SCRIPT_HEAD_SIZE 4u
@@ -53,7 +53,7 @@ static void script_on_dealer(trp_link_t *link, const script_step_t *step)
     }
     mock_socket_t *monitor = conn->lanes[step->lane].monitor;
     if (step->kind == SCRIPT_REPLY) {
-        mock_deliver(dealer, step->bytes, false, -1);
+        null_tls_deliver(dealer, step->bytes, false, -1);
     } else if ((step->flags & SCRIPT_A) != 0) {
         mock_report(monitor, ZMQ_EVENT_HANDSHAKE_SUCCEEDED, 0);
     } else {
@@ -170,6 +170,7 @@ static trp_view_t script_complete(trp_link_t *link, const script_step_t *step)
 void script_run(trp_link_t *link, trp_view_t input, script_step_fn take_own)
 {
     const uint8_t *head = NULL;
+    null_tls_start();
     remote_init_all(remotes);
     script_hello(link, &(script_step_t){.remote = &remotes[0]});
     node_run(link);

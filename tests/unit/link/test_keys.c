@@ -11,19 +11,19 @@
 #define KEYS_LEN 4u
 
 static trp_link_key_t secrets[KEYS_LEN];
-static trp_link_allow_t all[KEYS_LEN];
+static trp_link_key_t all[KEYS_LEN];
 
 static void make_keys(void)
 {
     for (uint32_t i = 0; i < KEYS_LEN; i++) {
-        REQUIRE_OK(trp_link_keygen(&all[i].public_key, &secrets[i]));
+        REQUIRE_OK(trp_link_keygen(&all[i], &secrets[i]));
     }
 }
 
 /* The end has key `own`, and allows the first `len`. */
 static void use_keys(pair_end_t *end, uint32_t own, size_t len)
 {
-    end->options.public_key = &all[own].public_key;
+    end->options.public_key = &all[own];
     end->options.secret_key = &secrets[own];
     end->options.allow = all;
     end->options.allow_len = len;
@@ -38,7 +38,7 @@ static void open_with(pair_end_t *end, uint64_t uid, uint32_t own, size_t len)
 
 static void reload(pair_end_t *end, uint32_t own, size_t len)
 {
-    CHECK_OK(trp_link_set_keys(end->link, &all[own].public_key, &secrets[own], all, len));
+    CHECK_OK(trp_link_set_keys(end->link, &all[own], &secrets[own], all, len));
 }
 
 static void a_key_is_added_and_revoked(void)
@@ -166,7 +166,7 @@ static void a_named_key_is_tried_first_but_only_if_it_is_allowed(void)
     b.options.advertise = proxy.address;
     REQUIRE_OK(pair_start(&b));
     atomic_store(&proxy.target_port, proxy_port_of(trp_link_bound(b.link)));
-    const char *key = all[KEYS_LEN - 1].public_key.text;
+    const char *key = all[KEYS_LEN - 1].text;
     CHECK_OK(trp_link_dial_with_key(a.link, proxy.address, UID_B, key));
     CHECK_EVENTUALLY(pair_is_up(&a, UID_B), PAIR_WAIT_MS);
     CHECK_EQ_U64(atomic_load(&proxy.accepted), 1);

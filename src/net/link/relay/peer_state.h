@@ -12,9 +12,9 @@
 #include "base/buf.h"
 #include "base/list.h"
 #include "base/map.h"
+#include "net/link/keys/key.h"
 #include "net/link/peer/silence.h"
 #include "net/link/peer/timer_type.h"
-#include "net/link/socket/key.h"
 
 /* Counts of the RELAY frames on one lane of a session (relay/hop.h). */
 typedef struct trp_hop_lane {

@@ -59,6 +59,18 @@ static inline bool trp_zmq_send(void *socket, const void *data, size_t size, int
     return true;
 }
 
+/* Sends one part, without waiting. On success the part is empty afterwards. */
+static inline bool trp_zmq_send_part(void *socket, zmq_msg_t *part, int flags)
+{
+    trp_zmq_isolate(part);
+    while (zmq_msg_send(part, socket, ZMQ_DONTWAIT | flags) < 0) {
+        if (errno != EINTR) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* `call` is zmq_connect, zmq_bind or zmq_unbind. */
 static inline bool trp_zmq_attach(int (*call)(void *, const char *), void *socket,
                                   const char *endpoint)

@@ -10,7 +10,7 @@
 #ifndef TROUPE_LINK_WIRE_RELAY_RECORD_H
 #define TROUPE_LINK_WIRE_RELAY_RECORD_H
 
-#include "net/link/socket/key.h"
+#include "net/link/keys/key.h"
 #include "net/link/wire/wire.h"
 
 #define TRP_RELAY_HEAD_SIZE 32u

@@ -1,34 +1,23 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Changes the keys of a running link. */
+#include "net/link/keys/reload.h"
 
-#include <fcntl.h>
 #include <string.h>
 
 #include "net/link/dial/dialler.h"
+#include "net/link/keys/gate.h"
+#include "net/link/keys/tls_server.h"
 #include "net/link/peer/session.h"
 #include "net/link/relay/route.h"
-#include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
 #include "net/link/socket/outbound.h"
-#include "net/link/socket/router_socket.h"
-
-/* Without the addresses at which keys were seen, each dial would have to try all keys again. */
-static void reload_keep_addresses(trp_link_t *link, const trp_key_set_t *old)
-{
-    for (size_t i = 0; i < old->len; i++) {
-        if (old->allowed[i].address[0] != '\0') {
-            trp_curve_learn(link, old->allowed[i].key.text, old->allowed[i].address);
-        }
-    }
-}
 
 static bool reload_is_revoked(const trp_link_t *link, const trp_outbound_t *conn)
 {
     return (conn->server_key.text[0] != '\0' &&
-            !trp_curve_admits(link, conn->server_key.text, conn->way)) ||
-           (conn->is_session && !trp_curve_admits(link, conn->peer->user_id, conn->way));
+            !trp_gate_admits(link, conn->server_key.text, conn->way)) ||
+           (conn->is_session && !trp_gate_admits(link, conn->peer->user_id, conn->way));
 }
 
 /* Closes the connections that were made with a key which is no longer in force. */
@@ -37,7 +26,7 @@ static void reload_close(trp_link_t *link, bool has_new_key)
     TRP_LIST_FOREACH (at, &link->acceptor.inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session != 0 && in->way == TRP_WAY_PLAIN &&
-            !trp_curve_is_allowed(link, in->user_id)) {
+            (has_new_key || !trp_key_set_allows(link->keys, in->user_id))) {
             trp_listener_refuse(&link->acceptor.listener, in->fd);
         }
     }
@@ -61,27 +50,21 @@ static void reload_close(trp_link_t *link, bool has_new_key)
     }
 }
 
-troupe_err_t trp_curve_reload(trp_link_t *link, trp_key_set_t **keys_p)
+troupe_err_t trp_keys_reload(trp_link_t *link, trp_key_set_t **keys_p)
 {
     if (link->router == NULL) {
         return TROUPE_ESTOPPED;
     }
     trp_key_set_t *old = link->keys;
     const bool has_new_key = strcmp(old->secret_key.text, (*keys_p)->secret_key.text) != 0;
-    /* The only step that can fail comes first. */
-    const int fd = has_new_key ? fcntl(link->acceptor.listener.fd, F_DUPFD_CLOEXEC, 0) : -1;
-    if (has_new_key && fd < 0) {
-        return TROUPE_ESYSTEM;
-    }
     link->keys = *keys_p;
     *keys_p = NULL;
-    reload_keep_addresses(link, old);
     trp_key_set_destroy(&old);
     trp_route_check_keys(link);
     reload_close(link, has_new_key);
-    if (!has_new_key) {
-        return TROUPE_OK;
+    if (has_new_key) {
+        trp_inbound_drop_peer(link, NULL);
+        trp_tls_server_clear(link);
     }
-    trp_inbound_drop_peer(link, NULL);
-    return trp_router_rebind(link, fd);
+    return TROUPE_OK;
 }
