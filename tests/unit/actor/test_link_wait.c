@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* When a reader of the link polls for an answer before it sleeps. Each poll that finds an event raises the score. */
+/* When a reader of the link polls for an answer before it sleeps. */
 
 #include "actor/threads/link_wait.h"
 
@@ -28,7 +28,6 @@ static void begin(bool has_two_processors)
                       &(struct epoll_event){.events = EPOLLIN}) == 0);
     REQUIRE_OK(trp_runtime_create(&options, &fixture.runtime));
     fixture.wait = &trp_runtime_core(fixture.runtime)->link_wait;
-    atomic_store(&fixture.wait->spin_score, 4);
 }
 
 static void end(void)
@@ -44,47 +43,59 @@ static int poll_once(void)
     return trp_link_wait_poll(fixture.runtime, fixture.epoll_fd, &event, 1, 1);
 }
 
-/* Returns by how much the wait for the answer has changed the score. */
-static int64_t send_after(uint64_t pause_us, int events_len)
+/* Every spin writes the end of the pause. */
+static bool spins_after_send(uint64_t since_last_us, int events_len)
 {
-    const int64_t before = atomic_load(&fixture.wait->spin_score);
-    trp_link_wait_expect(fixture.runtime, pause_us * TRP_NS_PER_US);
+    atomic_store(&fixture.wait->pause_end_ns, 0);
+    trp_link_wait_expect(fixture.runtime, since_last_us * TRP_NS_PER_US);
     CHECK_EQ_I64(poll_once(), events_len);
-    return atomic_load(&fixture.wait->spin_score) - before;
+    return atomic_load(&fixture.wait->pause_end_ns) != 0;
 }
 
 static void only_a_send_that_follows_another_closely_leads_to_a_spin(void)
 {
     begin(true);
-    CHECK_EQ_I64(send_after(1000, 1), 0);
-    CHECK_EQ_I64(send_after(100, 1), 1);
-    CHECK_EQ_I64(poll_once(), 1);
-    CHECK_EQ_I64(send_after(1000, 1), 0);
-    CHECK_EQ_U64(atomic_load(&fixture.wait->spin_score), 5);
+    CHECK_FALSE(spins_after_send(1000, 1));
+    CHECK(spins_after_send(100, 1));
+    CHECK_FALSE(atomic_load(&fixture.wait->expects_answer));
+    CHECK_FALSE(spins_after_send(1000, 1));
     end();
 }
 
 static void a_node_with_less_than_two_processors_never_spins(void)
 {
     begin(false);
-    CHECK_EQ_I64(send_after(100, 1) + send_after(100, 1), 0);
+    CHECK_FALSE(spins_after_send(100, 1));
     end();
 }
 
-static void spins_without_an_answer_end_and_lower_the_score(void)
+static void a_failed_spin_adds_many_times_its_duration_to_the_pause(void)
 {
     eventfd_t value = 0;
     begin(true);
     REQUIRE(eventfd_read(fixture.answer_fd, &value) == 0);
-    CHECK_EQ_I64(send_after(100, 0) + send_after(100, 0), -4);
-    CHECK_EQ_I64(send_after(100, 0), 0);
+    const uint64_t before = trp_clock_now();
+    CHECK(spins_after_send(100, 0));
+    CHECK(atomic_load(&fixture.wait->pause_end_ns) >= before + 5 * TRP_NS_PER_MS);
+    end();
+}
+
+static void a_node_does_not_spin_in_a_long_pause(void)
+{
+    const uint64_t pause_end = trp_clock_now() + 3600 * TRP_NS_PER_S;
+    begin(true);
+    atomic_store(&fixture.wait->pause_end_ns, pause_end);
+    trp_link_wait_expect(fixture.runtime, 100 * TRP_NS_PER_US);
+    CHECK_EQ_I64(poll_once(), 1);
+    CHECK_EQ_U64(atomic_load(&fixture.wait->pause_end_ns), pause_end);
     end();
 }
 
 static const check_case_t cases[] = {
     CHECK_CASE(only_a_send_that_follows_another_closely_leads_to_a_spin),
     CHECK_CASE(a_node_with_less_than_two_processors_never_spins),
-    CHECK_CASE(spins_without_an_answer_end_and_lower_the_score),
+    CHECK_CASE(a_failed_spin_adds_many_times_its_duration_to_the_pause),
+    CHECK_CASE(a_node_does_not_spin_in_a_long_pause),
 };
 
 CHECK_MAIN("unit.actor.link_wait", cases)

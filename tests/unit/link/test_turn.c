@@ -157,13 +157,13 @@ static void sparse_requests_to_two_nodes_lead_to_no_poll(void)
     for (uint64_t round = 0; round < 50; round++) {
         (void)usleep(2000);
         atomic_store(&wait->expects_answer, false);
-        atomic_store(&wait->spin_score, 4);
+        atomic_store(&wait->pause_end_ns, 0);
         rallies[0].len += 2;
         rallies[1].len += 2;
         stage_post(&scenes[0].stage, rallies[0].near, serve_both, rallies);
         CHECK_EVENTUALLY(rally_is_over(&rallies[0]) && rally_is_over(&rallies[1]), PAIR_WAIT_MS);
         CHECK_FALSE(atomic_load(&wait->expects_answer));
-        CHECK_EQ_U64(atomic_load(&wait->spin_score), 4);
+        CHECK_EQ_U64(atomic_load(&wait->pause_end_ns), 0);
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(scenes); i++) {
         scene_close(&scenes[i]);
