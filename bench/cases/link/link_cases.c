@@ -131,7 +131,7 @@ static bench_row_t *link_row(const bench_context_t *context, const char *name, c
     bench_params_count(&row->params, "size", size);
     bench_params_text(&row->params, "curve", curve ? "on" : "off");
     row->x = (double)size;
-    (void)snprintf(row->series, sizeof(row->series), "%s%s", name, curve ? ", CURVE" : "");
+    (void)snprintf(row->series, sizeof(row->series), "%s%s", name, curve ? ", keys" : "");
     return row;
 }
 

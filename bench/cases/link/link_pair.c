@@ -41,7 +41,7 @@ void bench_link_options(const bench_link_open_t *open, const char *seed,
     *ret_options = options;
 }
 
-/* Keys for both ends, each allowing the other; none without CURVE. */
+/* Keys for both ends, each allowing the other; none without encryption. */
 static bool link_make_keys(bool curve, bench_link_open_t *mine, bench_link_open_t *theirs)
 {
     if (!curve) {
@@ -49,7 +49,7 @@ static bool link_make_keys(bool curve, bench_link_open_t *mine, bench_link_open_
     }
     if (troupe_key_generate(theirs->peer_key, mine->secret_key) != TROUPE_OK ||
         troupe_key_generate(mine->peer_key, theirs->secret_key) != TROUPE_OK) {
-        bench_complain("no CURVE keys to be had");
+        bench_complain("no keys can be made");
         return false;
     }
     return true;

@@ -13,7 +13,7 @@
 
 enum { BENCH_LINK_OPEN = 1, BENCH_LINK_ARM = 2, BENCH_LINK_WAIT = 3 };
 
-/* Keys are empty without CURVE. */
+/* Keys are empty without encryption. */
 typedef struct bench_link_open {
     uint64_t dispatchers;
     char secret_key[TROUPE_KEY_SIZE];

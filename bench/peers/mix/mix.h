@@ -62,7 +62,8 @@ typedef struct mix_options {
     uint32_t rate;      /* If not 0, a thread publishes so many a second, and they are timed. */
     uint32_t read_all;  /* 1: a sink compares every byte of a body, and not only the head. */
     uint32_t shared;    /* 1: Troupe and Zenoh pass bodies in shared memory. */
-    uint32_t keys; /* 1: CURVE, or TLS with the working directory's ca.pem, cert.pem and key.pem. */
+    uint32_t
+        keys; /* 1: encrypt. Zenoh and NATS use the working directory's ca.pem, cert.pem and key.pem. */
     /* For streams. `size`, `rate` and `work_ns` describe stream 0. */
     uint32_t count;      /* If not 0, stream 0 sends so many after the warm-up, and the run ends. */
     uint32_t from_due;   /* 1: latency counts from when a message was due, not from the call. */

@@ -267,7 +267,8 @@ def keys_cases() -> Iterator[tuple[str, Case]]:
         yield f"{name}-requests", Case(f"{text}: 64 requests in flight between threads", "mix",
                                        [*flags, f"direct={direct}"], {"zeromq": flags, "zenoh": flags})
         yield f"{name}-requests-actors", Case(f"{text}: the same between actors", "mix",
-                                              [*flags, f"direct={direct}", "actors=1"], {"zeromq": flags, "zenoh": flags})
+                                              [*flags, f"direct={direct}", "actors=1"],
+                                              {"zeromq": flags, "zenoh": flags})
         flags = ["keys=1", f"direct={direct}"]
         own = [*flags, *ROUND_TRIP]
         peers = {"zenoh": own, "zeromq": [*own, "short_queue=1"]}

@@ -15,7 +15,7 @@
 
 #include "base/memory.h"
 #include "base/shared_memory.h"
-#include "net/link/socket/socket.h"
+#include "net/link/socket/watch.h"
 
 #define SHM_PENDING_MAX 32u /* Accepted sockets that have sent no OPEN. */
 
