@@ -204,7 +204,7 @@ static troupe_err_t ticker_init(troupe_actor_t *self, void *state TRP_UNUSED,
 static troupe_err_t ticker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                    const troupe_message_t *message TRP_UNUSED)
 {
-    return troupe_entity_tell(self, troupe_entity(scene.kinds[0], "ann"), TROUPE_TYPE_TEXT, "add",
+    return troupe_entity_tell(self, troupe_entity(scene.kinds[0], "ann"), TROUPE_TYPE_TEXT, "get",
                               3);
 }
 
