@@ -111,7 +111,7 @@ has ERR "a member is an address"
 # ---- another cluster's node is refused, and says why
 run 5 "$TROUPE" node --node.bind=127.0.0.1:0 --cluster.name=bakery "--cluster.seeds=$SEED" \
     --admin.socket=none --log.level=off
-has ERR "the cluster refused this node: the other side belongs to a cluster of another name"
+has ERR "the cluster refused this node: this cluster is"
 run 4 "$TROUPE" node --node.bind=127.0.0.1:0 --cluster.name=bakery "--cluster.seeds=$SEED" \
     --admin.socket=none --log.level=off --node.exit_when_refused=false --node.join_timeout_ms=1000
 

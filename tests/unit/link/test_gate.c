@@ -3,6 +3,10 @@
 
 /* Links with keys on real sockets: who passes the gate, what each failure is called, and what the network sees. */
 
+#include <arpa/inet.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include "net/link/keys/gate.h"
 #include "proxy.h"
 #include "scene.h"
@@ -116,6 +120,33 @@ static void a_server_without_keys_is_told_so(void)
     begin();
     use_keys(&a, 0, 0, 2);
     expect_failure(TROUPE_EAUTH, "the peer uses no keys");
+}
+
+/* libzmq often closes in this way if the mechanisms differ. */
+static void a_silent_close_is_tried_again_before_it_is_reported(void)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof(address);
+    char text[32];
+    const int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    REQUIRE(bind(listener, (void *)&address, size) == 0 && listen(listener, 8) == 0 &&
+            getsockname(listener, (void *)&address, &size) == 0);
+    (void)snprintf(text, sizeof(text), "127.0.0.1:%u", ntohs(address.sin_port));
+    begin();
+    use_keys(&a, 0, 0, 1);
+    REQUIRE_OK(pair_start(&a));
+    CHECK_OK(trp_link_dial(a.link, text, 0));
+    for (int i = 0; i < 20; i++) {
+        const int client = accept(listener, NULL, NULL);
+        CHECK(read(client, text, sizeof(text)) > 0);
+        if (i == 10) {
+            CHECK_EQ_U64(pair_events(&a, TRP_LINK_EVENT_FAILED), 0);
+        }
+        (void)close(client);
+    }
+    CHECK_EVENTUALLY(pair_events(&a, TRP_LINK_EVENT_FAILED) > 0, PAIR_WAIT_MS);
+    (void)close(listener);
+    end();
 }
 
 /* All nodes often share one key, and TLS then cannot tell this node from another. */
@@ -304,6 +335,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_that_only_names_an_allowed_key_does_not_pass_the_gate),
     CHECK_CASE(a_client_without_keys_is_told_so),
     CHECK_CASE(a_server_without_keys_is_told_so),
+    CHECK_CASE(a_silent_close_is_tried_again_before_it_is_reported),
     CHECK_CASE(a_connection_that_is_reflected_to_its_sender_is_refused),
     CHECK_CASE(a_repeated_password_gives_only_the_public_key),
     CHECK_CASE(a_connection_does_not_inherit_the_state_of_its_routing_id),

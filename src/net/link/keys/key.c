@@ -80,7 +80,7 @@ static bool key_agree(const uint8_t *own_secret, const uint8_t *peer_public, uin
     return is_done;
 }
 
-/* The order of the public keys binds the secrets to the two roles, as RFC 9257 asks. */
+/* The order of the public keys binds the secrets to the two roles, unless both nodes have the same key. */
 static bool key_expand(const uint8_t *agreed, const uint8_t *client, const uint8_t *server,
                        trp_link_secrets_t *ret_secrets)
 {
