@@ -214,7 +214,7 @@ cat "$WORK/k1.key.pub" "$WORK/k3.key.pub" >"$WORK/allowed3"
 run 5 "$TROUPE" node --node.bind=127.0.0.1:0 "--security.secret_key_file=$WORK/k3.key" \
     "--security.allowed_keys_file=$WORK/allowed3" "--cluster.seeds=$K1_ADDRESS" \
     --admin.socket=none --log.level=off --node.join_timeout_ms=10000
-has ERR "key is not allowed"
+has ERR "the peer does not allow this node's key"
 wait_line "$WORK/k1.log" EAUTH
 run 0 "$TROUPE" links --socket "$WORK/k1.sock"
 has OUT "$(cat "$WORK/k3.key.pub") is not in the allow-list"

@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]).resolve(), Path(os.environ["TROUPE_BUILD_DIR"]).resolve()
-os.environ.update(TROUPE_TOOL=str(NEW / "troupe"))
+os.environ.update(TROUPE_TOOL=str(NEW / "troupe"), TROUPE_PUPPET="")
 from test_stores import output, postgres  # noqa: E402
 from fleet import Fleet, Node, are_whole, run, wait  # noqa: E402
 

@@ -10,9 +10,9 @@
  *     input:  step ...
  *     step:   kind | a | b | size | bytes */
 
-/* Must reach: gate_judge gate_has_password trp_gate_choose_next_keys outbound_try_next_keys tls_client_take_key
+/* Must reach: gate_judge gate_has_password trp_gate_choose_next_keys outbound_try_again tls_client_take_key
  * tls_client_send_held tls_server_begin tls_server_step tls_server_fail tls_server_sweep seal_init_plain
- * handshake_self trp_handshake_refused */
+ * handshake_self */
 
 #include <string.h>
 
