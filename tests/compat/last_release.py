@@ -54,7 +54,10 @@ def check_refusal(member_build, joiner_build, has_keys, is_guest):
         wait(20, "the member is up", lambda: are_whole([member]))
         assert joiner.start().process.wait(10) == REFUSED
         line, = (line for line in joiner.log().splitlines() if "node.refused" in line)
-        assert all(words in line for words in (release_of(OLD), release_of(NEW), "stop all nodes")), line
+        if has_keys and joiner_build == OLD:  # CURVE ends the connection before any text can pass.
+            assert "the peer uses no keys" in line, line
+        else:
+            assert all(words in line for words in (release_of(OLD), release_of(NEW), "stop all nodes")), line
         assert are_whole([member])
 
 
