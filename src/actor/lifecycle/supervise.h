@@ -16,7 +16,10 @@
 #include "base/backoff.h"
 #include "base/table.h"
 
-#define TRP_RESTARTS_MAX_DEFAULT 10u
+/* Without `restarts_max`, each restart beyond this many in a window waits, so that a failing child keeps no dispatcher
+ * busy. The wait does not grow, because good messages may be queued behind the bad ones. */
+#define TRP_PROMPT_RESTARTS_MAX 10u
+#define TRP_FREQUENT_BACKOFF_MS 100u
 #define TRP_WINDOW_MS_DEFAULT 60000u
 #define TRP_BACKOFF_MAX_MS_DEFAULT 60000u
 #define TRP_RESTARTS_LEN_MAX (1u << 24) /* Children with a history of restarts. */
@@ -53,7 +56,8 @@ typedef struct trp_restart_window {
     uint32_t capacity;
     uint32_t last_len; /* Restarts that share the last time. */
     trp_backoff_t backoff;
-    uint64_t due_ns; /* When the last restart's wait was over. */
+    uint64_t due_ns;         /* When the last restart's wait was over. */
+    uint64_t quiet_until_ns; /* No `actor.keeps_failing` is logged before this time. */
 } trp_restart_window_t;
 
 /* `policy` has its defaults filled in, here and below. */
