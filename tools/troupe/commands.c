@@ -99,7 +99,8 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_TEXT, "type", "NAME", "message type (text); a contract's message is given as JSON"},
     {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the message; may be given often"},
-    {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
+    {TOOL_FLAG_BOOL, "groups", "", "only to one member of each group"},
+    {TOOL_FLAG_BOOL, "subscribers", "", "only to the plain subscribers, and to no group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
     {TOOL_FLAG_MS, "wait", "MS", "wait this long for a subscriber"},
     {TOOL_FLAG_BOOL, "durable", "", "store it in the durable topic, and print its number"},
@@ -173,7 +174,8 @@ static const tool_flag_t tool_ask_flags[] = {
 
 static const tool_flag_t tool_replay_flags[] = {
     {TOOL_FLAG_BOOL, "fast", "", "leave out the pauses between the messages"},
-    {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
+    {TOOL_FLAG_BOOL, "groups", "", "only to one member of each group"},
+    {TOOL_FLAG_BOOL, "subscribers", "", "only to the plain subscribers, and to no group"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -281,8 +283,8 @@ const tool_command_t tool_commands[] = {
      1, 1, tool_sub_flags, TOOL_ANY_MEMBER, false, tool_run_sub},
     {"replay", "[FILE]", "publish recorded messages again",
      "FILE is the output of `troupe sub --json`; without it, or when it is -, standard input.\n"
-     "The messages keep their topics, types, headers and pauses. To reach the workers of a group,\n"
-     "add --groups.\n",
+     "The messages keep their topics, types, headers and pauses. To keep them from the workers of\n"
+     "groups, add --subscribers.\n",
      0, 1, tool_replay_flags, TOOL_PUBLISHER, false, tool_run_replay},
     {"request", "TOPIC [BODY]", "send a request over a topic and print the reply",
      "The request goes to every subscriber, and to one member of each group. BODY is as for\n"

@@ -112,6 +112,7 @@ typedef struct trp_admin_request {
     bool confirm;
     bool is_durable;
     bool to_groups;
+    bool to_subscribers;
     bool is_pattern;
     bool may_drop;
     bool is_off;

@@ -23,7 +23,7 @@
 typedef struct trp_pending_acks_node {
     uint64_t uid;  /* 0: this node. */
     uint32_t owed; /* Answers; or TRP_PENDING_ACKS_PARTS. */
-    uint32_t jobs; /* Answers for queue groups that are owed beside an unknown number of parts. */
+    uint32_t jobs; /* Answers for groups that are owed beside an unknown number of parts. */
     uint32_t given;
     uint64_t taken; /* Subscribers there. */
     uint64_t missed;
@@ -36,7 +36,7 @@ typedef struct trp_pending_acks {
     uint32_t capacity;
     uint64_t taken;  /* Subscribers that took it, on the nodes that were asked. */
     uint64_t missed; /* Subscribers that dropped it. Their nodes count the drops. */
-    bool has_jobs; /* A plain publish goes to queue groups too. Only their answers have one part. */
+    bool has_jobs;   /* A plain publish goes to groups too. Only their answers have one part. */
 } trp_pending_acks_t;
 
 /* Resets the state, with space for this node and `others` more. A zeroed struct is valid, and awaits nothing.

@@ -49,9 +49,6 @@ void trp_group_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
 void trp_group_here_by_keys(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                             const trp_publication_t *what, trp_routing_words_t *words,
                             trp_view_t keys);
-/* A plain publish: to one member of each of the topic's queue groups. */
-void trp_group_publish_queues(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                              const trp_publication_t *what, bool never_wait);
 /* Gives the job to a member on this dispatcher, or passes it on to another member. */
 void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const trp_routing_words_t *words);

@@ -14,11 +14,11 @@
 typedef enum trp_scope {
     TRP_SCOPE_HERE = 1 << 0,   /* This node's dispatchers. */
     TRP_SCOPE_OTHERS = 1 << 1, /* Other nodes. */
-    TRP_SCOPE_QUEUES = 1 << 2, /* One member of each queue group. */
+    TRP_SCOPE_GROUPS = 1 << 2, /* One member of each group. */
     TRP_SCOPE_PLAIN = TRP_SCOPE_HERE | TRP_SCOPE_OTHERS,
-    TRP_SCOPE_ALL = TRP_SCOPE_PLAIN | TRP_SCOPE_QUEUES,
+    TRP_SCOPE_ALL = TRP_SCOPE_PLAIN | TRP_SCOPE_GROUPS,
 } trp_scope_t;
-/* To all plain subscribers in the scope; where there are none it is dropped. */
+/* To all subscribers in the scope; where there are none it is dropped. */
 void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                      const trp_publication_t *what, trp_scope_t scope);
 /* The same in all scopes, for a shared body that is not sent again. So an object's encoding need not be kept. */

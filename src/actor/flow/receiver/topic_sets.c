@@ -163,7 +163,8 @@ bool trp_topic_set_next(trp_view_t *text, trp_destination_t *ret_by)
 {
     const uint8_t *head = NULL;
     if (trp_view_take(text, SET_NAME_HEAD_SIZE, &head) != TROUPE_OK ||
-        (head[0] != TRP_FLOW_TOPIC && head[0] != TRP_FLOW_PATTERN) || head[1] > TROUPE_TO_ALL) {
+        (head[0] != TRP_FLOW_TOPIC && head[0] != TRP_FLOW_PATTERN) ||
+        head[1] > TROUPE_TO_SUBSCRIBERS) {
         return false;
     }
     *ret_by = (trp_destination_t){.space = head[0], .to = head[1]};
