@@ -75,6 +75,8 @@ typedef struct trp_module {
     void (*warn_of_options)(const trp_settings_t *settings, const trp_problems_t *warnings);
     /* Whether a URL that was read from a file may be some other word, such as a password. */
     bool (*is_vague_url)(const char *url);
+    /* Whether a value of store.url is the path of a file. */
+    bool (*is_file_url)(const char *url);
     /* For `--check`: opens the files that a node would open later, and changes nothing. False: the check fails. */
     bool (*check_files)(const trp_settings_t *settings, const trp_problems_t *problems);
 

@@ -32,6 +32,14 @@ struct Late {
     using protocol = troupe::takes<kinds::tree>;
     troupe::task<> on(troupe::context &, troupe::borrowed<kinds::tree>);
 };
+class Shy
+{
+    void stop(troupe::context &, troupe_err_t);
+
+public:
+    using protocol = troupe::takes<Ping>;
+    void on(troupe::context &, Ping);
+};
 
 void mistake(troupe::node &node, troupe::context &self, troupe::ref<Deaf::protocol> to)
 {
@@ -59,5 +67,7 @@ void mistake(troupe::node &node, troupe::context &self, troupe::ref<Deaf::protoc
     node.spawn<Late>();
 #elif MISTAKE == 12 /* lists the owning struct */
     node.register_types<troupe::borrowed<kinds::tree>>();
+#elif MISTAKE == 13 /* must be public callbacks */
+    node.spawn<Shy>();
 #endif
 }

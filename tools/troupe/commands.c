@@ -116,7 +116,7 @@ static const tool_flag_t tool_pub_flags[] = {
 static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_TEXT, "group", "NAME", "subscribe as a member of this group"},
     {TOOL_FLAG_TEXT, "consumer", "NAME", "read the durable topic as a worker of this consumer"},
-    {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
+    {TOOL_FLAG_BOOL, "pattern", "", "refuse a TOPIC that is no valid pattern"},
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_BOOL, "drop", "", "lose messages rather than slow the publishers, as on a terminal"},
     {TOOL_FLAG_NUMBER, "count", "N", "end after N messages"},
@@ -151,7 +151,7 @@ static const tool_flag_t tool_request_flags[] = {
 
 static const tool_flag_t tool_reply_flags[] = {
     {TOOL_FLAG_TEXT, "group", "NAME", "share the requests with the members of this group"},
-    {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
+    {TOOL_FLAG_BOOL, "pattern", "", "refuse a TOPIC that is no valid pattern"},
     {TOOL_FLAG_TEXT, "type", "NAME", "message type of BODY (text)"},
     {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with each reply; may be given often"},
     {TOOL_FLAG_TEXT, "error", "NAME", "fail each request with this error, such as EBUSY"},
@@ -278,6 +278,7 @@ const tool_command_t tool_commands[] = {
      "input. With --confirm the exit code is 1 when nobody took it.\n",
      1, 2, tool_pub_flags, TOOL_PUBLISHER, false, tool_run_pub},
     {"sub", "TOPIC", "subscribe and print what comes",
+     "TOPIC may be a pattern, in which * is one word, and a final > is the rest.\n"
      "Ends after --count messages, or by SIGINT; with --count or --timeout also when none came\n"
      "for so long, with exit code 4. Without --drop, a slow pipe or file slows the publishers.\n",
      1, 1, tool_sub_flags, TOOL_ANY_MEMBER, false, tool_run_sub},

@@ -3,7 +3,11 @@
 
 /* Sets options from a YAML file. Sections nest only as far as the table's keys have dots, which bounds the recursion. */
 
+#include <libgen.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/text.h"
 #include "base/text_file.h"
@@ -389,6 +393,18 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
     return config_load(config, origin, &file, err);
 }
 
+/* Returns NULL for the working directory, and for a pipe, which lies in no folder. */
+static const char *config_folder_of(const char *path, char out[PATH_MAX])
+{
+    char copy[PATH_MAX];
+    struct stat about;
+    if (strchr(path, '/') == NULL || stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
+        return NULL;
+    }
+    (void)trp_text_copy(copy, sizeof(copy), path);
+    return realpath(dirname(copy), out);
+}
+
 troupe_err_t troupe_config_load_file(troupe_config_t *config, const char *path)
 {
     if (config == NULL || path == NULL) {
@@ -396,5 +412,9 @@ troupe_err_t troupe_config_load_file(troupe_config_t *config, const char *path)
     }
     TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
     troupe_err_t err = trp_text_file_read(&file, path, TROUPE_CONFIG_FILE_SIZE_MAX);
-    return config_load(config, path, &file, err);
+    char folder[PATH_MAX];
+    config->folder = config_folder_of(path, folder);
+    err = config_load(config, path, &file, err);
+    config->folder = NULL;
+    return err;
 }

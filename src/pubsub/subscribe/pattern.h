@@ -45,6 +45,9 @@ bool trp_pattern_next(trp_view_t *rest, bool *is_done, trp_view_t *ret_token);
 /* TROUPE_OK when the bytes are a well-formed pattern, else TROUPE_EINVAL. */
 troupe_err_t trp_pattern_check(trp_view_t pattern);
 
+/* Whether the name is a well-formed pattern with * or >. */
+bool trp_pattern_has_wildcard(trp_view_t name);
+
 /* Whether a well-formed pattern matches a name. */
 bool trp_pattern_matches(trp_view_t pattern, trp_view_t name);
 
