@@ -76,7 +76,7 @@ int main(int argc, char **argv)
         return EXIT_FAILURE;
     }
     troupe_joined_t *member = NULL;
-    if (troupe_join(TROUPE_WITH(join, .seeds = argv[1], .reconnect = true), &member) != TROUPE_OK) {
+    if (troupe_join(TROUPE_WITH(join, .seeds = argv[1]), &member) != TROUPE_OK) {
         return EXIT_FAILURE; /* It has logged the reason. */
     }
     troupe_err_t err = chat(member, argv[2]);

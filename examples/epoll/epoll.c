@@ -182,8 +182,7 @@ int main(int argc, char **argv)
     if (service_open(&service) != TROUPE_OK) {
         return EXIT_FAILURE;
     }
-    troupe_err_t err =
-        troupe_join(TROUPE_WITH(join, .seeds = argv[1], .reconnect = true), &service.member);
+    troupe_err_t err = troupe_join(TROUPE_WITH(join, .seeds = argv[1]), &service.member);
     if (err == TROUPE_OK) {
         err = service_run(&service);
     }

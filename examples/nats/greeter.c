@@ -51,5 +51,5 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
 
 int main(int argc, char **argv)
 {
-    return troupe_main_with(argc, argv, TROUPE_WITH(main, .setup = setup, .reconnect = true));
+    return troupe_main(argc, argv, setup, NULL);
 }

@@ -15,6 +15,6 @@ def find_spot(message: troupe.Message) -> dict[str, int]:
     return {"row": row, "column": column, "worker": os.getpid()}
 
 
-with troupe.Node({"link.shared_memory": True}, seeds=sys.argv[1], reconnect=True) as node:
+with troupe.Node({"link.shared_memory": True}, seeds=sys.argv[1]) as node:
     node.subscribe("frames", find_spot, group="workers")
     node.run()

@@ -3,8 +3,8 @@
 
 /* A service that stays in its cluster. After a long pause or a split the others may have given its node up:
  * its actors are stopped then, and the service makes a new node with all that belongs to one.
- * troupe_main does this by itself, so only a server with its own `main` needs this code. A guest sets `reconnect`
- * instead, as the example epoll does.
+ * troupe_main does this by itself, so only a server with its own `main` needs this code. A guest comes back
+ * by itself.
  *
  * In two terminals, and then try `kill -STOP` on the second, wait 10 s, and `kill -CONT`:
  *     $ rejoin 127.0.0.1:7001

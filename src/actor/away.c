@@ -48,6 +48,7 @@ void trp_runtime_set_away(trp_runtime_t *runtime, bool is_away)
         trp_runtime_close(runtime, TRP_CLOSED_AWAY);
         return;
     }
-    atomic_fetch_and(&runtime->closed, (uint8_t)~TRP_CLOSED_AWAY);
+    trp_runtime_open(runtime, TRP_CLOSED_AWAY);
+    atomic_fetch_add(&runtime->guest_joins, 1);
     trp_space_wait_tell(&trp_runtime_core(runtime)->reconnect.senders);
 }

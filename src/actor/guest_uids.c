@@ -49,6 +49,7 @@ troupe_err_t trp_runtime_add_guest(trp_runtime_t *runtime, uint64_t uid)
         atomic_store_explicit(guest_uids_bucket(runtime, uid), entry, memory_order_release);
     }
     atomic_store_explicit(&entry->uid, uid, memory_order_relaxed);
+    atomic_fetch_add(&runtime->guest_joins, 1);
     return TROUPE_OK;
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A guest with node.reconnect joins under a new uid after each outage, because no member admits a removed uid again. Its
+/* A guest joins under a new uid after each outage, because no member admits a removed uid again. Its
  * uids differ only in a counter, so every node can tell that they belong to one process:
  *
  *     uid:  | process 32 | counter 16 | process 16 |

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The driver gives a guest with node.reconnect one membership after the other:
+/* The driver gives a guest one membership after the other:
  *
  *     served --no link to a server--> away --a link--> served
  *                                      |
@@ -29,13 +29,13 @@ troupe_err_t trp_driver_make_core(const trp_cluster_t *cluster, trp_cluster_opti
 
 bool trp_driver_is_former_self(const trp_cluster_t *cluster, uint64_t uid)
 {
-    return cluster->options.core.reconnects && trp_uid_succeeds(cluster->options.core.uid, uid);
+    return cluster->options.reconnects && trp_uid_succeeds(cluster->options.core.uid, uid);
 }
 
-/* Before the first join and after the leave, the node behaves like any other. */
+/* A node that leaves reports no change. */
 void trp_driver_check_away(trp_cluster_t *cluster)
 {
-    if (!cluster->options.core.reconnects) {
+    if (cluster->options.hooks.on_served == NULL) {
         return;
     }
     pthread_mutex_lock(&cluster->mutex);
@@ -66,7 +66,7 @@ static void reconnect_remove_members(trp_cluster_t *cluster, trp_dispatcher_t *d
 bool trp_driver_give_up(trp_cluster_t *cluster, trp_dispatcher_t *d, trp_stop_reason_t reason)
 {
     trp_cluster_options_t *core = &cluster->options.core;
-    if (!core->reconnects) {
+    if (!cluster->options.reconnects) {
         return false;
     }
     pthread_mutex_lock(&cluster->mutex);
@@ -88,7 +88,7 @@ static troupe_err_t reconnect_replace_core(trp_cluster_t *cluster)
     trp_cluster_options_t options = cluster->options.core;
     trp_cluster_core_t *core = NULL;
     trp_cluster_seed_t seed;
-    TRP_ASSERT(options.reconnects && options.uid == atomic_load(&cluster->runtime->member_uid));
+    TRP_ASSERT(options.uid == atomic_load(&cluster->runtime->member_uid));
     options.seeds = seeds;
     options.seeds_len = 0;
     for (size_t at = 0; trp_cluster_core_next_seed(cluster->core, &at, &seed);) {

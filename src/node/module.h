@@ -95,6 +95,8 @@ typedef struct trp_module {
 
     /* On the system dispatcher. */
     void (*on_member)(trp_node_t *node, trp_dispatcher_t *d, const troupe_member_event_t *event);
+    /* This guest has lost its membership, and its state is `joining`. On the system dispatcher. */
+    void (*on_away)(trp_node_t *node);
     /* Reads credentials again, and logs the result. After an error, the old ones stay. */
     troupe_err_t (*reload)(trp_node_t *node);
 

@@ -199,10 +199,12 @@ def signals_and_a_closed_pipe_end_in_an_orderly_leave() -> None:
             await_no_guest(server)
 
 
-def a_subscriber_ends_when_its_cluster_is_gone() -> None:
-    with servers() as (server,), listening("sub", "news", "--seeds", server.address) as subscriber:
+def a_subscriber_says_that_its_cluster_is_gone() -> None:
+    with servers() as (server,), listening("sub", "news", "--seeds", server.address) as patient, \
+            listening("sub", "news", "--node.rejoin=false", "--seeds", server.address) as ending:
         server.process.terminate()
-        assert subscriber.wait(PATIENCE) == 3 and "has lost its cluster" in subscriber.stderr.read()
+        assert ending.wait(PATIENCE) == 3 and "has lost its cluster" in ending.stderr.read()
+        assert any("node.away" in line for line in patient.stderr) and patient.poll() is None
 
 
 @contextlib.contextmanager
@@ -225,14 +227,14 @@ def suspend_until_downed(process: subprocess.Popen[str], server: Node) -> None:
     process.send_signal(signal.SIGCONT)
 
 
-def after_a_sleep_top_ends_and_pub_calls_nothing_sent() -> None:
+def without_rejoin_top_ends_after_a_sleep_and_pub_calls_nothing_sent() -> None:
     with servers() as (server,):
-        with running("top", "--count=1000", *by(server)) as top:
+        with running("top", "--count=1000", "--node.rejoin=false", *by(server)) as top:
             assert top.stdout.readline()
             suspend_until_downed(top, server)
             assert "has lost its cluster" in top.communicate(timeout=PATIENCE)[1] and top.returncode == 3
         with listening("sub", "news", "--raw", "--socket", server.admin) as subscriber, \
-                running("pub", "news", "--lines", *by(server)) as publisher:
+                running("pub", "news", "--lines", "--node.rejoin=false", *by(server)) as publisher:
             publisher.stdin.write("tea\n")
             assert subscriber.stdout.readline() == "tea\n"
             suspend_until_downed(publisher, server)
@@ -244,8 +246,8 @@ def after_a_sleep_top_ends_and_pub_calls_nothing_sent() -> None:
                 publisher.stdin.close()
 
 
-def with_reconnect_lines_wait_for_the_server() -> None:
-    with servers() as (server,), running("pub", "news", "--lines", "--node.reconnect", *by(server)) as publisher:
+def lines_wait_for_the_server() -> None:
+    with servers() as (server,), running("pub", "news", "--lines", *by(server)) as publisher:
         publisher.stdin.write("milk\n")
         wait(30, "the command has joined", lambda: "guest" in (row[1] for row in server.members().values()))
         server.process.terminate()
@@ -341,9 +343,9 @@ if __name__ == "__main__":
         members_and_top_name_programs_and_leave_out_the_command,
         leave_and_down_outlast_their_guest,
         signals_and_a_closed_pipe_end_in_an_orderly_leave,
-        a_subscriber_ends_when_its_cluster_is_gone,
-        after_a_sleep_top_ends_and_pub_calls_nothing_sent,
-        with_reconnect_lines_wait_for_the_server,
+        a_subscriber_says_that_its_cluster_is_gone,
+        without_rejoin_top_ends_after_a_sleep_and_pub_calls_nothing_sent,
+        lines_wait_for_the_server,
         a_servers_file_works_on_its_own_host_and_wrong_keys_do_not,
         dead_seeds_and_wrong_arguments_are_explained,
     ]))

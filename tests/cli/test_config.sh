@@ -76,28 +76,32 @@ chmod 600 "$WORK/wrong.key"
 run 2 "$TROUPE" node --check --node.bind=127.0.0.1:0 "--security.secret_key_file=$WORK/wrong.key"
 has ERR "there is no key in the file"
 
-# ---- TROUPE_CONFIG is ignored with a warning
-echo "cluster.name: visitors" >"$WORK/guest.yaml"
-TROUPE_CONFIG=$WORK/guest.yaml run 0 "$TROUPE" config
+# ---- TROUPE_CONFIG names the file, unless --config does
+echo "cluster.name: visitors" >"$WORK/visitors.yaml"
+echo "cluster.name: hosts" >"$WORK/hosts.yaml"
+TROUPE_CONFIG=$WORK/visitors.yaml run 0 "$TROUPE" config
+has OUT visitors
+TROUPE_CONFIG=$WORK/visitors.yaml run 0 "$TROUPE" config --config "$WORK/hosts.yaml"
 lacks OUT visitors
-TROUPE_CONFIG=$WORK/guest.yaml run 0 "$TROUPE" node --check
-has ERR "ignores TROUPE_CONFIG; to read that file, pass --config"
-TROUPE_CONFIG=$WORK/guest.yaml run 0 "$TROUPE" node --check --config "$WORK/guest.yaml"
-lacks ERR TROUPE_CONFIG
 TROUPE_CONFIG='' run 0 "$TROUPE" node --check
-lacks ERR TROUPE_CONFIG
+printf 'cluster:\n  guest: true\n  seeds: ["127.0.0.1:7001"]\n' >"$WORK/guest.yaml"
+TROUPE_CONFIG=$WORK/guest.yaml run 0 "$TROUPE" node --check
+TROUPE_CONFIG=$WORK/guest.yaml run 2 "$TROUPE" node --check "--store.url=$WORK/own.db"
+has ERR "the file of TROUPE_CONFIG makes this node a guest"
 
-# ---- relative paths start at the working directory
-mkdir -p "$WORK/etc/logs"
+# ---- relative paths start at the file's folder, and one that could mean two files is refused
+mkdir -p "$WORK/etc"
 run 0 "$TROUPE" keygen --out "$WORK/etc/own.key"
-for line in {security.{secret_key,allowed_keys},store.url,nats.users,cluster.seeds}"_file: own.key" "store.url: ./own.key" \
-    "log.file: logs/new.log" "services.addresses: {a.b.ca_file: own.key}"; do
-    echo "$line" >"$WORK/etc/paths.yaml"
-    ERR=$(env -C "$WORK" "$TROUPE" node --check --config etc/paths.yaml 2>&1)
-    has ERR "etc/paths.yaml:1: ${line%%:*}: a relative path starts at the working directory; to use etc/"
-    lacks ERR keygen
-    ERR=$(env -C "$WORK/etc" "$TROUPE" node --check --config "$WORK/etc/paths.yaml" 2>&1)
-    lacks ERR "working directory"
+printf 'node.bind: 127.0.0.1:0\nsecurity.secret_key_file: own.key\nlog.file: own.log\n' >"$WORK/etc/paths.yaml"
+run 0 env -C "$WORK" "$TROUPE" node --check --config etc/paths.yaml
+run 0 env -C "$WORK" "$TROUPE" config --config etc/paths.yaml
+has OUT "$(realpath "$WORK")/etc/own.log"
+touch "$WORK/both"
+for line in {security.{secret_key,allowed_keys},nats.users,cluster.seeds}"_file: NAME" "store.url: NAME" \
+    "log.file: NAME" "services.addresses: {a.b.ca_file: NAME}"; do
+    echo "${line/NAME/both}" >"$WORK/etc/paths.yaml"
+    run 2 env -C "$WORK" "$TROUPE" node --check --config etc/paths.yaml
+    has ERR "etc/paths.yaml:1: ${line%%:*}: a relative path starts at this file's folder"
 done
 
 # ---- the documentation is that of the table

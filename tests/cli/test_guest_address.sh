@@ -17,14 +17,12 @@ for seeds in "seeds=127.0.0.1:$port" "seeds=a..invalid:1,localhost:$port" "seeds
     ended 0 "$PID"
 done
 
-# A guest that rejoins while no seed is known keeps its address, and waits.
+# A guest comes back even while its file of seeds is missing.
 start_node again --cluster.guest=true "--cluster.seeds_file=$WORK/seeds"
 address=$("$TROUPE" info --socket "$WORK/again.sock" | sed -n 's/^address *//p')
 mv "$WORK/seeds" "$WORK/away"
 run 0 "$TROUPE" down "$address" --socket "$WORK/server.sock"
-wait_line "$WORK/again.log" node.rejoins
-wait_line "$WORK/again.log" node.seeds_file
-mv "$WORK/away" "$WORK/seeds"
+wait_line "$WORK/again.log" node.back
 run 0 "$TROUPE" ping --up --timeout 20000 --socket "$WORK/again.sock"
 
 guest=("$TROUPE" node --cluster.guest=true --admin.socket=none)

@@ -96,8 +96,14 @@ has ERR "larger than its type allows"
 run 1 "$TROUPE" pub pipe.file --file "$WORK/none" "${S[@]}"
 has ERR "can't be read"
 run 2 "$TROUPE" pub pipe.file body --file "$WORK/file" "${S[@]}"
-run 4 "$TROUPE" sub 'orders.>' --timeout 100 "${S[@]}"
-has ERR "add --pattern"
+
+# ---- a name with a wildcard is a pattern
+"$TROUPE" sub 'orders.>' --raw --count 1 --timeout 20000 "${S[@]}" >"$WORK/matched" 2>/dev/null &
+SUB=$!
+run 0 "$TROUPE" pub orders.eu.created tea --confirm --wait 20000 "${S[@]}"
+ended 0 "$SUB"
+OUT=$(cat "$WORK/matched")
+has OUT tea
 
 # ---- headers go with a publish
 "$TROUPE" sub mail --headers --count 2 --timeout 20000 "${P[@]}" >"$WORK/mail" 2>"$WORK/sub3" &

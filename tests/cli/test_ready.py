@@ -11,6 +11,7 @@ import os
 import socket
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import IO, Any
 
@@ -71,8 +72,7 @@ class Edge(Node):
     def await_obstacle(self, start: str) -> None:
         def all_agree() -> bool:
             status, reason = get(self.monitor, "/ready")
-            return (status == 503 and reason.startswith(start) and get(self.plain_hub, "/healthz") == (200, "ok")
-                    and self.tool("ready") == (1, reason))
+            return status == 503 and reason.startswith(start) and self.tool("ready") == (1, reason)
         wait(20, f"all say {start}", all_agree)
 
     def await_ready(self) -> None:
@@ -81,23 +81,35 @@ class Edge(Node):
         self.hear("READY=1")
 
 
-def a_joining_edge_is_unready_and_turns_away_only_clients_that_need_the_cluster() -> None:
+def a_joining_edge_is_unready_and_turns_clients_away() -> None:
     with Fleet(2, Edge) as fleet:
         seed, edge = fleet.nodes
         del edge.options["store.url"]
         assert edge.tool("ready")[0] == edge.tool("ready", "--wait", "1")[0] == 3
-        edge.start().await_obstacle("joining: ")
-        assert get(edge.hub, "/", **UPGRADE)[0] == 503
-        assert get(edge.hub, "/healthz") == (503, "joining: the hub cannot call its services yet")
-        assert get(edge.plain_hub, "/", **UPGRADE)[0] == 101
+        edge.start().end_setup()
+        edge.await_obstacle("joining: ")
+        for hub in edge.hub, edge.plain_hub:
+            wait(20, "the hub listens", lambda hub=hub: get(hub, "/", **UPGRADE)[0] == 503)
+            assert get(hub, "/healthz") == (503, "this node is out of touch with its cluster")
         seed.start()
-        wait(20, "the probes do not wait for the setup", lambda: get(edge.monitor, "/ready")[0] == 200)
-        assert edge.tool("ready") == (1, "the program's setup has not returned")
-        edge.end_setup()
         edge.await_ready()
         seed.tool("leave")
         assert seed.process.wait(20 * SLOWNESS) == 0
         assert get(edge.hub, "/", **UPGRADE)[0] == 101  # A member takes clients also while nobody serves.
+
+
+def an_edge_is_unready_and_lets_clients_wait_until_its_setup_has_returned() -> None:
+    with Fleet(2, Edge) as fleet, ThreadPoolExecutor() as pool:
+        edge = fleet[1]
+        edge.seeds = [edge.address]
+        edge.start().await_obstacle("the program's setup has not returned")
+        client = pool.submit(get, edge.plain_hub, "/", **UPGRADE)
+        with contextlib.suppress(TimeoutError):
+            client.result(0.3)
+        was_waiting = not client.done()
+        edge.end_setup()
+        edge.await_ready()
+        assert was_waiting and client.result()[0] == 101
 
 
 def a_node_that_is_refused_its_store_is_up_but_not_ready() -> None:
@@ -134,7 +146,8 @@ def an_outage_of_the_database_and_a_failing_check_leave_an_edge_in_service() -> 
 
 
 CASES = [
-    a_joining_edge_is_unready_and_turns_away_only_clients_that_need_the_cluster,
+    a_joining_edge_is_unready_and_turns_clients_away,
+    an_edge_is_unready_and_lets_clients_wait_until_its_setup_has_returned,
     a_node_that_is_refused_its_store_is_up_but_not_ready,
     an_outage_of_the_database_and_a_failing_check_leave_an_edge_in_service,
 ]

@@ -124,7 +124,7 @@ def only_the_servers_need_the_list_of_keys():
         for guest in worker, laptop:
             allow(fleet, keys[:guest.index + 1])
             reload(servers)
-            start_guest(fleet, guest, keys[:3], **{"security.trust_servers": "true", "node.reconnect": "true"})
+            start_guest(fleet, guest, keys[:3], **{"security.trust_servers": "true"})
         wait(10, "the guests hear each other", lambda: hears(worker, laptop) and hears(laptop, worker))
         reload([worker])
         assert hears(worker, laptop) and "link.refused" not in worker.log() + laptop.log()

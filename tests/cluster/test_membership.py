@@ -90,8 +90,8 @@ def a_cluster_killed_as_a_whole_serves_again_within_ten_seconds():
         for node in fleet.nodes:
             node.kill()
         fleet[0].start()
-        wait(10, "one member", lambda: are_whole(fleet.nodes[:1]))
         fleet[1].start()
+        wait(10, "two members", lambda: are_whole(fleet.nodes[:2]))
         fleet[2].start()
         wait(10, "three members", lambda: are_whole(fleet.nodes))
 

@@ -377,16 +377,16 @@ static void a_leave_reports_a_job_with_a_key_beside_a_plain_subscription(void)
     CHECK_OK(troupe_leave(&server));
 }
 
-static void the_field_reconnect_is_a_default_that_only_guests_take(void)
+static void rejoin_and_reconnect_are_two_names_of_one_option(void)
 {
-    REQUIRE_OK(troupe_join(TROUPE_WITH(join, .defaults = SERVER, .reconnect = true), &server));
-    CHECK(!in_force(server)->reconnect);
-    const char *const defaults[] = {QUIET, QUIET "node.reconnect: false"};
+    REQUIRE_OK(troupe_join(TROUPE_WITH(join, .defaults = SERVER), &server));
+    const char *const defaults[] = {QUIET, QUIET "node.reconnect: false",
+                                    QUIET "node.rejoin: false"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(defaults); i++) {
         REQUIRE_OK(troupe_join(TROUPE_WITH(join, .seeds = troupe_node_address(server->node),
                                            .defaults = defaults[i], .reconnect = true),
                                &guest));
-        CHECK(in_force(guest)->reconnect == (i == 0));
+        CHECK(in_force(guest)->no_rejoin == (i != 0));
         CHECK_OK(troupe_leave(&guest));
     }
     CHECK_OK(troupe_leave(&server));
@@ -425,7 +425,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_type_whose_name_is_taken_is_not_sent),
     CHECK_CASE(a_leave_reports_lost_jobs_but_no_unread_news),
     CHECK_CASE(a_leave_reports_a_job_with_a_key_beside_a_plain_subscription),
-    CHECK_CASE(the_field_reconnect_is_a_default_that_only_guests_take),
+    CHECK_CASE(rejoin_and_reconnect_are_two_names_of_one_option),
     CHECK_CASE(options_in_place_have_all_their_sizes),
 };
 

@@ -63,7 +63,7 @@ def cluster():
         for guest, index in zip(guests, GUESTS):
             stack.enter_context(network.cut(index, set(SERVERS + GUESTS) - {index}))
             guest.seeds = [f"{network.host(BALANCER)}:7000"]
-            guest.options |= {"cluster.guest": "true", "node.reconnect": "true"}
+            guest.options |= {"cluster.guest": "true"}
             guest.start()
         wait(30, "the guests have joined", lambda: all(len(node.members()) == 5 for node in fleet.nodes))
         yield servers, guests

@@ -24,12 +24,15 @@ static void a_node_without_seeds_is_up_at_once(void)
     world_fini(&world);
 }
 
-static void a_seed_alone_serves_within_ten_seconds(void)
+static void one_seed_of_three_waits_for_a_second(void)
 {
     world_t world;
     world_init(&world, &(world_options_t){.seed = base_seed(), .len = 3, .seeds_len = 3});
     world_start(&world, 0);
-    CHECK(world_settle(&world, 1, 7 * WORLD_S));
+    world_run(&world, 60 * WORLD_S);
+    CHECK_EQ_U64(world_clusters(&world), 0);
+    world_start(&world, 2);
+    CHECK(world_settle(&world, 2, 7 * WORLD_S));
     world_fini(&world);
 }
 
@@ -532,7 +535,7 @@ static void a_seed_repeats_a_run_exactly(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_node_without_seeds_is_up_at_once),
-    CHECK_CASE(a_seed_alone_serves_within_ten_seconds),
+    CHECK_CASE(one_seed_of_three_waits_for_a_second),
     CHECK_CASE(a_hundred_nodes_join_by_three_seeds),
     CHECK_CASE(twenty_nodes_at_once_are_all_up),
     CHECK_CASE(seeds_started_together_form_one_cluster_in_any_order),

@@ -233,9 +233,10 @@ static void two_clusters_that_meet_become_one(void)
     world_options_t options = {.seed = base_seed(), .len = 6, .seeds_len = 2};
     uint32_t groups[6] = {0, 1, 0, 1, 1, 1};
     world_init(&world, &options);
-    for (size_t i = 0; i < 6; i++) { /* Two first seeds that can't see each other. */
+    for (size_t i = 0; i < 6;
+         i++) { /* Each side has the first and the second of its three seeds. */
         size_t mine = groups[i];
-        world_set_seeds(&world, i, (size_t[]){mine, 1 - mine}, 2);
+        world_set_seeds(&world, i, (size_t[]){mine, mine + 2, 1 - mine}, 3);
     }
     trp_sim_partition(world.sim, groups);
     world_start_all(&world);

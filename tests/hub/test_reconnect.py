@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""A hub on a guest with node.reconnect keeps its clients in an outage. At its return it closes them, because
+"""A hub on a guest keeps its clients in an outage. At its return it closes them, because
 they have missed broadcasts and bans. They log in again, and the hub works with other hubs as before."""
 
 import contextlib
@@ -25,7 +25,7 @@ GUEST_SOCKET = f"{SCRATCH.name}/guest.sock"
 
 @contextlib.contextmanager
 def guest_of(address):
-    with Hubgate({"cluster.seeds": address, "cluster.guest": "true", "node.reconnect": "true",
+    with Hubgate({"cluster.seeds": address, "cluster.guest": "true",
                   "admin.socket": GUEST_SOCKET}) as guest:
         yield guest
         check(guest.log().count("node.back"), 1, "reconnects")

@@ -36,7 +36,7 @@ def shown(guest):
 
 
 def readiness_the_dashboard_and_the_metrics_show_that_a_guest_is_away():
-    with server_and_guest(**{"node.reconnect": "true"}) as (server, guest):
+    with server_and_guest() as (server, guest):
         wait(15, "it shows as a member", lambda: shown(guest) == (200, "guest", 0, 0))
         assert stop(server) == 0
         wait(30, "it has given up its cluster", lambda: "node.away" in guest.log())
@@ -49,7 +49,7 @@ def readiness_the_dashboard_and_the_metrics_show_that_a_guest_is_away():
 
 
 def a_guest_that_has_dropped_publishes_while_away_exits_with_4():
-    with server_and_guest(**{"node.reconnect": "true"}) as (server, guest):
+    with server_and_guest() as (server, guest):
         server.order("subscriber worker jobs 0")
         guest.tool("pub", "jobs", "first", "--confirm", "--wait", "20s")
         assert stop(server) == 0

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The clients of a guest with node.reconnect keep their connections and subscriptions in an outage."""
+"""A guest that loses its cluster confirms nothing, closes its clients, and serves them again when it is back."""
 
 import json
 
@@ -35,9 +35,14 @@ def check_both_ways(server, ann, guest, bob):
             equal(next_message(sender).body, "answer")
 
 
+def check_closed(client):
+    while (item := client.read()) != "EOF":
+        assert item.startswith(("INFO ", "-ERR")), item
+
+
 def cluster():
     server = Node(f"--node.bind=127.0.0.1:{free_port()}")
-    guest = Node("--cluster.guest=true", "--node.reconnect=true", seed=server)
+    guest = Node("--cluster.guest=true", seed=server)
     ann, bob = subscriber(server, "ann"), subscriber(guest, "bob")
     check_both_ways(server, ann, guest, bob)
     # An outage counts unacknowledged publishes as lost, even if they have arrived, and the guest then exits with 4.
@@ -49,16 +54,19 @@ def test_publishes_and_requests_go_on_after_the_guest_was_downed():
     server, ann, guest, bob = cluster()
     server.tool("down", guest.address())
     guest.find(r"(node\.back)")
-    check_both_ways(server, ann, guest, bob)
+    check_closed(bob)
+    check_both_ways(server, ann, guest, subscriber(guest, "bob"))
 
 
 def test_publishes_and_requests_go_on_after_the_server_has_restarted():
     server, _, guest, bob = cluster()
     address = server.address()
     server.stop()
+    guest.find(r"(node\.away)")
+    check_closed(bob)
     server = Node(f"--node.bind={address}")
     guest.find(r"(node\.back)")
-    check_both_ways(server, subscriber(server, "ann"), guest, bob)
+    check_both_ways(server, subscriber(server, "ann"), guest, subscriber(guest, "bob"))
 
 
 run(globals())

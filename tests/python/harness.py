@@ -93,7 +93,8 @@ def eventually(condition):
 def only_server(*flags):
     """Yields its address, and a function that restarts it."""
     address = f"127.0.0.1:{free_port()}"
-    command = [BUILD / "troupe", "node", f"--node.bind={address}", "--admin.socket=none", "--log.level=error", *flags]
+    command = [BUILD / "troupe", "node", f"--node.bind={address}", "--admin.socket=only.sock", "--log.level=error",
+               *flags]
     servers = [subprocess.Popen(command)]
 
     def restart(meanwhile=lambda: None):
@@ -107,6 +108,17 @@ def only_server(*flags):
     finally:
         servers[-1].kill()
         servers[-1].wait()
+
+
+def second_server(address, options=()):
+    return troupe.Node({"cluster.guest": False, **dict(options)}, bind="127.0.0.1:0", seeds=address)
+
+
+def down_until_it_rejoins(node):
+    """`node` is a second_server beside only_server."""
+    old = node.address
+    subprocess.run([BUILD / "troupe", "down", old, "--socket", "only.sock"], check=True)
+    eventually(lambda: node.address not in ("", old) and node.state == "up")
 
 
 def freeze(pid):

@@ -9,7 +9,8 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import PATIENCE, case, eventually, join, main, only_server, raises, script, troupe
+from harness import (PATIENCE, case, down_until_it_rejoins, eventually, join, main, only_server, raises, script,
+                     second_server, troupe)
 
 # Each program takes ten requests, and keeps them. It answers only after its node has begun to leave.
 WORKER = """
@@ -143,12 +144,11 @@ def a_dropped_request_delays_no_close():
 
 @case
 def a_kept_request_delays_neither_a_rejoin_nor_the_close_after_it():
-    with only_server() as (address, restart):
-        node = troupe.Node({"cluster.leave_timeout_ms": 600000}, seeds=address)
-        kept, old, began = [], node.address, time.monotonic()
+    with only_server() as (address, _):
+        node = second_server(address, {"cluster.leave_timeout_ms": 600000})
+        kept, began = [], time.monotonic()
         ask_in_vain(node, kept.append)
-        restart()
-        eventually(lambda: node.address not in ("", old) and node.state == "up")
+        down_until_it_rejoins(node)
         node.close(2 * PATIENCE)
         assert time.monotonic() - began < PATIENCE
 

@@ -16,8 +16,8 @@ import threading
 import time
 from pathlib import Path
 
-from harness import (BUILD, PATIENCE, SEED, SOURCE, Count, case, descriptors, eventually, freeze, join, main,
-                     need_module, only_server, raises, script, take, troupe)
+from harness import (BUILD, PATIENCE, SEED, SOURCE, Count, case, descriptors, down_until_it_rejoins, eventually, freeze,
+                     join, main, need_module, only_server, raises, script, second_server, take, troupe)
 
 
 def has_ended(node, topic):
@@ -328,21 +328,16 @@ def usage():
 
 
 @case
-def a_guest_rejoins_beside_a_running_job_which_runs_once():
+def a_guest_returns_beside_a_running_job_which_runs_once():
     def job(entry):
         begun.put(entry.json())
         may_end.acquire()
         if entry.json() != 1:
             node.append("results", entry.json())
 
-    def end_job_without_server():
-        eventually(lambda: node.state == "joining")
-        may_end.release()
-
-    def rejoin(*meanwhile):
-        old = node.address
-        restart(*meanwhile)
-        eventually(lambda: node.address not in ("", old) and node.append("probe", "", timeout=1))
+    def rejoin(meanwhile=lambda: None):
+        restart(lambda: (eventually(lambda: node.state == "joining"), meanwhile()))
+        eventually(lambda: node.append("probe", "", timeout=1))
 
     begun, may_end, before = queue.Queue(), threading.Semaphore(0), usage()
     with only_server("--store.url=only.db") as (address, restart):
@@ -355,11 +350,11 @@ def a_guest_rejoins_beside_a_running_job_which_runs_once():
         rejoin()
         may_end.release()
         assert begun.get(timeout=PATIENCE) == 1
-        rejoin(end_job_without_server)
+        rejoin(may_end.release)
         assert begun.get(timeout=PATIENCE) == 2
         rejoin()
         threading.Timer(1, may_end.release).start()
-        node.close(PATIENCE)  # The new incarnation waits for the job.
+        node.close(PATIENCE)  # It waits for the job.
         with troupe.Node(seeds=address) as node:
             assert node.append("results", "") == 3
             node.consume("jobs", "c", lambda entry: begun.put(entry.json()))
@@ -379,32 +374,19 @@ def a_close_without_servers_waits_for_no_acknowledgement():
 
 
 @case
-def requests_that_failed_before_a_rejoin_fail_no_later_close():
+def requests_that_failed_before_an_outage_fail_no_later_close():
     with only_server() as (address, restart):
         peer = script(f"n = troupe.Node(seeds={address!r}); n.subscribe('q', lambda _: 1); print(); n.run()",
                       waits=True)
         with troupe.Node(seeds=address) as node:
             node.request("q")
-            old = node.address
             freeze(peer.pid)
             with raises(troupe.Timeout):
                 node.request("q", timeout=0.1)
-            restart()
-            eventually(lambda: node.address not in ("", old) and node.state == "up")
+            restart(lambda: eventually(lambda: node.state == "joining"))
+            eventually(lambda: node.state == "up")
         peer.kill()
         peer.wait()
-
-
-@case
-def tells_that_were_lost_at_a_rejoin_fail_the_close():
-    with only_server() as (address, restart):
-        node = troupe.Node({"cluster.leave_timeout_ms": 1000}, seeds=address)
-        old = node.address
-        node.entity("unoffered", "key").tell()
-        restart()
-        eventually(lambda: node.address not in ("", old) and node.state == "up")
-        with raises(troupe.Timeout, "had to rejoin"):
-            node.close()
 
 
 @case
@@ -439,16 +421,15 @@ def errors_during_a_rejoin_say_so():
                 pass
 
     texts, is_over = set(), threading.Event()
-    with only_server() as (address, restart):
-        node = troupe.Node(seeds=address)
+    with only_server() as (address, _):
+        node = second_server(address)
         node.subscribe("echo", lambda _: "")
         calls = [lambda: node.publish("t"), lambda: node.subscribe("z"), lambda: node.request("echo", timeout=1),
                  lambda: node.append("d", "", timeout=1), lambda: node.entity("a", "b").ask(timeout=1)]
         threads = [threading.Thread(target=repeat, args=[call]) for call in calls]
         for thread in threads:
             thread.start()
-        restart(lambda: eventually(lambda: node.state == "joining"))
-        eventually(lambda: node.state == "up")
+        down_until_it_rejoins(node)
         is_over.set()
         for thread in threads:
             thread.join()

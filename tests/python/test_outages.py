@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Guests whose only server crashes, with and without node.reconnect."""
+"""Guests whose only server crashes."""
 
 import asyncio
 import logging
@@ -59,7 +59,7 @@ def is_away(node):
 @case
 def sends_wait_for_a_server_and_all_receivers_stay():
     server, entries, errors = Server(), queue.Queue(), logged(logging.ERROR)
-    with troupe.Node(seeds=server.address, reconnect=True) as node, ThreadPoolExecutor(8) as pool:
+    with troupe.Node(seeds=server.address) as node, ThreadPoolExecutor(8) as pool:
         news, count, sends = node.subscribe("news"), node.spawn("count", Count, topic="count"), sends_of(node, server)
         node.subscribe("probe", lambda _: None)
         node.consume("log", "c", entries.put)
@@ -120,7 +120,7 @@ async def tasks_wait_too_with_the_option_from_the_environment():
 @case
 def a_job_that_ends_in_an_outage_is_acknowledged_afterwards():
     server, entries, may_end = Server(), queue.Queue(), threading.Event()
-    with troupe.Node(seeds=server.address, reconnect=True) as node:
+    with troupe.Node(seeds=server.address) as node:
         node.consume("jobs", "c", lambda entry: (entries.put(entry.seq), may_end.wait()), timeout=3600, window=1)
         assert node.append("jobs", "") == entries.get(timeout=PATIENCE)
         server.process.terminate()
@@ -135,7 +135,7 @@ def a_job_that_ends_in_an_outage_is_acknowledged_afterwards():
 @case
 def a_handler_hears_of_the_outage_so_its_loss_fails_no_close():
     server, outages = Server(), queue.Queue()
-    told, untold = (troupe.Node(seeds=server.address, reconnect=True) for _ in range(2))
+    told, untold = (troupe.Node(seeds=server.address) for _ in range(2))
     told.on_outage(outages.put)
     for node in told, untold:
         assert node.actor(server.counter).ask("get") and node.is_ready
@@ -160,7 +160,7 @@ def a_handler_hears_of_the_outage_so_its_loss_fails_no_close():
 async def a_task_hears_of_the_outage():
     import troupe.aio
     server, outages = Server(), asyncio.Queue()
-    async with troupe.aio.Node(seeds=server.address, reconnect=True) as node, troupe.aio.Node() as local:
+    async with troupe.aio.Node(seeds=server.address) as node, troupe.aio.Node() as local:
         await node.on_outage(outages.put)
         await local.on_outage(outages.put)
         with raises(TypeError):
@@ -171,9 +171,10 @@ async def a_task_hears_of_the_outage():
         assert not (await outages.get()).is_away and outages.empty()
 
 
-def run_job_through_a_crash(reconnect):
+@case
+def a_guest_keeps_its_running_job_through_a_crash():
     server, entries, may_end = Server(), queue.Queue(), threading.Event()
-    with troupe.Node(seeds=server.address, reconnect=reconnect) as node:
+    with troupe.Node(seeds=server.address) as node:
         for _ in range(2):
             node.consume("jobs", "c", lambda entry: (entries.put(entry.seq), may_end.wait()), timeout=3600, window=1)
         assert node.append("jobs", "") == entries.get(timeout=PATIENCE)
@@ -187,16 +188,6 @@ def run_job_through_a_crash(reconnect):
         finally:
             may_end.set()
         assert entries.get(timeout=PATIENCE) == 2
-
-
-@case
-def a_guest_that_reconnects_keeps_its_running_job():
-    run_job_through_a_crash(reconnect=True)
-
-
-@case
-def a_guest_that_rejoins_keeps_its_running_job():
-    run_job_through_a_crash(reconnect=False)
 
 
 @case
@@ -217,12 +208,12 @@ def a_job_that_ends_just_before_a_rejoin_runs_once():
 def an_idle_worker_closes_without_an_error_after_a_crash():
     server = Server()
     workers = [script(f"""
-        with troupe.Node(seeds={server.address!r}, reconnect={reconnect}) as node:
+        with troupe.Node(seeds={server.address!r}) as node:
             node.consume("orders", "shipping", print)
             node.subscribe("prices", print, queue="q")
             print(node.append("other", ""))
-            node.run()""", waits=True) for reconnect in (False, True, False, True)]
-    node = troupe.Node(seeds=server.address, reconnect=True)
+            node.run()""", waits=True) for _ in range(4)]
+    node = troupe.Node(seeds=server.address)
     server.crash()
     time.sleep(0.5)  # Each consumer sends to the dead server.
     for worker in workers[:2]:
@@ -239,7 +230,7 @@ def an_idle_worker_closes_without_an_error_after_a_crash():
 
 
 @case
-def a_close_reports_a_publish_that_was_lost_at_a_rejoin():
+def a_close_reports_a_publish_that_was_lost_in_an_outage():
     address = f"127.0.0.1:{free_port()}"
     server = script(f"node = troupe.Node(bind={address!r}); print(node.subscribe('t', print)); node.run()", waits=True)
     node = troupe.Node(seeds=address)
@@ -247,14 +238,14 @@ def a_close_reports_a_publish_that_was_lost_at_a_rejoin():
     node.publish("t", "lost")
     server.kill()
     eventually(lambda: node.state == "joining")
-    with raises(troupe.Timeout, "messages were lost"):
+    with raises(troupe.Timeout, "may be lost"):
         node.close()
 
 
 @case
 async def before_the_first_join_a_publish_is_refused():
     import troupe.aio
-    node = troupe.aio.Node(seeds=f"127.0.0.1:{free_port()}", reconnect=True)
+    node = troupe.aio.Node(seeds=f"127.0.0.1:{free_port()}")
     with raises(troupe.Stopped):
         await node.publish("t", b"")
     await node.close()
@@ -273,10 +264,9 @@ async def appends_with_ids_go_on_through_a_restart_and_a_crash():
         assert seqs == list(range(1, len(seqs) + 1))
 
     server = Server()
-    blocking = [troupe.Node(seeds=server.address, reconnect=reconnect) for reconnect in (False, True)]
-    async with (troupe.aio.Node(seeds=server.address) as rejoining,
-                troupe.aio.Node(seeds=server.address, reconnect=True) as reconnecting):
-        appends = [rejoining.append, reconnecting.append, *(partial(asyncio.to_thread, n.append) for n in blocking)]
+    blocking = troupe.Node(seeds=server.address)
+    async with troupe.aio.Node(seeds=server.address) as node:
+        appends = [node.append, partial(asyncio.to_thread, blocking.append)]
         for end in signal.SIGTERM, signal.SIGKILL:
             is_over = False
             producers = asyncio.gather(*(produce(f"{end}-{i}", append) for i, append in enumerate(appends)))
@@ -286,8 +276,7 @@ async def appends_with_ids_go_on_through_a_restart_and_a_crash():
             server.start()
             is_over = True
             await producers
-    for node in blocking:
-        node.close()
+    blocking.close()
 
 
 @case
@@ -309,16 +298,16 @@ def a_handlers_append_goes_on_through_a_restart():
 
 
 @case
-def an_append_waits_only_with_an_id_and_until_its_timeout_or_a_close():
+def an_append_waits_until_its_timeout_or_a_close():
     server = Server()
     node = troupe.Node(seeds=server.address)
     server.process.terminate()
     eventually(lambda: node.state == "joining")
     with ThreadPoolExecutor() as pool:
         waiting, began = pool.submit(node.append, "log", "", id="a", timeout=3600), time.monotonic()
-        for id, timeout in ("", PATIENCE), ("b", 0.5):
-            with raises(troupe.Stopped, "rejoining"):
-                node.append("log", "", id=id, timeout=timeout)
+        for id in "", "b":
+            with raises(troupe.Timeout):
+                node.append("log", "", id=id, timeout=0.25)
         waited = time.monotonic() - began
         node.close()
         assert isinstance(waiting.exception(PATIENCE), troupe.Stopped) and 0.4 < waited < 5

@@ -222,14 +222,14 @@ def an_actor_that_publishes_keeps_its_backlog_when_the_only_server_restarts():
 
 
 @case
-def a_close_reports_the_tells_that_a_rejoin_has_lost():
+def a_close_reports_the_tells_that_no_server_has_taken():
     with only_server() as (address, restart):
         node = troupe.Node(seeds=address)
         node.entity("unoffered", "a").tell()
         restart(lambda: eventually(lambda: node.state == "joining"))
         eventually(lambda: node.state == "up")
-        with raises(troupe.Timeout, "rejoin"):
-            node.close()
+        with raises(troupe.Timeout, "may be lost"):
+            node.close(1)
 
 
 @case

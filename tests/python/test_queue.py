@@ -141,16 +141,15 @@ def an_entry_counts_the_missed_ones_before_it():
 
 @case
 def a_close_without_an_acknowledgement_is_logged():
-    for reconnect in False, True:
-        begun, may_end, records = threading.Event(), threading.Event(), warnings()
-        with only_server(f"--store.url={reconnect}.db") as (address, restart):
-            node = troupe.Node(seeds=address, reconnect=reconnect)
-            node.append("jobs", "")
-            node.consume("jobs", "c", lambda _: (begun.set(), may_end.wait()))
-            assert begun.wait(PATIENCE)
-            restart(lambda: (eventually(lambda: node.state == "joining"), may_end.set(), node.close(PATIENCE)))
-        while "consumer.unacknowledged" not in records.get(timeout=PATIENCE):
-            pass
+    begun, may_end, records = threading.Event(), threading.Event(), warnings()
+    with only_server("--store.url=only.db") as (address, restart):
+        node = troupe.Node(seeds=address)
+        node.append("jobs", "")
+        node.consume("jobs", "c", lambda _: (begun.set(), may_end.wait()))
+        assert begun.wait(PATIENCE)
+        restart(lambda: (eventually(lambda: node.state == "joining"), may_end.set(), node.close(PATIENCE)))
+    while "consumer.unacknowledged" not in records.get(timeout=PATIENCE):
+        pass
 
 
 @case

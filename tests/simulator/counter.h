@@ -312,6 +312,13 @@ static inline troupe_kind_info_t scene_info(uint32_t node)
 }
 
 /* Stops a node in order, and waits until its process has ended. */
+/* One of two seeds founds no cluster by itself. */
+static inline void scene_start_first_alone(void)
+{
+    REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+    REQUIRE_OK(troupe_cluster_found(troupe_sim_node(scene.sim, 0)));
+}
+
 static inline void scene_stop(uint32_t node)
 {
     REQUIRE_OK(troupe_sim_stop(scene.sim, node));

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A cluster whose guests have node.reconnect, and the outages that they outlive. Each node has an actor that counts the
+/* A cluster with guests, and the outages that they outlive. Each node has an actor that counts the
  * messages of the topic "news", and answers questions. */
 
 #ifndef TROUPE_TESTS_SIMULATOR_RECONNECTING_H
@@ -38,8 +38,9 @@ static struct scene {
     uint64_t dropped;
 } scene;
 
-static inline void scene_log(const troupe_log_record_t *record, void *user TRP_UNUSED)
+static inline void scene_log(const troupe_log_record_t *record, void *user)
 {
+    stage_log(record, user);
     if (strcmp(record->event, "node.back") == 0) {
         scene.returns++;
         scene.away_ms = strtoull(record->fields[1].value, NULL, 10);
@@ -53,7 +54,6 @@ static inline void scene_configure(uint32_t index, troupe_node_options_t *option
     options->seeds.len = scene.servers;
     options->split_policy = scene.policy;
     options->guest = index >= scene.servers;
-    options->reconnect = true;
     if (scene.has_typo) {
         options->cluster_name = "typo";
         options->store_url = NULL; /* The store would refuse that name. */

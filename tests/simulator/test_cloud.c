@@ -53,14 +53,14 @@ static size_t members_of(uint32_t index)
                                                                                                : 0;
 }
 
-static void seeds_found_beside_a_hidden_majority_and_then_give_way(void)
+static void seeds_that_lose_a_split_found_nothing_beside_a_hidden_majority(void)
 {
     for (uint32_t strict = 0; strict < 2; strict++) {
         start(7, strict != 0);
         const uint64_t serving = uid_of(5);
         REQUIRE_OK(troupe_sim_partition(sim, (uint32_t[]){0, 1, 2}, 3));
         troupe_sim_sleep(sim, 45000);
-        CHECK_EQ_U64(members_of(0), strict ? 0 : 3);
+        CHECK_EQ_U64(members_of(0), 0);
         CHECK_EQ_U64(members_of(5), 4);
         REQUIRE_OK(troupe_sim_heal(sim));
         troupe_sim_sleep(sim, 20000);
@@ -252,7 +252,7 @@ static void a_node_behind_a_balancer_finds_the_only_member(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(seeds_found_beside_a_hidden_majority_and_then_give_way),
+    CHECK_CASE(seeds_that_lose_a_split_found_nothing_beside_a_hidden_majority),
     CHECK_CASE(pods_that_cannot_be_dialled_back_wait_for_the_serving_one),
     CHECK_CASE(a_larger_new_cluster_gives_way_to_the_serving_one),
     CHECK_CASE(a_serving_cluster_does_not_give_way_to_a_node_that_wakes_up),

@@ -46,6 +46,8 @@ static void start_servers(void)
 {
     for (uint32_t i = 0; i < SERVERS; i++) {
         REQUIRE_OK(troupe_sim_start(sim, i));
+    }
+    for (uint32_t i = 0; i < SERVERS; i++) {
         REQUIRE_OK(troupe_node_wait_up(troupe_sim_node(sim, i), 20000));
     }
 }

@@ -318,7 +318,6 @@ static void configure_guest_and_server(uint32_t index, troupe_node_options_t *op
     stage_configure(index, options, user);
     options->seeds = (troupe_string_list_t){options->seeds.items + 1, 1};
     options->guest = index == 0;
-    options->reconnect = true;
 }
 
 /* The guest's actors keep the uid of its start, and the server knows it by a later one. */

@@ -53,10 +53,12 @@ static void pass(uint64_t ms)
     troupe_sim_sleep(world.sim, ms);
 }
 
-static void on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state,
-                     troupe_err_t reason TRP_UNUSED, void *downs)
+/* A guest that loses its membership is joining again. */
+static void on_state(troupe_node_t *node TRP_UNUSED, troupe_node_state_t state, troupe_err_t reason,
+                     void *downs)
 {
-    *(uint32_t *)downs += state == TROUPE_NODE_DOWN;
+    *(uint32_t *)downs += state == TROUPE_NODE_DOWN ||
+                          (state == TROUPE_NODE_JOINING && reason == TROUPE_EUNREACHABLE);
 }
 
 static void on_log(const troupe_log_record_t *record, void *advice)

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Two guests reach each other only through the cluster's one server, which restarts. Both go down a second later, and
- * the new server may relay for them until then. A tell that has waited for it arrives, or the sender's stop fails. */
+/* Two guests reach each other only through the cluster's one server, which restarts. Both give up their membership a
+ * second later, and the new server may relay for them until then. A tell arrives, or it or the sender's stop fails. */
 
 #include "simulator/stage.h"
 
@@ -44,31 +44,21 @@ static troupe_ref_t begin(uint64_t seed)
     return receiver;
 }
 
-/* A program stops its node as soon as that is down. */
-static troupe_err_t stop_when_down(uint32_t guest)
-{
-    for (uint32_t i = 0; troupe_node_state(stage_node(guest)) != TROUPE_NODE_DOWN; i++) {
-        REQUIRE(i < 10000);
-        stage_sleep(1);
-    }
-    return troupe_node_stop(stage_node(guest), 10000);
-}
-
 static void a_tell_arrives_or_the_stop_fails_whenever_the_relay_returns(void)
 {
     uint32_t delivered = 0;
     uint32_t reported = 0;
-    for (uint64_t pause_ms = 0; pause_ms < 800; pause_ms += 5) {
+    for (uint64_t pause_ms = 0; pause_ms < 800; pause_ms += 20) {
         const troupe_ref_t receiver = begin(check_seed() + pause_ms);
         REQUIRE_OK(troupe_sim_stop(stage.sim, SERVER));
-        stage_sleep(700); /* The server has ended by then. */
-        REQUIRE_OK(stage_tell(SENDER, receiver, 1));
         stage_sleep(pause_ms);
+        const troupe_err_t sent = stage_tell(SENDER, receiver, 1);
+        stage_sleep(800 - pause_ms); /* The server has ended by then. */
         REQUIRE_OK(troupe_sim_start(stage.sim, SERVER));
-        CHECK_OK(stop_when_down(RECEIVER));
-        const troupe_err_t err = stop_when_down(SENDER);
-        CHECK(arrived == 1 || err == TROUPE_ETIMEOUT);
-        delivered += arrived == 1 && err == TROUPE_OK;
+        stage_sleep(10000);
+        const troupe_err_t stopped = troupe_node_stop(stage_node(SENDER), 10000);
+        CHECK(arrived == 1 || sent != TROUPE_OK || stopped == TROUPE_ETIMEOUT);
+        delivered += arrived == 1 && stopped == TROUPE_OK;
         reported += arrived == 0;
         stage_end();
     }

@@ -132,9 +132,10 @@ static void a_guest_stops_waiting_when_its_seed_names_another_cluster(void)
         for (uint32_t server = 0; server < SERVERS; server++) {
             REQUIRE_OK(troupe_sim_start(stage.sim, server));
         }
+        stage.warnings[0] = '\0';
         REQUIRE_OK(troupe_node_wait_up(stage_node(i % SERVERS), 10000));
         stage_sleep(2500);
-        CHECK_EQ_U64(troupe_node_state(stage_node(RELAYED)), TROUPE_NODE_DOWN);
+        CHECK_NOT_NULL(strstr(stage.warnings, "node.away"));
         stage_end();
     }
 }

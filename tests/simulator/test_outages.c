@@ -216,7 +216,7 @@ static void a_topic_that_has_never_had_a_subscriber_elsewhere_loses_nothing(void
 {
     begin(1);
     (void)stage_inbox(0, "status.other");
-    REQUIRE_OK(troupe_inbox_subscribe(stage_inbox(0, NULL), "state.>", NULL));
+    REQUIRE_OK(troupe_inbox_subscribe_pattern(stage_inbox(0, NULL), "state.>", NULL));
     CHECK_EQ_U64(publish_in_outage("status"), 0);
     (void)stage_inbox(scene.guest, "status");
     CHECK_EQ_U64(publish_in_outage("status"), 0);

@@ -19,9 +19,12 @@ fi
 "$program" --strict needless-down --count "$schedules" --plans \
     <(grep -E '^seed=(495000185|505003337|507002335) ' "$TROUPE_SOURCE_DIR/tests/simulator/random/regressions.txt")
 
-# The seeds found a cluster beside a majority that is out of sight. The two merge, and no durable entity has two
-# owners meanwhile.
-report=$("$program" --count "$schedules" --plan "seed=1 nodes=7 seeds=3 strategy=1 form_quorum=2 \
-dispatchers=1 names=0 peers_file=1 store=1 partition@8000+50000:012/3456=0")
-grep -E "^  the other cluster had no seed, and was out of sight +$schedules +$schedules$" <<<"$report"
+# Seeds that have lost a split found no cluster beside a majority that is out of sight.
+split="seed=1 nodes=7 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0 store=1 partition@8000+50000:012/3456=0"
+"$program" --strict second-cluster --count "$schedules" --plan "$split peers_file=1"
+
+# They do if they restart without a memory. The two clusters merge, and no durable entity has two owners meanwhile.
+report=$("$program" --count "$schedules" --plan \
+    "$split peers_file=0 crash@20000+500:0/=0 crash@20000+500:1/=0 crash@20000+500:2/=0")
+grep -E "^second-cluster +$schedules +$schedules +$schedules$" <<<"$report"
 grep -E "^fence +$schedules +0 +0$" <<<"$report"

@@ -225,7 +225,7 @@ static troupe_err_t owner_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                : TROUPE_OK;
 }
 
-static void a_router_stays_empty_until_its_owner_fills_it_again(void)
+static void a_router_takes_back_its_routee_even_if_its_owner_adds_it_too(void)
 {
     static const troupe_behavior_t owner = {
         .size = sizeof(owner), .init = owner_init, .receive = owner_receive};
@@ -237,8 +237,34 @@ static void a_router_stays_empty_until_its_owner_fills_it_again(void)
         (void)scene_outlive(PAUSED);
         REQUIRE_OK(stage_tell(0, program.child, 0));
         stage_sleep(100);
-        CHECK_EQ_U64(scene.taken[0], round);
+        CHECK_EQ_U64(scene.taken[0], round + 1);
     }
+    stage_end();
+}
+
+static troupe_err_t foreman_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                 const void *args TRP_UNUSED)
+{
+    return troupe_router_spawn(self,
+                               TROUPE_WITH(router, .route = TROUPE_ROUTE_ROUND_ROBIN,
+                                           .routees = &scene.counters[scene.guest],
+                                           .routees_len = 1),
+                               &program.child);
+}
+
+static void a_servers_router_takes_back_a_guests_actor_and_the_guest_warns_of_the_watch(void)
+{
+    static const troupe_behavior_t foreman = {
+        .size = sizeof(foreman), .init = foreman_init, .receive = owner_receive};
+    begin(1);
+    (void)stage_spawn(0, &foreman, NULL);
+    stage_sleep(100);
+    stage.warnings[0] = '\0';
+    (void)scene_outlive(PAUSED);
+    REQUIRE_OK(stage_tell(0, program.child, 0));
+    stage_sleep(100);
+    CHECK_EQ_U64(scene.taken[scene.guest], 1);
+    CHECK_NOT_NULL(strstr(stage.warnings, "node.watches_ended count=1 "));
     stage_end();
 }
 
@@ -468,7 +494,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_registered_path_comes_back),
     CHECK_CASE(a_publish_that_has_waited_finds_the_subscriptions_of_slow_guests),
     CHECK_CASE(a_reader_of_a_history_catches_up_without_a_further_entry),
-    CHECK_CASE(a_router_stays_empty_until_its_owner_fills_it_again),
+    CHECK_CASE(a_router_takes_back_its_routee_even_if_its_owner_adds_it_too),
+    CHECK_CASE(a_servers_router_takes_back_a_guests_actor_and_the_guest_warns_of_the_watch),
     CHECK_CASE(a_service_is_found_again_and_a_session_begins_anew),
     CHECK_CASE(a_proxy_follows_its_servant_and_learns_of_its_crash),
     CHECK_CASE(a_kind_finds_its_entities_on_a_new_server),

@@ -20,7 +20,7 @@ static void flood(uint32_t topics)
 {
     const troupe_publish_options_t options = {sizeof(options), .to = TROUPE_TO_ALL};
     for (uint32_t i = 0; i < 2 * stage.memory / SIZE; i++, stage_sleep(25)) {
-        const char name = (char)('0' + i % topics);
+        const char name = (char)('A' + i % topics);
         troupe_topic_t topic;
         REQUIRE_OK(troupe_topic_open(stage_node(0), &name, 1, NULL, &topic));
         REQUIRE_OK(troupe_port_publish_with(stage.ports[0], topic, &options, TROUPE_TYPE_BLOB,
@@ -44,7 +44,7 @@ static void check_hung_threads(uint32_t len, bool is_pool)
     stage_begin(1, 64 * MIB);
     troupe_inbox_t *orders = stage_inbox(0, "orders");
     for (uint32_t i = 0; i < len; i++) {
-        const char name[2] = {(char)('0' + (is_pool ? 0 : i))};
+        const char name[2] = {(char)('A' + (is_pool ? 0 : i))};
         troupe_inbox_t *inbox = stage_inbox(0, NULL);
         REQUIRE_OK(troupe_inbox_subscribe(inbox, name, &options));
         REQUIRE_OK(troupe_sim_thread(stage.sim, 0, hung_worker, inbox));

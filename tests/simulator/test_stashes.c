@@ -102,7 +102,9 @@ static void a_rate_limiter_keeps_its_back_pressure(void)
         stage_begin(1, 0);
         const uint64_t sent = feed(stage_spawn(0, &limiter, NULL), 4 * (uint64_t)run.period_ms);
         CHECK_LT_U64(sent - run.handled, 3 * PER_TICK);
-        CHECK_OK(troupe_node_stop(stage_node(0), 10 * run.period_ms));
+        /* Offloads that follow each other for ever look like unfinished work. */
+        CHECK_ERR(troupe_node_stop(stage_node(0), 10 * run.period_ms),
+                  run.wake_up == BY_OFFLOAD ? TROUPE_ETIMEOUT : TROUPE_OK);
         CHECK_EQ_U64(run.handled, sent);
         stage_end();
     }

@@ -345,8 +345,12 @@ static void check_endless_work_is_given_up(void (*run)(troupe_node_t *node, void
             send_jobs();
         }
         end_by(run);
-        CHECK_OK(world.result);
-        CHECK_LT_U64(world.took_ms, styles[i] == OFFLOADS ? 100 : 2000);
+        if (styles[i] == OFFLOADS_FOR_EVER) { /* Nothing tells it from a long loop. */
+            CHECK_ERR(world.result, TROUPE_ETIMEOUT);
+        } else {
+            CHECK_OK(world.result);
+            CHECK_LT_U64(world.took_ms, styles[i] == OFFLOADS ? 100 : 2000);
+        }
         troupe_sim_destroy(&world.sim);
     }
 }

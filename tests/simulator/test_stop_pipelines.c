@@ -175,15 +175,12 @@ static void a_stop_that_gives_a_pipeline_up_says_so(void)
     CHECK_ERR(run_and_stop(plan, 2, 4000), TROUPE_ETIMEOUT);
 }
 
-static void a_stop_waits_little_for_tickers_and_rings(void)
+static void a_stop_waits_little_for_tickers(void)
 {
     static const pipeline_t plans[] = {
         {.stages = 1, .tick_ms = 1, .rows_per_ms = 1},
         {.stages = 1, .tick_ms = 100, .stage_ms = 100, .rows_per_ms = 1},
         {.stages = 3, .tick_ms = 1, .rows = 1000, .rows_per_ms = 500},
-        {.stages = 1, .files = 1, .rows = 1, .stage_ms = 1, .is_ring = true},
-        {.stages = 2, .files = 1, .rows = 1, .stage_ms = 50, .is_ring = true},
-        {.stages = STAGES_MAX, .files = 20, .rows = 1, .stage_ms = 1, .is_ring = true},
     };
     for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
         for (uint32_t dispatchers = 1; dispatchers <= 2; dispatchers++) {
@@ -201,13 +198,36 @@ static void a_stop_recognizes_slow_endless_work_early(void)
     } runs[] = {
         {{.stages = 1, .tick_ms = 100, .stage_ms = 500, .rows_per_ms = 1}, 2500},
         {{.stages = 2, .tick_ms = 100, .rows = 1, .stage_ms = 500, .rows_per_ms = 1}, 5000},
-        {{.stages = 2, .files = 1, .rows = 1, .rows_per_ms = 4, .is_scanner = true}, 6000},
-        {{.stages = 10, .files = 1, .rows = 1, .stage_ms = 50, .is_ring = true}, 1000},
     };
     for (size_t i = 0; i < sizeof(runs) / sizeof(runs[0]); i++) {
         CHECK_OK(run_and_stop(runs[i].plan, 2, 10000));
         CHECK_LT_U64(world.stop_ms, runs[i].stop_ms_max);
     }
+}
+
+static void a_loop_without_an_end_fails_the_stop_at_its_timeout(void)
+{
+    static const pipeline_t plans[] = {
+        {.stages = 1, .files = 1, .rows = 1, .stage_ms = 1, .is_ring = true},
+        {.stages = 2, .files = 1, .rows = 1, .stage_ms = 50, .is_ring = true},
+        {.stages = STAGES_MAX, .files = 20, .rows = 1, .stage_ms = 1, .is_ring = true},
+        {.stages = 2, .files = 1, .rows = 1, .rows_per_ms = 4, .is_scanner = true},
+    };
+    for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
+        CHECK_ERR(run_and_stop(plans[i], 2, i % 2 == 0 ? 10000 : TROUPE_STOP_DEFAULT),
+                  TROUPE_ETIMEOUT);
+        CHECK(world.has_given_up);
+        CHECK_LE_U64(world.stop_ms, 10000);
+    }
+}
+
+static void a_stop_without_a_chosen_timeout_goes_on_while_its_backlog_shrinks(void)
+{
+    const pipeline_t plan = {
+        .stages = 2, .files = 300, .rows = 1, .stage_ms = 200, .rows_per_ms = 1};
+    CHECK_ERR(run_and_stop(plan, 2, 10000), TROUPE_ETIMEOUT);
+    CHECK_OK(run_and_stop(plan, 2, TROUPE_STOP_DEFAULT));
+    CHECK_EQ_U64(world.stored, plan.files);
 }
 
 static void endless_work_need_not_be_proved_twice(void)
@@ -221,8 +241,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_stop_finishes_a_pipeline),
     CHECK_CASE(a_stop_does_not_take_a_burst_for_endless_work),
     CHECK_CASE(a_stop_that_gives_a_pipeline_up_says_so),
-    CHECK_CASE(a_stop_waits_little_for_tickers_and_rings),
+    CHECK_CASE(a_stop_waits_little_for_tickers),
     CHECK_CASE(a_stop_recognizes_slow_endless_work_early),
+    CHECK_CASE(a_loop_without_an_end_fails_the_stop_at_its_timeout),
+    CHECK_CASE(a_stop_without_a_chosen_timeout_goes_on_while_its_backlog_shrinks),
     CHECK_CASE(endless_work_need_not_be_proved_twice),
 };
 

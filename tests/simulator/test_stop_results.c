@@ -21,6 +21,7 @@ static struct results_scene {
     uint32_t pause_at;    /* It pauses at this message, */
     uint32_t pause_every; /* or at every multiple of this one. */
     uint32_t pause_ms;
+    uint32_t stop_ms; /* 0: STOP_MS. */
     bool is_fed;
 } scene;
 
@@ -46,7 +47,7 @@ static void begin(struct results_scene given)
 static troupe_err_t stop(void)
 {
     stage.warnings[0] = '\0';
-    return troupe_node_stop(stage_node(OWN), STOP_MS);
+    return troupe_node_stop(stage_node(OWN), scene.stop_ms != 0 ? scene.stop_ms : STOP_MS);
 }
 
 /* ---- mail for other nodes -------------------------------------------------------------------- */
@@ -326,11 +327,16 @@ static void the_work_of_a_thread_that_outlasts_the_step_work_fails_the_stop(void
 
 static void a_bulk_load_leaves_a_backlog_that_a_stop_can_finish(void)
 {
+    CHECK_OK(feed_and_stop((struct results_scene){.per_ms = 50,
+                                                  .work_every = 2,
+                                                  .pause_at = 1,
+                                                  .pause_ms = 3000,
+                                                  .stop_ms = TROUPE_STOP_DEFAULT},
+                           8000));
     CHECK_OK(feed_and_stop(
-        (struct results_scene){.per_ms = 50, .work_every = 2, .pause_at = 1, .pause_ms = 3000},
-        8000));
-    CHECK_OK(feed_and_stop(
-        (struct results_scene){.per_ms = 50, .pause_every = 1000, .pause_ms = 2000}, 20000));
+        (struct results_scene){
+            .per_ms = 50, .pause_every = 1000, .pause_ms = 2000, .stop_ms = TROUPE_STOP_DEFAULT},
+        20000));
 }
 
 /* ---- warnings -------------------------------------------------------------------------------- */
@@ -349,7 +355,7 @@ static void a_stop_names_the_busy_actor_that_it_gives_up(void)
     static const troupe_behavior_t importer = {sizeof(importer), .receive = import_row};
     begin((struct results_scene){.is_fed = true});
     REQUIRE_OK(stage_tell(OWN, stage_spawn(OWN, &importer, "importer"), 1));
-    CHECK_OK(stop());
+    CHECK_ERR(stop(), TROUPE_ETIMEOUT);
     CHECK(has_warned("node.work_given_up path=/user/importer "));
     stage_end();
 

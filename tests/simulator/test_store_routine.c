@@ -36,7 +36,7 @@ static void a_store_is_unverified_until_an_older_member_has_seen_it(void)
 {
     scene_prepare(2, true);
     REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
-    REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+    scene_start_first_alone();
     (void)scene_do(0, "ann", "add?");
     CHECK_FALSE(store_info(0).is_unverified);
     REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 1000));

@@ -64,7 +64,6 @@ static inline void work_configure(uint32_t index, troupe_node_options_t *options
     stage_configure(index, options, user);
     options->seeds.len = 1;
     options->guest = index != SERVER;
-    options->reconnect = true;
     if (index != SERVER || work.lacks_store) {
         options->store_url = NULL;
         options->store_create = NULL;

@@ -3,7 +3,7 @@
 
 """A Troupe node in a Python program. `troupe.aio` has the same names for asyncio.
 
-    with troupe.Node(seeds="127.0.0.1:7001", reconnect=True) as node:
+    with troupe.Node(seeds="127.0.0.1:7001") as node:
         node.publish("orders", {"item": "tea"})
 
 The node logs to the logger `troupe`, and a record's attribute `troupe` has its fields. If Python falls behind,

@@ -37,8 +37,6 @@ typedef struct trp_gateway {
     /* The name under which a session's client has logged in, or "". Set before the start; may be NULL. */
     const char *(*user_of)(const troupe_actor_t *session);
     const char *(*name_of)(const troupe_actor_t *session); /* Likewise, what it calls itself. */
-    /* Why sessions with this behavior refuse every client now, or NULL. Set before the start; may be NULL. */
-    const char *(*obstacle)(const troupe_behavior_t *behavior, const void *args);
 } trp_gateway_t;
 
 /* Create before the runtime starts, and destroy after it stops. */

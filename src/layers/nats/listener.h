@@ -24,6 +24,8 @@ troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls);
 troupe_err_t trp_nats_reload(trp_nats_t *nats);
 /* Refuses new clients, and begins to move the others to other nodes. */
 void trp_nats_begin_drain(trp_nats_t *nats, uint64_t deadline_ns);
+/* Lets each client's session check whether this guest has lost its membership. NULL is allowed. */
+void trp_nats_review_clients(trp_nats_t *nats);
 /* Stops advertising that member to clients. Any thread may call this function and the next. */
 void trp_nats_member_gone(trp_nats_t *nats, uint64_t uid);
 uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter);

@@ -26,7 +26,8 @@ typedef struct trp_option_values {
     troupe_node_options_t node;
     uint32_t stop_timeout_ms;
     uint32_t join_timeout_ms;
-    bool rejoin;
+    bool rejoin; /* These two are names of one option, which becomes `node.no_rejoin`. */
+    bool reconnect;
     bool exit_when_refused;
     troupe_string_list_t serve;   /* For troupe_config_serve. */
     troupe_string_list_t permits; /* The same. */

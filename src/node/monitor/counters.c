@@ -15,7 +15,7 @@ const trp_field_t trp_node_counters[] = {
     TRP_SUM(started_ns, NULL, "start_time_seconds",
             "When this incarnation of the node started, in Unix time."),
     TRP_SUM(is_up, NULL, "node_up", "1 if the node is a working member of its cluster."),
-    TRP_SUM(is_away, NULL, "node_away", "1 while a guest with node.reconnect has no server."),
+    TRP_SUM(is_away, NULL, "node_away", "1 while a guest has no server."),
     TRP_SUM(reconnects, NULL, "node_reconnects_total", "Times that this guest has joined again."),
     TRP_SUM(message_bytes, "memory_bytes", "message_memory_bytes", "Memory that messages take."),
     TRP_SUM(memory_limit, "memory_limit", "message_memory_limit_bytes",

@@ -124,7 +124,6 @@ typedef struct cell {
     bool subject_sends;
     bool partner_is_guest;
     cell_reach_t reach;
-    bool reconnects; /* All guests have node.reconnect. */
 } cell_t;
 
 /* The state of the cell that runs. */

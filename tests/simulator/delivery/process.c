@@ -18,18 +18,13 @@
 #define PROCESS_ADDRESS_SIZE 24u
 #define PROCESS_EXIT_TIMEOUT 4
 #define PROCESS_POLL_MS 7u
-#define PROCESS_STOP_MS 10000u /* The default of node.stop_timeout_ms. */
+#define PROCESS_STOP_MS TROUPE_STOP_DEFAULT
 
 static const char *const seeds[CELL_SERVERS] = {"10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000"};
 
 static const char *process_seeds(void)
 {
     return cell_run.servers == 1 ? seeds[0] : "10.0.0.1:7000,10.0.0.2:7000,10.0.0.3:7000";
-}
-
-static const char *process_reconnects(void)
-{
-    return cell_run.cell.reconnects ? "true" : "false";
 }
 
 /* Guests behind NAT have the same port too, so that only their uids tell them apart. */
@@ -173,8 +168,8 @@ static troupe_err_t process_run_joined(cell_process_t *process)
     (void)trp_text_format(
         defaults, sizeof(defaults),
         "{node.bind: '%s', node.advertise: '%s', cluster.guest: true, security.insecure: true, "
-        "admin.socket: none, log.level: info, node.reconnect: %s}",
-        process_bind(address), address, process_reconnects());
+        "admin.socket: none, log.level: info}",
+        process_bind(address), address);
     TROUPE_TRY(troupe_join(TROUPE_WITH(join, .seeds = process_seeds(), .defaults = defaults,
                                        .log = process_log, .log_user = process),
                            &member));
@@ -250,7 +245,6 @@ static troupe_err_t process_run_main(cell_process_t *process)
                         "",
                         "",
                         "",
-                        "",
                         "--cluster.guest=true",
                         "--security.insecure=true",
                         "--admin.socket=none",
@@ -260,8 +254,7 @@ static troupe_err_t process_run_main(cell_process_t *process)
     process_format_address(process, address);
     (void)trp_text_format(words[1], sizeof(words[1]), "--node.bind=%s", process_bind(address));
     (void)trp_text_format(words[2], sizeof(words[2]), "--cluster.seeds=%s", process_seeds());
-    (void)trp_text_format(words[3], sizeof(words[3]), "--node.reconnect=%s", process_reconnects());
-    (void)trp_text_format(words[4], sizeof(words[4]), "--node.advertise=%s", address);
+    (void)trp_text_format(words[3], sizeof(words[3]), "--node.advertise=%s", address);
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         argv[i] = words[i];
     }

@@ -20,7 +20,7 @@
 #include "testkit/fiber.h"
 
 #define TABLE_SAMPLE_ONE_IN 24u
-#define TABLE_FLAG_SETS 32u /* The combinations of a cell's five flags. */
+#define TABLE_FLAG_SETS 16u /* The combinations of a cell's four flags. */
 #define TABLE_CELLS (TABLE_FLAG_SETS * WHAT_LEN * WHEN_LEN * REACH_LEN)
 #define TABLE_POLL_MS 20u
 #define TABLE_RETURN_MS 10000u /* For a guest to finish its mail, and to join again. */
@@ -58,7 +58,6 @@ static cell_t table_cell(uint32_t index)
     return (cell_t){.what = row % WHAT_LEN,
                     .when = row / WHAT_LEN % WHEN_LEN,
                     .reach = row / WHAT_LEN / WHEN_LEN,
-                    .reconnects = index & 16,
                     .subject_is_guest = index & 8,
                     .subject_is_thread = index & 4,
                     .subject_sends = index & 2,
@@ -77,8 +76,7 @@ static bool table_has(const cell_t *cell)
         return false;
     }
     const bool hits_guest = cell->when >= WHEN_STALLS_WHILE_SERVER_LEAVES;
-    if ((hits_guest && !cell->subject_is_guest) ||
-        (cell->reconnects && !hits_guest && cell->when != WHEN_ONLY_SERVER_RESTARTS)) {
+    if (hits_guest && !cell->subject_is_guest) {
         return false;
     }
     if (cell->reach == REACH_BOTH_HIDDEN) {
@@ -321,11 +319,10 @@ int main(int argc, char **argv)
     for (uint32_t i = 0; i < TABLE_CELLS; i++) {
         const cell_t cell = table_cell(i);
         (void)snprintf(
-            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s%s%s",
+            cell_name, sizeof(cell_name), "%s-%s.%s.%s.%s.%s%s",
             cell.subject_is_guest ? "guest" : "server", cell.subject_is_thread ? "thread" : "actor",
             cell.subject_sends ? "to" : "from", cell.partner_is_guest ? "guest" : "server",
-            what_names[cell.what], when_names[cell.when], cell.reconnects ? ".reconnects" : "",
-            reach_suffixes[cell.reach]);
+            what_names[cell.what], when_names[cell.when], reach_suffixes[cell.reach]);
         const uint64_t seed = trp_hash_stable(cell_name, strlen(cell_name), base_seed);
         if (!table_has(&cell) || fnmatch(pattern, cell_name, 0) != 0 ||
             (seed >> 40) % one_in != 0) {

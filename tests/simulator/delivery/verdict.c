@@ -79,8 +79,7 @@ static bool is_receiver_removed(void)
 {
     const cell_t *cell = &cell_run.cell;
     /* After a restart of the only server, a sender can be back before the actor to which it holds a reference. */
-    const bool may_miss_mail =
-        cell->when >= WHEN_PAUSES_10_S || (cell->reconnects && cell->what == WHAT_TELL);
+    const bool may_miss_mail = cell->when >= WHEN_PAUSES_10_S || cell->what == WHAT_TELL;
     for (uint32_t i = 0; i < cell_run.lives_len && may_miss_mail; i++) {
         if (cell_run.lives[i].process->receives && cell_run.lives[i].has_lost_cluster) {
             return true;
@@ -201,7 +200,7 @@ static const char *verdict_on_guests(void)
             !(when >= WHEN_PAUSES_10_S && host == CELL_SERVERS)) {
             return "a node loses its cluster without need";
         }
-        if (cell_run.cell.reconnects && host >= CELL_SERVERS && life->process->lives_len > 1) {
+        if (host >= CELL_SERVERS && life->process->lives_len > 1) {
             return "a guest's actors start again";
         }
     }

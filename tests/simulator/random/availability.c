@@ -96,6 +96,7 @@ void availability_on_result(const life_t *life, const char *kind, troupe_err_t e
     }
     excuse = excuse_if(now < lingering[life->index].until_ms, lingering[life->index].excuse);
     if (!has_fault || life->up_ms == 0 || life->has_ended || life->is_given_up ||
+        record_was_away(life, now) ||
         now < changed_ms + AVAILABILITY_SETTLE_MS + (missing_len > 0 ? AVAILABILITY_ASK_MS : 0)) {
         return;
     }

@@ -8,8 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actor/api/runtime.h"
 #include "base/clock.h"
 #include "base/number.h"
+#include "base/uid.h"
 #include "cluster/membership/voter_set.h"
 #include "simulator/random/database.h"
 #include "testkit/world.h"
@@ -492,7 +494,7 @@ static void check_down(const life_t *life)
     }
 }
 
-/* A guest ends with its servers, and begins anew if they could not reach it. */
+/* A guest loses its membership with its servers, or if they could not reach it. */
 static void check_guest_down(const life_t *life)
 {
     const excuse_t excuse = excuse_either(record.guests_may_down, record.may_down);
@@ -516,6 +518,10 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
                          void *user)
 {
     life_t *life = user;
+    if (state == TROUPE_NODE_JOINING && life->state == TROUPE_NODE_UP) {
+        check_guest_down(life);
+        life->away_until_ms = UINT64_MAX;
+    }
     life->state = state;
     if (state == TROUPE_NODE_UP) {
         life->was_up = !life->is_guest;
@@ -532,10 +538,31 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
         record_fail("refused", "node %u is refused: %s", life->host, troupe_err_name(reason));
     }
     if (state == TROUPE_NODE_DOWN && !life->has_ended) {
-        (life->is_guest ? check_guest_down : check_down)(life);
+        check_down(life);
     }
     life->has_failed |= state == TROUPE_NODE_DOWN;
     life->has_ended = life->has_ended || state >= TROUPE_NODE_LEAVING;
+}
+
+/* The verdicts on a guest end with its membership. */
+static void follow_membership(life_t *life)
+{
+    const troupe_node_t *node = troupe_sim_node(record.sim, life->host);
+    if (!life->is_guest || life->has_ended || node == NULL ||
+        life->member_uid == trp_runtime_member_uid(node->runtime)) {
+        return;
+    }
+    life->member_uid = trp_runtime_member_uid(node->runtime);
+    life->is_given_up = life->is_voted_out = life->has_yielded = false;
+    life->given_up_ms = life->given_up_running_ms = 0;
+    life->given_up_excuse = EXCUSE_NONE;
+}
+
+/* Whether that uid is the life's present membership. */
+static bool is_present(life_t *life, uint64_t uid)
+{
+    follow_membership(life);
+    return life->member_uid == uid;
 }
 
 void membership_on_log(const troupe_log_record_t *line, void *user)
@@ -550,8 +577,13 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     /* The link drops a downed member's bulk bodies before a subscriber hears of the event. */
     if (strcmp(line->event, "cluster.event") == 0 &&
         strcmp(line->fields[0].value, "member_down") == 0) {
-        life_t *member = record_find_life(strtoull(line->fields[2].value, NULL, 16));
-        member->is_given_up |= cluster_of(member) == cluster_of(life);
+        const uint64_t uid = strtoull(line->fields[2].value, NULL, 16);
+        life_t *member = record_find_life(uid);
+        const bool is_verdict = is_present(member, uid) && cluster_of(member) == cluster_of(life);
+        member->is_given_up |= is_verdict;
+    }
+    if (strcmp(line->event, "node.back") == 0) {
+        life->away_until_ms = record_now() + RECORD_RECOVERY_MS;
     }
     life->has_lost_servers |= strcmp(line->event, "node.servers_lost") == 0;
     life->has_joined |= strcmp(line->event, "cluster.event") == 0;
@@ -606,7 +638,9 @@ static void on_member_down(life_t *life, life_t *member)
     const opinion_t *other = &member->opinions[life->index];
     opinion->may_be_lost = opinion->is_down ? opinion->may_be_lost : has_fault_beginning_now();
     opinion->is_down = true;
-    member->is_given_up = member->is_given_up || cluster_of(member) == cluster_of(life);
+    const bool is_verdict =
+        is_present(member, opinion->uid) && cluster_of(member) == cluster_of(life);
+    member->is_given_up |= is_verdict;
     /* A node that is still joining reads the winners' verdicts in the lease, but is no side of the split. */
     const bool are_sides =
         !life->is_guest && !member->is_guest && (!has_lease() || (life->was_up && member->was_up));
@@ -625,7 +659,13 @@ static void on_member_down(life_t *life, life_t *member)
 void membership_on_event(life_t *life, const troupe_member_event_t *event)
 {
     life_t *member = record_find_life(event->member.uid);
-    if (event->kind > TROUPE_MEMBER_EVENT_REMOVED) {
+    if (life->is_guest && event->kind == TROUPE_MEMBER_EVENT_SELF_REMOVED) {
+        memset(life->opinions, 0, sizeof(life->opinions));
+        life->cluster = life->index;
+        life->is_forgetting = true;
+    }
+    life->is_forgetting = life->is_forgetting && event->kind != TROUPE_MEMBER_EVENT_JOINED;
+    if (event->kind > TROUPE_MEMBER_EVENT_REMOVED || life->is_forgetting) {
         return;
     }
     if (member == NULL) {
@@ -633,6 +673,13 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
         return;
     }
     opinion_t *opinion = &life->opinions[member->index];
+    if (trp_uid_succeeds(opinion->uid, event->member.uid)) {
+        return; /* Gossip has brought the news of a guest's earlier membership last. */
+    }
+    if (opinion->uid != event->member.uid) {
+        *opinion = (opinion_t){.uid = event->member.uid,
+                               .is_own_verdict = opinion->uid == 0 && opinion->is_own_verdict};
+    }
     if (event->kind >= TROUPE_MEMBER_EVENT_DOWN) {
         opinion->is_removed = event->kind == TROUPE_MEMBER_EVENT_REMOVED;
         on_member_down(life, member);
@@ -707,6 +754,7 @@ void membership_check(uint64_t elapsed_ms)
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         life_t *life = record.hosts[i].life;
         if (life != NULL) {
+            follow_membership(life);
             follow_side(life, elapsed_ms);
             follow_store(life, elapsed_ms);
             follow_seeker(life, elapsed_ms);
@@ -747,13 +795,14 @@ static const char *view_divergence(uint32_t index, uint32_t running)
     uint32_t living = 0;
     for (size_t i = 0; i < len && i < TRP_ARRAY_LEN(members); i++) {
         const life_t *life = record_find_life(members[i].uid);
-        if (life != NULL && membership_may_linger(life)) {
+        const bool is_former = life != NULL && trp_uid_succeeds(life->member_uid, members[i].uid);
+        if (life != NULL && (membership_may_linger(life) || (is_former && keeps_all()))) {
             if (!members[i].is_unreachable) { /* It stays for a day. */
                 return "does not show a dead member as unreachable";
             }
             continue;
         }
-        if (life == NULL || life->has_ended) {
+        if (life == NULL || life->has_ended || is_former) {
             return "has a member that has ended";
         }
         if (members[i].state != (life->is_guest ? TROUPE_MEMBER_WEAKLY_UP : TROUPE_MEMBER_UP) ||

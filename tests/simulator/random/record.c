@@ -10,6 +10,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/uid.h"
+
 record_t record;
 
 uint64_t record_now(void)
@@ -36,7 +38,7 @@ life_t *record_add_life(uint32_t host)
 life_t *record_find_life(uint64_t uid)
 {
     for (uint32_t i = record.lives_len; i > 0; i--) {
-        if (record.lives[i - 1]->uid == uid) {
+        if (trp_uid_is_same_process(record.lives[i - 1]->uid, uid)) {
             return record.lives[i - 1];
         }
     }

@@ -21,6 +21,7 @@
 
 /* What one incarnation has been told about another. */
 typedef struct opinion {
+    uint64_t uid; /* The membership that this is about. A guest has a new one after each outage. */
     bool is_member;
     uint64_t up_ms; /* Since when it is up. */
     bool is_up;
@@ -34,11 +35,12 @@ typedef struct opinion {
 typedef struct stream {
     uint64_t told;
     uint64_t heard;
+    uint64_t heard_sent_ms; /* When the last tell that has arrived was sent. */
     uint64_t last_stamp;
     uint64_t bulk; /* A bit for each of the last 64 tells that was a bulk body. */
 } stream_t;
 
-/* One incarnation of a node. */
+/* One incarnation of a node. That of a guest lasts through its outages. */
 typedef struct life {
     uint32_t index; /* In the record. */
     uint32_t host;
@@ -46,7 +48,11 @@ typedef struct life {
     char address[24];
     uint64_t began_ms;
     troupe_node_state_t state;
-    bool has_lost_servers; /* It is a guest that finishes its mail, and then goes down. */
+    uint64_t member_uid; /* Its present membership, or the one that it seeks. */
+    uint64_t
+        away_until_ms;  /* When its last outage, with the recovery, ends. UINT64_MAX: it is away. */
+    bool is_forgetting; /* Its subscriber is hearing of the removals with which an outage begins. */
+    bool has_lost_servers; /* It is a guest that has lost them during its stop. */
     bool has_ended;        /* It has crashed, or is down or stopping. */
     bool has_failed;       /* It has crashed or is down, so it has handed nothing over. */
     bool has_joined;
@@ -152,6 +158,12 @@ void record_must(troupe_err_t err, const char *text);
 void record_must_start(const life_t *life, troupe_err_t err);
 /* Prints only with --log. */
 void record_print_log(const troupe_log_record_t *line, uint32_t host);
+
+/* Whether a guest has been without a membership at or after that time. */
+static inline bool record_was_away(const life_t *life, uint64_t since_ms)
+{
+    return life->away_until_ms > since_ms;
+}
 
 static inline bool record_may_send(const life_t *life)
 {

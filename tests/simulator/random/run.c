@@ -94,6 +94,7 @@ static troupe_err_t run_on_create(uint32_t index, troupe_node_t *node, void *use
     (void)user;
     if (index < record.plan->nodes) {
         record.hosts[index].life->uid = troupe_node_uid(node);
+        record.hosts[index].life->member_uid = troupe_node_uid(node);
         tracking_start(record.hosts[index].life, node);
     }
     return TROUPE_OK;

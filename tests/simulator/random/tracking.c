@@ -116,7 +116,7 @@ static bool tracking_reason_holds(const life_t *life, uint32_t stream, const cha
         return true;
     }
     if (is_reason(reason, TROUPE_DROP_NO_ACTOR)) {
-        return life->has_lost_servers ||
+        return life->has_lost_servers || record_was_away(life, record_now()) ||
                record_now() >= taps[life->index].routed_ms[stream] + TRACKING_WAIT_MS;
     }
     if (is_reason(reason,
@@ -221,8 +221,10 @@ static bool tracking_explain(const tracked_t *item, tap_t *tap)
     }
     const bool is_queued = record.plan->strategy == TROUPE_SPLIT_KEEP_ALL && !item->at->has_ended &&
                            !item->at->opinions[item->to->index].is_down;
-    return item->to->has_failed || ((item->at->has_ended || item->to->has_ended) &&
-                                    (item->is_refused || is_queued || tap->link_drops-- > 0));
+    const bool has_lost_link = item->at->has_ended || item->to->has_ended ||
+                               record_was_away(item->at, 0) || record_was_away(item->to, 0);
+    return item->to->has_failed ||
+           (has_lost_link && (item->is_refused || is_queued || tap->link_drops-- > 0));
 }
 
 /* The latest that has not arrived, and that nothing explains. NULL: there is none. */

@@ -328,9 +328,14 @@ static void worker_tick(troupe_actor_t *self, worker_t *worker)
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-static bool are_well(const life_t *a, const life_t *b)
+static bool is_member_since(const life_t *life, uint64_t since_ms)
 {
-    return !a->has_ended && !a->is_given_up && !b->has_ended && !b->is_given_up;
+    return !life->has_ended && !life->is_given_up && !record_was_away(life, since_ms);
+}
+
+static bool are_well(const life_t *a, const life_t *b, uint64_t since_ms)
+{
+    return is_member_since(a, since_ms) && is_member_since(b, since_ms);
 }
 
 /* A link between a hidden guest and another guest needs one server that runs, and whose links to both work. */
@@ -359,7 +364,7 @@ static void check_delivery_time(const life_t *sender, const life_t *receiver, ui
 {
     const uint64_t since_ms = trp_max(trp_max(sent_ms, relay_hindered_until_ms(sender, receiver)),
                                       record.hosts[sender->host].hindered_until_ms[receiver->host]);
-    if (are_well(sender, receiver) && record_now() >= since_ms &&
+    if (are_well(sender, receiver, sent_ms) && record_now() >= since_ms &&
         record_check("delivery-time", record_now() > since_ms + WORKLOAD_DELIVERY_MS,
                      EXCUSE_NONE)) {
         record_fail("delivery-time",
@@ -372,7 +377,7 @@ void workload_check(void)
 {
     uint32_t kept = 0;
     for (const tell_t *tell = tells; tell < tells + tells_len; tell++) {
-        if (are_well(tell->sender, tell->receiver) &&
+        if (are_well(tell->sender, tell->receiver, tell->sent_ms) &&
             tell->sender->streams[tell->receiver->index].heard < tell->number) {
             check_delivery_time(tell->sender, tell->receiver, tell->sent_ms);
             tells[kept++] = *tell;
@@ -384,7 +389,7 @@ void workload_check(void)
 static void worker_hear(const life_t *life, const life_t *sender, stream_t *stream,
                         const note_t *note)
 {
-    const excuse_t ended = excuse_if(!are_well(life, sender), EXCUSE_ENDED);
+    const excuse_t ended = excuse_if(!are_well(life, sender, stream->heard_sent_ms), EXCUSE_ENDED);
     /* When a node is down, a bulk body that is not whole is dropped, and the tell behind it goes on. */
     const uint64_t age = stream->told - stream->heard - 1;
     const bool skips_bulk = ended != EXCUSE_NONE && note->number == stream->heard + 2 && age < 64 &&
@@ -394,6 +399,7 @@ static void worker_hear(const life_t *life, const life_t *sender, stream_t *stre
                     life->host, note->number, sender->host, stream->heard);
     }
     stream->heard = note->number;
+    stream->heard_sent_ms = note->sent_ms;
     check_delivery_time(sender, life, note->sent_ms);
 }
 
@@ -421,7 +427,8 @@ static void worker_on_published(worker_t *worker, const troupe_publish_report_t 
     uint64_t members = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const opinion_t *opinion = &life->opinions[i];
-        members += opinion->is_up && !opinion->is_down && are_well(life, record.lives[i]) &&
+        members += opinion->is_up && !opinion->is_down &&
+                   are_well(life, record.lives[i], worker->confirming.sent_ms) &&
                    opinion->up_ms + WORKLOAD_KNOWN_MS < worker->confirming.sent_ms;
     }
     if (record_check("no-loss",

@@ -196,7 +196,7 @@ static void groups_leave_out_members_that_cannot_be_reached(void)
     const trp_target_group_t *group = &topic->targets->groups[0];
     CHECK_EQ_U64(group->weight, 10);
     CHECK_EQ_U64(group->local_weight, 2);
-    CHECK_EQ_U64(topic->flags, 0); /* A plain publish goes nowhere. */
+    CHECK_EQ_U64(topic->flags, TRP_ROUTE_CACHE_GROUPS);
     uint32_t hits[3] = {0, 0, 0};
     for (uint32_t at = 0; at < group->weight; at++) {
         const trp_target_member_t *member = trp_snapshot_member(topic->targets, group, at, false);

@@ -114,6 +114,13 @@ static inline trp_gateway_listener_t *trp_gateway_listener_of(trp_session_origin
     return TRP_CONTAINER_OF(source, trp_gateway_listener_t, source);
 }
 
+/* Whether the node cannot serve a new client, for one of these TRP_CLOSED_* reasons. The monitor always answers. */
+static inline bool trp_gateway_listener_is_closed(const trp_gateway_listener_t *listener,
+                                                  uint8_t reasons)
+{
+    return !listener->config.is_system && trp_runtime_is_closed(listener->config.runtime, reasons);
+}
+
 /* A trusted proxy stands for many clients, and no limit per address applies to it. */
 static inline bool trp_gateway_listener_trusts(const trp_gateway_listener_t *listener,
                                                const struct sockaddr *address)

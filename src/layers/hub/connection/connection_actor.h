@@ -17,9 +17,6 @@ typedef struct trp_hub_connection_args {
 /* `state_size` is the size of the program's state. */
 troupe_behavior_t trp_hub_connection_behavior(size_t state_size);
 
-/* The gateway's hook `obstacle`, for the health page. Any thread. */
-const char *trp_hub_connection_obstacle(const troupe_behavior_t *behavior, const void *args);
-
 /* ETHREAD; EINVAL: `self` is another kind of actor. */
 troupe_err_t trp_hub_connection_find(troupe_actor_t *self, trp_hub_connection_t **ret_connection);
 

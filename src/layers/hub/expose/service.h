@@ -11,9 +11,6 @@
 
 #include "hub/connection/connection.h"
 
-/* Whether the node has yet to join its cluster, and knows no servant of a service that the hub exposes. */
-bool trp_hub_awaits_services(troupe_hub_t *hub);
-
 /* ---- proxies --------------------------------------------------------------------------------- */
 
 /* A connection's proxies, one for each exposed service that it has called. Connections share no proxy, because a proxy
