@@ -5,5 +5,6 @@
 
 FROM debian:12
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates gdb git procps
-COPY bootstrap /tmp/
-RUN /tmp/bootstrap --test
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY bootstrap toolchain /tmp/
+RUN /tmp/toolchain && /tmp/bootstrap --test

@@ -9,7 +9,7 @@
 # target and those that link it include the headers: "bank.troupe.h" for bank.troupe,
 # "api/bank.troupe.h" for api/bank.troupe. IMPORT names folders in which imports are looked for, besides
 # that of the contract. An imported contract is listed, too, here or for a target that this one links.
-# Changes of imported files are noticed (with make from CMake 3.20 on).
+# Changes of imported files are noticed.
 # CPP also generates "bank.troupe.hpp", and asks for C++20.
 
 function(troupe_contract target)
@@ -44,14 +44,11 @@ function(troupe_contract target)
         if(arg_CPP)
             list(APPEND outputs "${out}/${name}.hpp")
         endif()
-        set(depfile "")
-        if(CMAKE_GENERATOR MATCHES "Ninja" OR NOT CMAKE_VERSION VERSION_LESS 3.20)
-            set(depfile DEPFILE "${out}/${name}.d")
-        endif()
         add_custom_command(
             OUTPUT ${outputs}
             COMMAND troupe::troupec c --out "${out}" --depfile "${out}/${name}.d" ${flags} "${path}"
-            DEPENDS "${path}" troupe::troupec ${depfile}
+            DEPENDS "${path}" troupe::troupec
+            DEPFILE "${out}/${name}.d"
             COMMENT "Compiling contract ${contract}"
             VERBATIM)
         target_sources(${target} PRIVATE ${outputs})
@@ -88,14 +85,11 @@ function(troupe_typescript name contract)
         list(APPEND flags --import "${folder}")
     endforeach()
     set(dependencies "${CMAKE_CURRENT_BINARY_DIR}/${name}.d")
-    set(depfile "")
-    if(CMAKE_GENERATOR MATCHES "Ninja" OR NOT CMAKE_VERSION VERSION_LESS 3.20)
-        set(depfile DEPFILE "${dependencies}")
-    endif()
     add_custom_command(
         OUTPUT "${out}/${file}.d.ts"
         COMMAND troupe::troupec ts --out "${out}" --depfile "${dependencies}" ${flags} "${path}" ${arg_EXPOSE}
-        DEPENDS "${path}" troupe::troupec ${depfile}
+        DEPENDS "${path}" troupe::troupec
+        DEPFILE "${dependencies}"
         COMMENT "Compiling contract ${contract} to TypeScript"
         VERBATIM)
     add_custom_target(${name} ALL DEPENDS "${out}/${file}.d.ts")

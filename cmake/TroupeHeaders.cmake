@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Every header compiles alone, in any order: the public ones as C11 and, with a C++ compiler at hand, as
-# C++; the inner ones as C11. One that has a source of its own name is seen to there: a source includes its own header
-# first (scripts/lib/house.py).
+# Every header compiles alone, in any order. The public ones also compile as C11 and as C++11, because a program chooses
+# its own standard. An inner header that has a source of its own name is checked there, since a source includes its own
+# header first (scripts/lib/house.py).
 
 include(CheckLanguage)
 check_language(CXX)
@@ -39,6 +39,11 @@ foreach(header IN LISTS public_headers)
     troupe_header_source("${header}" "${PROJECT_SOURCE_DIR}/include" c source)
     list(APPEND header_sources "${source}")
 endforeach()
+add_library(troupe_headers_c11 OBJECT ${header_sources})
+target_include_directories(troupe_headers_c11 PRIVATE "${PROJECT_SOURCE_DIR}/include")
+target_link_libraries(troupe_headers_c11 PRIVATE troupe_flags)
+set_target_properties(troupe_headers_c11 PROPERTIES C_STANDARD 11)
+
 foreach(header IN LISTS inner_headers)
     troupe_header_source("${header}" "${PROJECT_SOURCE_DIR}/src" c source)
     list(APPEND header_sources "${source}")
@@ -54,10 +59,10 @@ if(headers_have_cxx)
     endforeach()
     add_library(troupe_headers_cxx OBJECT ${header_sources})
     target_include_directories(troupe_headers_cxx PRIVATE "${PROJECT_SOURCE_DIR}/include")
-    target_compile_features(troupe_headers_cxx PRIVATE cxx_std_11)
+    set_target_properties(troupe_headers_cxx PROPERTIES CXX_STANDARD 11)
     target_compile_options(troupe_headers_cxx PRIVATE -Wall -Wextra -Wpedantic ${troupe_werror})
 
-    # All headers as C++20, with the initializer macros, which warn only where a program uses them.
+    # All headers as C++23, with the initializer macros, which warn only where a program uses them.
     set(content "#include <troupe/troupe.h>\n")
     foreach(header IN LISTS public_headers)
         set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${header}")
@@ -70,10 +75,10 @@ if(headers_have_cxx)
             string(APPEND content "${type}_t a_${type} = ${name}_INIT;\n")
         endforeach()
     endforeach()
-    file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/headers/cxx20.cpp" CONTENT "${content}")
-    add_library(troupe_headers_cxx20 OBJECT "${PROJECT_BINARY_DIR}/headers/cxx20.cpp")
-    target_include_directories(troupe_headers_cxx20 PRIVATE "${PROJECT_SOURCE_DIR}/include")
-    set_target_properties(troupe_headers_cxx20 PROPERTIES CXX_STANDARD 20 CXX_EXTENSIONS OFF)
-    target_compile_options(troupe_headers_cxx20 PRIVATE -Wall -Wextra -pedantic -Wshadow
+    file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/headers/cxx23.cpp" CONTENT "${content}")
+    add_library(troupe_headers_cxx23 OBJECT "${PROJECT_BINARY_DIR}/headers/cxx23.cpp")
+    target_include_directories(troupe_headers_cxx23 PRIVATE "${PROJECT_SOURCE_DIR}/include")
+    set_target_properties(troupe_headers_cxx23 PROPERTIES CXX_STANDARD 23 CXX_EXTENSIONS OFF)
+    target_compile_options(troupe_headers_cxx23 PRIVATE -Wall -Wextra -pedantic -Wshadow
                                                         ${troupe_werror})
 endif()

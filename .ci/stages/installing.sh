@@ -10,6 +10,7 @@ readonly clean_root=("${sudo[@]}" tests/install/clean_root.sh)
 bootstrap_root() {
     [ ! -e "build/roots/$1/complete" ] || return 0
     quietly "${clean_root[@]}" create "build/roots/$1/root" "$1"
+    quietly "${sudo[@]}" env "PATH=$PATH" scripts/toolchain "$PWD/build/roots/$1/root"
     touch "build/roots/$1/complete"
 }
 
@@ -85,8 +86,8 @@ root_with_glibc_2_28() {
     mkdir -p "$1"/{etc,lib64,mnt,opt,proc,root,srv,sys,tmp}
     quietly "${conda[@]}" --prefix "$1/usr" --relocate-prefix /usr python bash coreutils diffutils gawk grep gzip sed \
         tar util-linux
-    quietly "${conda[@]}" --prefix "$1/opt/compiler" --relocate-prefix /opt/compiler gcc=13 sysroot_linux-64=2.28 \
-        cmake make pkg-config
+    quietly "${conda[@]}" --prefix "$1/opt/compiler" --relocate-prefix /opt/compiler gcc=16 sysroot_linux-64=2.28 \
+        cmake=4.4 make pkg-config
     conda_install gcc-7-libraries libstdcxx-ng=7 libgcc-ng=7
     cp -a "$sysroot"/lib64/*.so* build/conda/gcc-7-libraries/lib/lib{stdc++,gcc_s}.so* "$1/lib64"
     cp "$sysroot"/usr/bin/{getconf,ldd} "$1/usr/bin"

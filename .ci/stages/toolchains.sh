@@ -56,28 +56,11 @@ build_with() {
     quietly ninja -C "build/$1" -j "$(nproc)" -k 0
 }
 
-# build_with_gcc NAME [VERSION]
-build_with_gcc() {
-    conda_install "$1" "gcc${2:+=$2}" "gxx${2:+=$2}"
-    build_with "$1" gcc g++ ''
-}
-
 stage_gcc() {
     use_openssl_4
-    build_with_gcc gcc
+    conda_install gcc gcc gxx
+    build_with gcc gcc g++ ''
     tests build/gcc -L '^unit$'
-}
-
-stage_gcc_13() {
-    build_with_gcc gcc-13 13
-}
-
-stage_gcc_14() {
-    build_with_gcc gcc-14 14
-}
-
-stage_gcc_15() {
-    build_with_gcc gcc-15 15
 }
 
 stage_clang() {
@@ -87,31 +70,10 @@ stage_clang() {
     build_with clang clang clang++ '--no-default-config -DNDEBUG' -DCMAKE_BUILD_TYPE=None
 }
 
-# Unpacks Debian 11's bison into build/bison. apt keeps a separate state there.
-unpack_old_bison() (
-    [ ! -e build/bison/usr/bin/bison ] || return 0
-    mkdir -p build/bison/lists/partial
-    cd build/bison || return
-    echo 'deb http://deb.debian.org/debian bullseye main' >sources.list
-    local apt=(apt-get -o "Dir::Etc::sourcelist=$PWD/sources.list" -o Dir::Etc::sourceparts=-
-        -o "Dir::State::lists=$PWD/lists" -o "Dir::Cache=$PWD")
-    quietly "${apt[@]}" update
-    quietly "${apt[@]}" download bison/bullseye
-    dpkg-deb --extract bison_*.deb .
-)
-
 stage_portable() {
     bootstrap --portable
-    conda_install oldest cmake=3.22
-    conda_install newest 'cmake>=4' actionlint
-    unpack_old_bison
-    build/conda/newest/bin/actionlint
-    local age
-    for age in oldest newest; do
-        quietly "build/conda/$age/bin/cmake" --preset release -B "build/cmake-$age" -G Ninja -Werror=dev -DTROUPE_TESTS=ON
-    done
-    export TROUPE_SOURCE_DIR=$PWD TROUPE_TOOL=unused
-    PATH=$PWD/build/conda/oldest/bin:$PWD/build/bison/usr/bin:$PATH BISON_PKGDATADIR=$PWD/build/bison/usr/share/bison \
-        CC=gcc-11 TROUPE_TEST_FULL=1 bash tests/install/test_subproject.sh
-    PATH=$PWD/build/conda/newest/bin:$PATH CC=clang TROUPE_TEST_FULL=1 bash tests/install/test_subproject.sh
+    conda_install actionlint actionlint
+    build/conda/actionlint/bin/actionlint
+    quietly cmake --preset release -B build/cmake-warnings -G Ninja -Werror=author -DTROUPE_TESTS=ON
+    CC=clang-22 TROUPE_SOURCE_DIR=$PWD TROUPE_TOOL=unused TROUPE_TEST_FULL=1 bash tests/install/test_subproject.sh
 }

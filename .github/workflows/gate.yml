@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      # The recorded instruction counts and the format come from this release's tools.
+      # The recorded instruction counts and the format come from this release's libraries and tools.
       image: debian:12
       # The tests create namespaces, and wait for orphaned processes to be reaped.
       options: --privileged --init
@@ -34,4 +34,9 @@ jobs:
         with:
           fetch-depth: 0 # The compatibility tests read the last release.
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: scripts/toolchain
       - run: .ci/run

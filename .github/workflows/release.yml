@@ -31,6 +31,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - run: scripts/toolchain
       - run: .ci/nightly tarball
       - name: Check that the tag names this version
         run: test -e "build/portable/dist/troupe-${GITHUB_REF_NAME#v}-linux-x86_64.tar.gz"

@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_OPTIONS_H
 #define TROUPE_BENCH_OPTIONS_H
 
-#include <stdbool.h>
-
 #include "harness/settings.h"
 
 /* Reads the command line. On anything wrong complains, says how to get help, and returns false. */

@@ -34,7 +34,7 @@ enum { ALLOC_TROUPE, ALLOC_ZMQ, ALLOC_TLS, ALLOC_OTHER, ALLOC_OWNERS };
 #define ALLOC_LINE 64
 
 typedef struct alloc_slot {
-    _Alignas(ALLOC_LINE) _Atomic uint64_t calls[ALLOC_OWNERS];
+    alignas(ALLOC_LINE) _Atomic uint64_t calls[ALLOC_OWNERS];
     _Atomic uint64_t troupe_size;
 } alloc_slot_t;
 

@@ -14,7 +14,6 @@
 #ifndef TROUPE_BENCH_ALLOC_COUNT_H
 #define TROUPE_BENCH_ALLOC_COUNT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct bench_allocs {

@@ -42,8 +42,8 @@ typedef struct bench_box {
 } bench_box_t;
 
 typedef struct box_pair {
-    _Alignas(BOX_LINE) atomic_uint_fast64_t turn; /* Odd: the partner's turn. */
-    _Alignas(BOX_LINE) atomic_bool stop;
+    alignas(BOX_LINE) atomic_uint_fast64_t turn; /* Odd: the partner's turn. */
+    alignas(BOX_LINE) atomic_bool stop;
     int there, back; /* Eventfds. */
     uint64_t ns;     /* How long to measure. */
 } box_pair_t;

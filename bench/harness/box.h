@@ -13,8 +13,6 @@
 #ifndef TROUPE_BENCH_BOX_H
 #define TROUPE_BENCH_BOX_H
 
-#include <stdbool.h>
-
 #include "report.h"
 
 /* The scale right after a run that took so long; takes 60 ms. 0: it was not measured, as the run was too short to

@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_COMMAND_H
 #define TROUPE_BENCH_COMMAND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "report.h"

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_CONTEST_H
 #define TROUPE_BENCH_CONTEST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

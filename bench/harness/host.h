@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_HOST_H
 #define TROUPE_BENCH_HOST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define BENCH_HOST_TEXT_SIZE_MAX 256

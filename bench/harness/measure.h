@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_MEASURE_H
 #define TROUPE_BENCH_MEASURE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "command.h"

@@ -21,7 +21,7 @@ static bool node_failed(troupe_err_t err, const char *what)
     return true;
 }
 
-static _Noreturn BENCH_SELDOM void node_give_up(troupe_err_t err, const char *what)
+[[noreturn]] static BENCH_SELDOM void node_give_up(troupe_err_t err, const char *what)
 {
     (void)node_failed(err, what);
     _exit(BENCH_EXIT_FAILED); /* Off the main thread nothing can be wound up in order. */

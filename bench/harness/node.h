@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_NODE_H
 #define TROUPE_BENCH_NODE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_PLOT_H
 #define TROUPE_BENCH_PLOT_H
 
-#include <stdbool.h>
-
 #include "report.h"
 
 /* Whether a chart can be drawn there, before anything is measured: its name ends in .svg or .png, it can

@@ -9,7 +9,6 @@
 #ifndef TROUPE_BENCH_REPORT_H
 #define TROUPE_BENCH_REPORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "params.h"

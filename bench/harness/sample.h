@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_SAMPLE_H
 #define TROUPE_BENCH_SAMPLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define BENCH_RUNS_MAX 31

@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_SETTINGS_H
 #define TROUPE_BENCH_SETTINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,7 +11,6 @@
 #ifndef TROUPE_BENCH_WORKER_H
 #define TROUPE_BENCH_WORKER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -7,7 +7,6 @@
 #define TROUPE_BENCH_PEERS_SUPPORT_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <unistd.h>
 

@@ -53,7 +53,7 @@ lint_javascript() {
     # The shop's page needs generated types, so the test examples.shop checks it.
     mapfile -t files < <(linted_files '\.[cm]?[jt]s$' | sed -E "\\#$test_files|^examples/shop/page/#d")
     # tsc also reports on the exempt files that a new file imports. Those reports are dropped.
-    errors=$("$tools/.bin/tsc" --noEmit --pretty false --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+    errors=$("$tools/.bin/tsc" --noEmit --pretty false --allowJs --checkJs --strict --skipLibCheck --target es2025 \
         --module nodenext --typeRoots "$tools/@types" --types node "${files[@]}" 2>&1 |
         awk -F '(' 'NR == FNR {exempt[$0]; next} /^[^ ]/ {show = !($1 in exempt)} show' scripts/lint/exempt.txt -)
     [ -z "$errors" ] || { echo "$errors" && status=1; }
@@ -65,7 +65,7 @@ tidy_one() {
     local output
     # With its default of 225000 nodes a function, the analyzer takes three times as long. For a file that the build does
     # not compile, such as an example, clang-tidy borrows the command of a similar file.
-    if output=$(clang-tidy --quiet -p build/tidy "--checks=$tidy_checks" "--header-filter=$tidy_headers" \
+    if output=$(clang-tidy-22 --quiet -p build/tidy "--checks=$tidy_checks" "--header-filter=$tidy_headers" \
         "--extra-arg=-I$PWD/include" "--extra-arg=-I$PWD/build/tidy/${1%/*}" \
         --extra-arg=-Wno-ignored-optimization-argument --extra-arg=-Xclang \
         --extra-arg=-analyzer-config --extra-arg=-Xclang --extra-arg=max-nodes=75000 "$1" 2>&1) &&

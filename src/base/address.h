@@ -9,7 +9,6 @@
 #ifndef TROUPE_BASE_ADDRESS_H
 #define TROUPE_BASE_ADDRESS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

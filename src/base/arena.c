@@ -22,7 +22,7 @@ typedef struct arena_block {
     uint64_t unused; /* What follows is aligned. */
 } arena_block_t;
 
-_Static_assert(sizeof(arena_block_t) % ARENA_ALIGN == 0, "what follows a block is aligned");
+static_assert(sizeof(arena_block_t) % ARENA_ALIGN == 0, "what follows a block is aligned");
 
 /* Takes from what is at hand, if there is enough. */
 static bool arena_take_here(troupe_memory_t *memory, size_t size, void **ret_data)

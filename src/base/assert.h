@@ -11,7 +11,7 @@
 #include "base/attr.h"
 
 /* Writes what failed to standard error and aborts. Any thread. */
-_Noreturn void trp_assert_fail(const char *text, const char *file, int line) TRP_COLD;
+[[noreturn]] void trp_assert_fail(const char *text, const char *file, int line) TRP_COLD;
 
 /* One condition each; never on a peer's input, an allocation or a system call. */
 #define TRP_ASSERT(cond) (TRP_LIKELY(cond) ? (void)0 : trp_assert_fail(#cond, __FILE__, __LINE__))

@@ -9,7 +9,6 @@
 #define TROUPE_BASE_COND_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Cannot fail on Linux. The counterpart is pthread_cond_destroy. */

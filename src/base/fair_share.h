@@ -12,7 +12,6 @@
 #ifndef TROUPE_BASE_FAIR_SHARE_H
 #define TROUPE_BASE_FAIR_SHARE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TRP_FAIR_SHARE_OF_REST 2u

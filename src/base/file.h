@@ -8,7 +8,6 @@
 #ifndef TROUPE_BASE_FILE_H
 #define TROUPE_BASE_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <troupe/error.h>

@@ -8,7 +8,6 @@
 #ifndef TROUPE_BASE_FILE_PATH_H
 #define TROUPE_BASE_FILE_PATH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Copies `path`, and puts `folder` before it if it is relative. A NULL `folder` is the working directory. The path

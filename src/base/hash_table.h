@@ -15,7 +15,6 @@
 #ifndef TROUPE_BASE_HASH_TABLE_H
 #define TROUPE_BASE_HASH_TABLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

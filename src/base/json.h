@@ -9,7 +9,6 @@
 #ifndef TROUPE_BASE_JSON_H
 #define TROUPE_BASE_JSON_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/layout.h>

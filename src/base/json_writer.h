@@ -13,7 +13,6 @@
 #ifndef TROUPE_BASE_JSON_WRITER_H
 #define TROUPE_BASE_JSON_WRITER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,7 +11,7 @@
 
 #include "base/clock.h"
 
-_Static_assert(sizeof(trp_latch_t) == sizeof(uint32_t), "a futex is a word of 32 bits");
+static_assert(sizeof(trp_latch_t) == sizeof(uint32_t), "a futex is a word of 32 bits");
 
 void trp_latch_wake(const trp_latch_t *latch)
 {

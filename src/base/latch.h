@@ -14,7 +14,6 @@
 #define TROUPE_BASE_LATCH_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/tsan.h"

@@ -13,7 +13,6 @@
 #ifndef TROUPE_BASE_LIST_H
 #define TROUPE_BASE_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/assert.h"

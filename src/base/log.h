@@ -15,7 +15,6 @@
 #define TROUPE_BASE_LOG_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/log.h>

@@ -3,7 +3,6 @@
 
 /* Records as lines: text for people, JSON for machines; names of levels and rooms. */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 #include <time.h>
@@ -22,8 +21,8 @@ static const char *const log_room_names[] = {"base",    "actor",  "link",     "g
                                              "cluster", "pubsub", "reliable", "entity",
                                              "rpc",     "hub",    "node",     "user"};
 
-_Static_assert(TRP_ARRAY_LEN(log_room_names) == TROUPE_LOG_ROOM_COUNT, "each room has a name");
-_Static_assert(TRP_ARRAY_LEN(log_level_names) == TROUPE_LOG_OFF + 1, "each level has a name");
+static_assert(TRP_ARRAY_LEN(log_room_names) == TROUPE_LOG_ROOM_COUNT, "each room has a name");
+static_assert(TRP_ARRAY_LEN(log_level_names) == TROUPE_LOG_OFF + 1, "each level has a name");
 
 const char *troupe_log_level_name(troupe_log_level_t level)
 {

@@ -18,7 +18,6 @@
 
 #ifdef TRP_TESTING
 #include <stdatomic.h>
-#include <stdbool.h>
 
 enum memory_mode { MEMORY_SOUND, MEMORY_FAIL_ONCE, MEMORY_FAIL_AFTER };
 
@@ -30,7 +29,7 @@ typedef struct memory_switch {
     uint64_t allocs; /* Ever. */
 } memory_switch_t;
 
-static _Thread_local memory_switch_t memory_switch;
+static thread_local memory_switch_t memory_switch;
 static _Atomic int64_t memory_live;
 static _Atomic uint64_t memory_countdown;
 

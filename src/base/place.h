@@ -14,7 +14,6 @@
 #ifndef TROUPE_BASE_PLACE_H
 #define TROUPE_BASE_PLACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TRP_PLACE_MASK UINT64_C(0x0000ffffffff0000)

@@ -14,7 +14,7 @@
 #define REF_DOT (1 + REF_DIGITS)
 #define REF_END (REF_DOT + 1 + REF_DIGITS)
 
-_Static_assert(REF_END + 1 <= TROUPE_REF_TEXT_SIZE, "a reference's text must fit");
+static_assert(REF_END + 1 <= TROUPE_REF_TEXT_SIZE, "a reference's text must fit");
 
 const char *troupe_ref_format(troupe_ref_t ref, char text[TROUPE_REF_TEXT_SIZE])
 {

@@ -12,7 +12,6 @@
 #ifndef TROUPE_BASE_SHARED_MEMORY_H
 #define TROUPE_BASE_SHARED_MEMORY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef TROUPE_BASE_TEXT_H
 #define TROUPE_BASE_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,7 +11,6 @@
 #ifndef TROUPE_BASE_TEXT_FILE_H
 #define TROUPE_BASE_TEXT_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef TROUPE_BASE_TOKEN_BUCKET_H
 #define TROUPE_BASE_TOKEN_BUCKET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/clock.h"

@@ -11,7 +11,6 @@
 #define TROUPE_BASE_TSAN_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/assert.h"

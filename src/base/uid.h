@@ -13,7 +13,6 @@
 #ifndef TROUPE_BASE_UID_H
 #define TROUPE_BASE_UID_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TRP_UID_COUNTER_MASK UINT64_C(0xffff0000)

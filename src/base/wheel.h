@@ -20,7 +20,6 @@
 #ifndef TROUPE_BASE_WHEEL_H
 #define TROUPE_BASE_WHEEL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,8 +9,8 @@
 #define EVENT_LOG_GATHER_MS 250
 #define EVENT_LOG_UID_SIZE sizeof(",0123456789abcdef")
 
-_Static_assert(TROUPE_MEMBER_ADDRESS_SIZE + EVENT_LOG_UID_SIZE < TRP_EVENT_LOG_LISTS_SIZE,
-               "one event fits a line");
+static_assert(TROUPE_MEMBER_ADDRESS_SIZE + EVENT_LOG_UID_SIZE < TRP_EVENT_LOG_LISTS_SIZE,
+              "one event fits a line");
 
 static troupe_log_level_t event_log_level(const troupe_member_event_t *event)
 {

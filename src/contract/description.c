@@ -194,8 +194,8 @@ static void *describe_take(describer_t *describer, uint32_t len, size_t size)
 
 /* ---- gathering ------------------------------------------------------------------------------- */
 
-_Static_assert(offsetof(troupe_layout_t, name) == 0, "names come first");
-_Static_assert(offsetof(troupe_layout_enum_t, name) == 0, "names come first");
+static_assert(offsetof(troupe_layout_t, name) == 0, "names come first");
+static_assert(offsetof(troupe_layout_enum_t, name) == 0, "names come first");
 
 static const char *describe_name(const void *item)
 {

@@ -8,7 +8,6 @@
 #ifndef TROUPE_CONTRACT_FLOAT_TEXT_H
 #define TROUPE_CONTRACT_FLOAT_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define TRP_FLOAT_TEXT_SIZE 32u /* The longest text, including the NUL. */

@@ -7,6 +7,7 @@
  * Functions return false for an invalid message, and `err` and the problem say why. */
 
 #include <math.h>
+#include <stdckdint.h>
 
 #include <troupe/ref.h>
 
@@ -201,8 +202,7 @@ static int32_t decode_exponent(const char *at, const char *end)
 
 static bool decode_append_digit(uint64_t *amount, uint64_t digit)
 {
-    return !__builtin_mul_overflow(*amount, 10, amount) &&
-           !__builtin_add_overflow(*amount, digit, amount);
+    return !ckd_mul(amount, *amount, 10) && !ckd_add(amount, *amount, digit);
 }
 
 /* A whole number in any form, such as 1200.0 or 1e+15, read exactly. False: it is not whole, or has more than 64

@@ -10,8 +10,6 @@
 #ifndef TROUPE_CONTRACT_MSGPACK_READ_H
 #define TROUPE_CONTRACT_MSGPACK_READ_H
 
-#include <stdbool.h>
-
 #include "base/attr.h"
 #include "base/bytes.h"
 

@@ -12,8 +12,6 @@
 #ifndef TROUPE_CONTRACT_MSGPACK_WRITE_H
 #define TROUPE_CONTRACT_MSGPACK_WRITE_H
 
-#include <stdbool.h>
-
 #include "base/attr.h"
 #include "base/bytes.h"
 

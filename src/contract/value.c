@@ -13,8 +13,8 @@
 #include "contract/error_path.h"
 
 /* Generated code and load.c rely on these sizes. */
-_Static_assert(sizeof(bool) == 1, "a bool is a byte");
-_Static_assert(sizeof(enum troupe_form) == 4, "an enum has four bytes");
+static_assert(sizeof(bool) == 1, "a bool is a byte");
+static_assert(sizeof(enum troupe_form) == 4, "an enum has four bytes");
 
 const trp_value_kind_t trp_value_kinds[TROUPE_VALUE_MESSAGE + 1] = {
     [TROUPE_VALUE_BOOL] = {"bool", sizeof(bool), 0, 1},

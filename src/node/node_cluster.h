@@ -7,7 +7,6 @@
 #ifndef TROUPE_NODE_NODE_CLUSTER_H
 #define TROUPE_NODE_NODE_CLUSTER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -21,8 +20,8 @@
 typedef struct trp_node trp_node_t;
 typedef struct trp_node_cluster trp_node_cluster_t;
 
-/* Before the runtime starts. `inherited` is what the last incarnation knew, or NULL. If a guest has no server left,
- * `on_servers_lost` must make it leave; it is called on the system dispatcher. */
+/* Before the runtime starts. `inherited` is what the last incarnation knew, or NULL. If a guest that is stopping
+ * has no server left, `on_servers_lost` is called on the system dispatcher. */
 troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *inherited,
                                      void (*on_servers_lost)(trp_node_t *node, trp_dispatcher_t *d),
                                      trp_node_cluster_t **ret_cluster);

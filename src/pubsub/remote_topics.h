@@ -15,8 +15,6 @@
 #ifndef TROUPE_PUBSUB_REMOTE_TOPICS_H
 #define TROUPE_PUBSUB_REMOTE_TOPICS_H
 
-#include <stdbool.h>
-
 #include "pubsub/directory/intern.h"
 
 typedef struct trp_remote_topics trp_remote_topics_t;

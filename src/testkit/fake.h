@@ -13,7 +13,7 @@
 #include <errno.h>
 
 /* Declares the replacement with the type of the original, so that the compiler compares the two. */
-#define TRP_FAKE(name) extern __typeof__(name) trp_fake_##name
+#define TRP_FAKE(name) extern typeof(name) trp_fake_##name
 
 /* Defines a replacement that ignores its arguments, and fails with that errno. */
 #define TRP_FAKE_FAILS(name, error)                                                                \

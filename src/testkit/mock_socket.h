@@ -17,7 +17,7 @@
 typedef struct trp_mock_bytes {
     uint32_t refs;
     size_t size;
-    _Alignas(16) unsigned char data[];
+    alignas(16) unsigned char data[];
 } trp_mock_bytes_t;
 
 /* What a zmq_msg_t holds. */

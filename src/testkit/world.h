@@ -13,7 +13,6 @@
 #ifndef TROUPE_TESTKIT_WORLD_H
 #define TROUPE_TESTKIT_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -96,7 +95,7 @@ void trp_world_open(uint64_t seed, uint32_t hosts_len);
 void trp_world_close(void);
 
 /* Prints why the simulation cannot go on, and aborts. */
-_Noreturn void trp_world_abort(const char *reason);
+[[noreturn]] void trp_world_abort(const char *reason);
 
 /* Zeroed memory. Aborts if there is none. */
 void *trp_world_alloc(size_t size);

@@ -37,7 +37,7 @@ static const troupe_behavior_t guest_behavior = {
 static troupe_err_t frames_answer(troupe_incoming_t *in, const troupe_layout_t *layout,
                                   const void *message)
 {
-    static _Thread_local char out[FRAMES_SIZE_MAX];
+    static thread_local char out[FRAMES_SIZE_MAX];
     size_t size = 0;
     bool is_json = in->handler->codec == TROUPE_CODEC_JSON;
     troupe_err_t err = is_json

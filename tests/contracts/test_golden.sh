@@ -32,14 +32,14 @@ run 0 diff -u golden/bank.troupe.d.ts "$WORK/bank.troupe.d.ts"
 flags="-I../../include -Igolden -fsyntax-only ${TROUPE_TEST_WERROR:-} -Wall -Wextra -Wpedantic -Wshadow -Wconversion
     -Wsign-conversion -Wundef -Wcast-qual -Wpointer-arith -Wwrite-strings -Wformat=2 -Wvla"
 clang=
-is_installed clang "generated code under clang" && clang=clang
+is_installed clang-22 "generated code under clang" && clang=clang-22
 for contract in *.troupe; do
     for compiler in cc $clang; do
         # shellcheck disable=SC2086
         run 0 "$compiler" -std=c11 -Wstrict-prototypes -Wmissing-prototypes $flags "golden/$contract.c"
     done
     echo "#include \"$contract.h\"" >"$WORK/user.cpp"
-    for compiler in c++ ${clang:+clang++}; do
+    for compiler in c++ ${clang:+clang++-22}; do
         # shellcheck disable=SC2086
         run 0 "$compiler" -std=c++17 $flags "$WORK/user.cpp"
     done

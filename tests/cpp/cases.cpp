@@ -95,7 +95,7 @@ struct Puppet {
     troupe::later on(context &self, Number number)
     {
         self.ask(peer, "callback", 1h)
-            .then([this, &self, number, asker = self.sender(), kept = token](auto answer) {
+            .then([this, &self, number, asker = self.sender(), kept = token](const auto &answer) {
                 notes += "callback ";
                 answer ? self.reply(asker, number) : self.fail(asker, answer.code());
             });
@@ -197,21 +197,6 @@ struct Teller {
         sum += call.request.amount;
     }
 };
-
-#if !defined(__clang__) && __GNUC__ < 13
-template <class M>
-concept can_ask = requires(context &self, troupe::ref<Puppet::protocol> to)
-{
-    self.ask(to, std::declval<M>(), 1s);
-};
-template <class M>
-concept can_call = requires(context &self, troupe::proxy<bank::teller> to)
-{
-    self.call(to, std::declval<M>());
-};
-static_assert(can_ask<bank::account &> && !can_ask<bank::account> && can_ask<string>);
-static_assert(can_call<bank::teller::ping2> && !can_call<bank::teller::open>);
-#endif
 
 struct Stage {
     Token token = std::make_shared<int>();

@@ -26,9 +26,9 @@
 #define trp_fast_path_pack(first, last, ...) ((void)(last), (first))
 #define trp_fast_path_unpack(first, last, message, at, end)                                        \
     ((void)(last), (void)(message), (void)(end), (first))
-__typeof__(troupe_layout_unpack) general_unpack;
-__typeof__(troupe_layout_pack) general_pack, general_pack_answer;
-__typeof__(troupe_layout_check) general_check;
+typeof(troupe_layout_unpack) general_unpack;
+typeof(troupe_layout_pack) general_pack, general_pack_answer;
+typeof(troupe_layout_check) general_check;
 #define troupe_layout_unpack general_unpack
 #define troupe_layout_pack general_pack
 #define trp_pack_answer general_pack_answer
@@ -77,7 +77,7 @@ static void take_fields(trp_view_t *input, troupe_layout_field_t *fields, uint32
 /* The sender accepts exactly what the general writer packs and the general reader takes. */
 static void check_writing(const trp_type_t *type, const void *message)
 {
-    _Alignas(max_align_t) char again[STRUCT_SIZE_MAX];
+    alignas(max_align_t) char again[STRUCT_SIZE_MAX];
     uint8_t expected[TRP_FLAT_BODY_PACKED_SIZE];
     uint8_t packed[TRP_FLAT_BODY_PACKED_SIZE];
     size_t expected_size = 0;
@@ -117,8 +117,8 @@ static void check_body(const troupe_layout_t *layout, const trp_body_t *body, co
 
 static void check_reading(const trp_type_t *type, trp_view_t bytes)
 {
-    _Alignas(max_align_t) char expected[STRUCT_SIZE_MAX];
-    _Alignas(max_align_t) char message[STRUCT_SIZE_MAX];
+    alignas(max_align_t) char expected[STRUCT_SIZE_MAX];
+    alignas(max_align_t) char message[STRUCT_SIZE_MAX];
     troupe_problem_t expected_problem;
     troupe_problem_t problem;
     const troupe_layout_t *layout = type->layout;
@@ -141,7 +141,7 @@ static void check_reading(const trp_type_t *type, trp_view_t bytes)
 
 static void check_values(const trp_type_t *type, trp_view_t input)
 {
-    _Alignas(max_align_t) char message[STRUCT_SIZE_MAX] = {0};
+    alignas(max_align_t) char message[STRUCT_SIZE_MAX] = {0};
     for (uint32_t i = 0; i < type->layout->field_len; i++) {
         const troupe_layout_field_t *field = &type->layout->fields[i];
         const uint8_t size = take(&input);

@@ -6,7 +6,6 @@
 
 /* Must reach: trp_names_component trp_names_resolve trp_names_format trp_names_match */
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "actor/lifecycle/names.h"

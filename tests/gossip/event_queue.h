@@ -9,7 +9,6 @@
 #ifndef TROUPE_SIM_EVENT_QUEUE_H
 #define TROUPE_SIM_EVENT_QUEUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

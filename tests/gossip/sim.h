@@ -17,7 +17,6 @@
 #ifndef TROUPE_SIM_SIM_H
 #define TROUPE_SIM_SIM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

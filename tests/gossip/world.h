@@ -7,7 +7,6 @@
 #ifndef TROUPE_TESTS_SIM_WORLD_H
 #define TROUPE_TESTS_SIM_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -26,10 +26,8 @@ MODULES = "/usr/share/nodejs"
 COVERAGE_MIN = 95  # Percent, of lines and of blocks.
 
 PROGRAM = """
-import { createRequire } from "node:module";
 import { HubClient } from "troupe-hub-client";
 
-globalThis.WebSocket ??= createRequire(import.meta.url)("ws");
 const hub = new HubClient({ url: process.argv[2], token: "ann" });
 console.log((await hub.request("user:whoami")).user);
 hub.dispose();
@@ -93,11 +91,8 @@ def the_client_works_with_a_real_node():
 
 
 def it_does_so_with_the_websocket_that_node_has_itself():
-    version = tuple(map(int, re.findall(r"\d+", execute("node", "--version"))))
-    if version < (20, 10):
-        raise Skip("Node has none before 20.10")
     with Hubgate() as gate:
-        run_node_tests("test/live-in-node.js", gate.url, "own", NODE_OPTIONS="--experimental-websocket" if version < (22,) else "")
+        run_node_tests("test/live-in-node.js", gate.url, "own")
 
 
 @functools.cache

@@ -35,9 +35,9 @@ try() {
 collected=(-O2 -ffunction-sections -fdata-sections '-Wl,--gc-sections')
 try gcc -O0
 try gcc "${collected[@]}" -flto
-if is_installed clang "named types with clang" && is_installed ld.lld "named types with lld"; then
-    try clang -O0
-    try clang "${collected[@]}" -fuse-ld=lld -flto
+if is_installed clang-22 "named types with clang" && is_installed ld.lld "named types with lld"; then
+    try clang-22 -O0
+    try clang-22 "${collected[@]}" -fuse-ld=lld -flto
     try gcc "${collected[@]}" -fuse-ld=lld
 fi
 

@@ -100,7 +100,7 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state TRP_UNUSE
 {
     outcome_t *outcome = &run.outcome;
     troupe_text_t value;
-    CHECK(message->body != run.message && (uintptr_t)message->body % _Alignof(max_align_t) == 0);
+    CHECK(message->body != run.message && (uintptr_t)message->body % alignof(max_align_t) == 0);
     outcome->received++;
     outcome->with_header +=
         troupe_message_header(self, "name", &value) && troupe_text_equal(value, header.value);

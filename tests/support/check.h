@@ -17,7 +17,6 @@
 #define TROUPE_SUPPORT_CHECK_H
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

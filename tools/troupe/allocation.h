@@ -15,7 +15,7 @@
 /* Makes cJSON use tool_alloc. */
 void tool_allocation_init(void);
 
-_Noreturn void tool_exit_without_memory(void);
+[[noreturn]] void tool_exit_without_memory(void);
 
 /* As malloc and strdup, but they never return NULL. */
 void *tool_alloc(size_t size);

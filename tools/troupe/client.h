@@ -6,7 +6,6 @@
 #ifndef TROUPE_TOOL_CLIENT_H
 #define TROUPE_TOOL_CLIENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

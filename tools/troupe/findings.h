@@ -6,8 +6,6 @@
 #ifndef TROUPE_TOOL_FINDINGS_H
 #define TROUPE_TOOL_FINDINGS_H
 
-#include <stdbool.h>
-
 #include <cjson/cJSON.h>
 
 /* Copies the rows of one list of all reports, and gives each a "node". The list "members" has the members, with the

@@ -6,7 +6,6 @@
 #ifndef TROUPE_TOOL_PRINT_H
 #define TROUPE_TOOL_PRINT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

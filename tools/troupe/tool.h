@@ -6,7 +6,6 @@
 #ifndef TROUPE_TOOL_TOOL_H
 #define TROUPE_TOOL_TOOL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,6 +3,7 @@
 
 /* The smallest pieces: names, numbers with their units, strings. */
 
+#include <stdckdint.h>
 #include <string.h>
 
 #include "base/attr.h"
@@ -43,14 +44,13 @@ static bool word_parse(const char *text, const word_unit_t *units, size_t len, u
     uint64_t value = 0;
     const char *at = text;
     for (; *at >= '0' && *at <= '9'; at++) {
-        if (__builtin_mul_overflow(value, 10u, &value) ||
-            __builtin_add_overflow(value, (uint64_t)(*at - '0'), &value)) {
+        if (ckd_mul(&value, value, 10u) || ckd_add(&value, value, (uint64_t)(*at - '0'))) {
             value = UINT64_MAX;
         }
     }
     for (size_t i = 0; i < len; i++) {
         if (strcmp(at, units[i].name) == 0) {
-            if (__builtin_mul_overflow(value, units[i].factor, &value)) {
+            if (ckd_mul(&value, value, units[i].factor)) {
                 value = UINT64_MAX;
             }
             *ret_value = value;

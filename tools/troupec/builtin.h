@@ -8,7 +8,6 @@
 #ifndef TROUPEC_BUILTIN_H
 #define TROUPEC_BUILTIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/layout.h>

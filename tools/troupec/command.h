@@ -6,7 +6,6 @@
 #ifndef TROUPEC_COMMAND_H
 #define TROUPEC_COMMAND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "generate_ts.h"

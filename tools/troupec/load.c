@@ -30,7 +30,7 @@ void trc_session_fini(trc_session_t *session)
     trp_arena_fini(&session->arena);
 }
 
-_Noreturn void trc_session_die(const char *why)
+[[noreturn]] void trc_session_die(const char *why)
 {
     (void)fprintf(stderr, "troupec: %s\n", why);
     _Exit(EXIT_FAILURE);

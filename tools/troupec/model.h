@@ -11,7 +11,6 @@
 #ifndef TROUPEC_MODEL_H
 #define TROUPEC_MODEL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -14,7 +14,6 @@
 #ifndef TROUPEC_SESSION_H
 #define TROUPEC_SESSION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "arena.h"
@@ -39,7 +38,7 @@ void trc_session_init(trc_session_t *session);
 void trc_session_fini(trc_session_t *session);
 
 /* For what leaves nothing to go on with: says why and ends the program. */
-_Noreturn void trc_session_die(const char *why);
+[[noreturn]] void trc_session_die(const char *why);
 
 /* Reads, parses and checks a contract and what it imports. NULL when something is wrong: the report has
  * it. */

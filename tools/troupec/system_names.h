@@ -9,8 +9,6 @@
 #ifndef TROUPEC_SYSTEM_NAMES_H
 #define TROUPEC_SYSTEM_NAMES_H
 
-#include <stdbool.h>
-
 /* Whether a declaration of this name at file scope would collide with a system header. */
 bool trc_system_has_name(const char *name);
 

@@ -9,7 +9,6 @@
 #ifndef TROUPEC_TOKEN_H
 #define TROUPEC_TOKEN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* X(kind, text): words that mean something where a declaration or a clause may begin. */

@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_ACTOR_CASES_H
 #define TROUPE_BENCH_ACTOR_CASES_H
 
-#include <stdbool.h>
-
 #include "harness/command.h"
 
 /* actor_pingpong.c */

@@ -25,7 +25,7 @@ typedef struct receiver {
     uint64_t next;
     uint64_t lost;
 } receiver_t;
-_Static_assert(sizeof(receiver_t) <= BENCH_ENTITY_STATE_SIZE, "the state holds a receiver");
+static_assert(sizeof(receiver_t) <= BENCH_ENTITY_STATE_SIZE, "the state holds a receiver");
 
 typedef struct sender {
     const bench_entity_load_t *load;

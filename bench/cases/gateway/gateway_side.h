@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_GATEWAY_SIDE_H
 #define TROUPE_BENCH_GATEWAY_SIDE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cases/gateway/echo/echo_wire.h"

@@ -10,7 +10,6 @@
 #ifndef TROUPE_BENCH_RING_H
 #define TROUPE_BENCH_RING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cases/gateway/echo/echo_channel.h"

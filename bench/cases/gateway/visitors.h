@@ -9,7 +9,6 @@
 #ifndef TROUPE_BENCH_VISITORS_H
 #define TROUPE_BENCH_VISITORS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/layout.h>

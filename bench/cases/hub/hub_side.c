@@ -8,8 +8,8 @@
 
 #define SIDE_WS_PROGRAM "troupe-bench-ws"
 
-_Static_assert(sizeof(bench_echo_opened_t) == 8 && sizeof(bench_echo_counts_t) == 48,
-               "peers/ws/server.js writes these");
+static_assert(sizeof(bench_echo_opened_t) == 8 && sizeof(bench_echo_counts_t) == 48,
+              "peers/ws/server.js writes these");
 
 const char *bench_server_name(bench_server_t server)
 {

@@ -10,7 +10,6 @@
 #ifndef TROUPE_BENCH_HUB_TWIN_H
 #define TROUPE_BENCH_HUB_TWIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Listens at a free port of this machine with so many threads, which stay until the process ends. */

@@ -14,7 +14,6 @@
 #ifndef TROUPE_BENCH_HUB_WIRE_H
 #define TROUPE_BENCH_HUB_WIRE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,6 @@
 #ifndef TROUPE_BENCH_HUB_WORK_H
 #define TROUPE_BENCH_HUB_WORK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_REDIS_PEER_H
 #define TROUPE_BENCH_REDIS_PEER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/worker.h"

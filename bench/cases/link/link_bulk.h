@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_LINK_BULK_H
 #define TROUPE_BENCH_LINK_BULK_H
 
-#include <stdbool.h>
-
 #include "harness/command.h"
 
 #define BENCH_LINK_BULK_MAILBOX ((size_t)1 << 30) /* Bytes of the bulk sink's mailbox. */

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_LINK_PAIR_H
 #define TROUPE_BENCH_LINK_PAIR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/node.h"

@@ -14,10 +14,10 @@
 #include "harness/settings.h"
 #include "load.troupe.h"
 
-_Static_assert(sizeof(load_reading_t) == sizeof(bench_message_t) &&
-                   offsetof(load_reading_t, sequence) == offsetof(bench_message_t, sequence) &&
-                   offsetof(load_reading_t, stamp_ns) == offsetof(bench_message_t, stamp_ns),
-               "receivers read both messages alike");
+static_assert(sizeof(load_reading_t) == sizeof(bench_message_t) &&
+                  offsetof(load_reading_t, sequence) == offsetof(bench_message_t, sequence) &&
+                  offsetof(load_reading_t, stamp_ns) == offsetof(bench_message_t, stamp_ns),
+              "receivers read both messages alike");
 
 typedef struct subscriber {
     bench_subscriber_args_t is;

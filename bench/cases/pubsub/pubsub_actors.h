@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_PUBSUB_ACTORS_H
 #define TROUPE_BENCH_PUBSUB_ACTORS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/pubsub.h>

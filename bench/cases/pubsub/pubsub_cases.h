@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_PUBSUB_CASES_H
 #define TROUPE_BENCH_PUBSUB_CASES_H
 
-#include <stdbool.h>
-
 #include "harness/command.h"
 
 bool bench_pubsub_clients(bench_context_t *context); /* pubsub_clients.c */

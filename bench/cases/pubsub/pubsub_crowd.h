@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_PUBSUB_CROWD_H
 #define TROUPE_BENCH_PUBSUB_CROWD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/pubsub.h>

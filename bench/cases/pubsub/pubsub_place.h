@@ -12,7 +12,6 @@
 #ifndef TROUPE_BENCH_PUBSUB_PLACE_H
 #define TROUPE_BENCH_PUBSUB_PLACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cases/link/link_pair.h"
@@ -66,7 +65,7 @@ typedef struct bench_place_answer {
     bench_histogram_t histogram; /* After WAIT: of the messages that carried a time. */
 } bench_place_answer_t;
 
-_Static_assert(sizeof(bench_place_answer_t) <= BENCH_WORKER_RECORD_MAX, "an answer is one record");
+static_assert(sizeof(bench_place_answer_t) <= BENCH_WORKER_RECORD_MAX, "an answer is one record");
 
 typedef struct bench_place bench_place_t;
 

@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_GRPC_PEER_H
 #define TROUPE_BENCH_GRPC_PEER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/sample.h"

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_RPC_CALLER_H
 #define TROUPE_BENCH_RPC_CALLER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/sample.h"

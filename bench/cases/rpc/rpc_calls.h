@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_RPC_CALLS_H
 #define TROUPE_BENCH_RPC_CALLS_H
 
-#include <stdbool.h>
-
 #include "harness/command.h"
 
 bool bench_rpc_oneway(bench_context_t *context);

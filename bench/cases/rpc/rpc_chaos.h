@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_RPC_CHAOS_H
 #define TROUPE_BENCH_RPC_CHAOS_H
 
-#include <stdbool.h>
-
 #include "harness/command.h"
 
 bool bench_rpc_chaos(bench_context_t *context);

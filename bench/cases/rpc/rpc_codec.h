@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_RPC_CODEC_H
 #define TROUPE_BENCH_RPC_CODEC_H
 
-#include <stdbool.h>
-
 #include "harness/command.h"
 
 bool bench_rpc_codec(bench_context_t *context);

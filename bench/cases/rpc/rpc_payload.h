@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_RPC_PAYLOAD_H
 #define TROUPE_BENCH_RPC_PAYLOAD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

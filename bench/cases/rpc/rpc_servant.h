@@ -6,8 +6,6 @@
 #ifndef TROUPE_BENCH_RPC_SERVANT_H
 #define TROUPE_BENCH_RPC_SERVANT_H
 
-#include <stdbool.h>
-
 #include <troupe/node.h>
 #include <troupe/ref.h>
 

@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_RPC_SERVER_H
 #define TROUPE_BENCH_RPC_SERVER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/node.h>

@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_RPC_STAGE_H
 #define TROUPE_BENCH_RPC_STAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/call.h>

@@ -47,7 +47,7 @@ typedef struct load {
 static const load_t *load;
 static sem_t load_done;
 static struct {
-    _Alignas(128) uint32_t pending_len;
+    alignas(128) uint32_t pending_len;
     uint32_t sum;
 } load_results; /* Only the root uses these. */
 

@@ -39,7 +39,7 @@
 
 /* Counters have one writer each. They pass no other memory, so they are relaxed. */
 typedef struct mix_source {
-    _Alignas(128) _Atomic uint64_t expected; /* Deliveries. */
+    alignas(128) _Atomic uint64_t expected; /* Deliveries. */
     atomic_bool has_ended; /* Its release publishes the last value of `expected`. */
     _Atomic uint64_t refused;
     mix_head_t *message;
@@ -50,7 +50,7 @@ typedef struct mix_source {
 } mix_source_t;
 
 typedef struct mix_sink {
-    _Alignas(128) _Atomic uint64_t received;
+    alignas(128) _Atomic uint64_t received;
     uint64_t *sequences;         /* The last for each source and topic. */
     bench_histogram_t latencies; /* Read after the sink's process has ended. */
 } mix_sink_t;
@@ -538,7 +538,7 @@ static void mix_wait(uint32_t waited_ms, const char *what)
 
 /* The main thread of a started process only answers mix_mallocs. The first question ends the warm-up, so it also
  * starts a stream that has a count. */
-static _Noreturn void mix_process_serve(uint32_t process)
+[[noreturn]] static void mix_process_serve(uint32_t process)
 {
     for (bool is_first = true;; is_first = false) {
         while (sem_wait(&mix_shared->asked[process]) != 0) {

@@ -49,9 +49,9 @@ typedef struct cores_pair {
     char names[CORES_TOPICS][CORES_NAME_SIZE];
     troupe_topic_t topics[CORES_TOPICS];
     _Atomic uint32_t subscribed; /* Topics. The publisher starts after acquiring the last. */
-    _Alignas(128) uint64_t body[CORES_BODY_SIZE_MAX / sizeof(uint64_t)];
+    alignas(128) uint64_t body[CORES_BODY_SIZE_MAX / sizeof(uint64_t)];
     atomic_bool has_ended; /* Its release publishes body[0], which is then the number sent. */
-    _Alignas(128) _Atomic uint64_t received; /* One writer, and it passes no other memory. */
+    alignas(128) _Atomic uint64_t received; /* One writer, and it passes no other memory. */
 } cores_pair_t;
 
 static const cores_load_t *cores_load;

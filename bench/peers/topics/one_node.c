@@ -49,7 +49,7 @@ typedef struct load_pair {
 static const load_t *load;
 static const uint64_t load_body[4];
 static struct {
-    _Alignas(128) _Atomic uint64_t len; /* One writer. */
+    alignas(128) _Atomic uint64_t len; /* One writer. */
 } load_served[2];
 
 static void load_check(troupe_err_t err)

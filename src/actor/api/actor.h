@@ -89,7 +89,7 @@ struct troupe_actor {
     unsigned char state[];
 };
 
-_Static_assert(sizeof(troupe_actor_t) == 128, "a cell's head is two cache lines");
+static_assert(sizeof(troupe_actor_t) == 128, "a cell's head is two cache lines");
 
 #define TRP_STATE_ALIGN 16u
 
@@ -365,7 +365,7 @@ static inline void trp_cell_set_loading(troupe_actor_t *cell, bool is_loading)
 static TRP_ALWAYS_INLINE bool trp_cell_is_stateful(const troupe_actor_t *cell)
 {
     /* With a mask, gcc keeps the result in a register, and troupe_tell then needs a stack frame. */
-    _Static_assert(TRP_CELL_STATEFUL == 1 << 15, "the sign bit of the low half");
+    static_assert(TRP_CELL_STATEFUL == 1 << 15, "the sign bit of the low half");
     return TRP_UNLIKELY((int16_t)cell->flags < 0);
 }
 

@@ -9,8 +9,8 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-_Static_assert(TRP_ASK_TABLE_MAX <= TRP_ASK_COPY >> 32, "an ask's index leaves room for the marks");
-_Static_assert(TRP_ASK_AGAIN >> 32 < TRP_SLOT_ASK, "the marks are beside the bit of all asks");
+static_assert(TRP_ASK_TABLE_MAX <= TRP_ASK_COPY >> 32, "an ask's index leaves room for the marks");
+static_assert(TRP_ASK_AGAIN >> 32 < TRP_SLOT_ASK, "the marks are beside the bit of all asks");
 
 void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher)
 {

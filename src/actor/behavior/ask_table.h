@@ -19,7 +19,6 @@
 #ifndef TROUPE_ACTOR_BEHAVIOR_ASK_TABLE_H
 #define TROUPE_ACTOR_BEHAVIOR_ASK_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -72,7 +71,7 @@ typedef struct trp_ask {
     uint8_t kind;      /* trp_ask_kind_t */
 } trp_ask_t;
 
-_Static_assert(sizeof(trp_ask_t) == 2 * TRP_CACHE_LINE, "an ask is two cache lines");
+static_assert(sizeof(trp_ask_t) == 2 * TRP_CACHE_LINE, "an ask is two cache lines");
 
 typedef struct trp_ask_waiter {
     uint64_t ask; /* The entry is stale once this ask has ended. */

@@ -38,7 +38,7 @@ static const char *report_ask(const trp_ask_t *ask, char out[TRP_HANDLER_TEXT_SI
         return ask->kind == TRP_ASK_PLAIN ? "an answer" : "a reply on a topic";
     }
     if (target->actor != 0) {
-        _Static_assert(TROUPE_REF_TEXT_SIZE <= TRP_HANDLER_TEXT_SIZE, "a reference fits");
+        static_assert(TROUPE_REF_TEXT_SIZE <= TRP_HANDLER_TEXT_SIZE, "a reference fits");
         return troupe_ref_format((troupe_ref_t){ask->target_node, target->actor}, out);
     }
     return target->kind != NULL

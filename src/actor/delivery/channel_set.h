@@ -10,7 +10,6 @@
 #define TROUPE_ACTOR_DELIVERY_CHANNEL_SET_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "actor/api/threads.h"

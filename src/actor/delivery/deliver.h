@@ -7,7 +7,6 @@
 #ifndef TROUPE_ACTOR_DELIVERY_DELIVER_H
 #define TROUPE_ACTOR_DELIVERY_DELIVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

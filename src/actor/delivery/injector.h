@@ -15,7 +15,6 @@
 #define TROUPE_ACTOR_DELIVERY_INJECTOR_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

@@ -7,8 +7,6 @@
 #ifndef TROUPE_ACTOR_DELIVERY_MAILBOX_H
 #define TROUPE_ACTOR_DELIVERY_MAILBOX_H
 
-#include <stdbool.h>
-
 #include "actor/delivery/deliver.h"
 
 /* Appends a system message in order with user mail. Ignores the bounds. */

@@ -38,7 +38,7 @@ typedef struct trp_terminated {
     uint64_t reason; /* troupe_err_t */
 } trp_terminated_t;
 
-_Static_assert(sizeof(trp_terminated_t) == 24, "crosses links");
+static_assert(sizeof(trp_terminated_t) == 24, "crosses links");
 
 /* Takes a system message for a living actor: handles it at once, or puts it into the mailbox. */
 void trp_system_arrive(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);

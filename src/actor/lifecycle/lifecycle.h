@@ -12,8 +12,6 @@
 #ifndef TROUPE_ACTOR_LIFECYCLE_LIFECYCLE_H
 #define TROUPE_ACTOR_LIFECYCLE_LIFECYCLE_H
 
-#include <stdbool.h>
-
 #include "actor/delivery/deliver.h"
 
 /* Closes the actor's mailbox, and asks its children to end. */

@@ -13,7 +13,6 @@
 #define TROUPE_ACTOR_LIFECYCLE_NAMES_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

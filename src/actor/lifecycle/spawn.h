@@ -7,8 +7,6 @@
 #ifndef TROUPE_ACTOR_LIFECYCLE_SPAWN_H
 #define TROUPE_ACTOR_LIFECYCLE_SPAWN_H
 
-#include <stdbool.h>
-
 #include "actor/api/threads.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/latch.h"

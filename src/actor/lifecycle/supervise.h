@@ -6,7 +6,6 @@
 #ifndef TROUPE_ACTOR_LIFECYCLE_SUPERVISE_H
 #define TROUPE_ACTOR_LIFECYCLE_SUPERVISE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/actor.h>

@@ -7,7 +7,6 @@
 #ifndef TROUPE_ACTOR_LIFECYCLE_WATCH_H
 #define TROUPE_ACTOR_LIFECYCLE_WATCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/ref.h>

@@ -7,7 +7,6 @@
 #ifndef TROUPE_ACTOR_MEMORY_CELL_EXTRA_H
 #define TROUPE_ACTOR_MEMORY_CELL_EXTRA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -23,7 +23,7 @@
 
 /* Precedes a large block. */
 typedef struct trp_large {
-    _Alignas(TRP_CACHE_LINE) trp_node_link_t link;
+    alignas(TRP_CACHE_LINE) trp_node_link_t link;
     size_t size;    /* Including this header. */
     bool is_shared; /* The block is in shared memory (body.c), and the next fields apply. */
     int fd;

@@ -18,7 +18,7 @@ typedef struct trp_detached_work {
     troupe_work_fn fn;
     troupe_err_t result;
     uint64_t ended_ns;
-    _Alignas(max_align_t) unsigned char context[];
+    alignas(max_align_t) unsigned char context[];
 } work_t;
 
 static void *work_main(void *argument)

@@ -7,7 +7,6 @@
 #ifndef TROUPE_CLUSTER_CORE_LAST_VIEW_H
 #define TROUPE_CLUSTER_CORE_LAST_VIEW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/cluster.h>

@@ -7,7 +7,6 @@
 #ifndef TROUPE_CLUSTER_CORE_OUTPUT_H
 #define TROUPE_CLUSTER_CORE_OUTPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef TROUPE_CLUSTER_CORE_UIDS_H
 #define TROUPE_CLUSTER_CORE_UIDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

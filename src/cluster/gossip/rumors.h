@@ -9,7 +9,6 @@
 #ifndef TROUPE_CLUSTER_GOSSIP_RUMORS_H
 #define TROUPE_CLUSTER_GOSSIP_RUMORS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,7 +12,6 @@
 #ifndef TROUPE_CLUSTER_MEMBERSHIP_QUORUM_H
 #define TROUPE_CLUSTER_MEMBERSHIP_QUORUM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

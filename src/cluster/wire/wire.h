@@ -18,7 +18,6 @@
 #ifndef TROUPE_CLUSTER_WIRE_WIRE_H
 #define TROUPE_CLUSTER_WIRE_WIRE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

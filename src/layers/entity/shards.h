@@ -16,7 +16,7 @@
 #define TRP_SHARD_BITS 10u
 #define TRP_SHARD_SET_WORDS (TROUPE_KIND_SHARDS / 64u)
 
-_Static_assert(1u << TRP_SHARD_BITS == TROUPE_KIND_SHARDS, "a shard is the top of a hash");
+static_assert(1u << TRP_SHARD_BITS == TROUPE_KIND_SHARDS, "a shard is the top of a hash");
 
 /* `hash` is trp_hash_stable of a key that is not empty, with the seed 0. Its lowest bit does not matter. */
 static inline uint32_t trp_shard_of_hash(uint64_t hash)

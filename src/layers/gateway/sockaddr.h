@@ -7,7 +7,6 @@
 #define TROUPE_GATEWAY_SOCKADDR_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>

@@ -68,7 +68,7 @@ typedef enum trp_hub_buffer {
 typedef enum trp_hub_walker { TRP_HUB_OWNER, TRP_HUB_VISITOR, TRP_HUB_WALKER_LEN } trp_hub_walker_t;
 
 typedef struct trp_hub_shard {
-    _Alignas(TRP_CACHE_LINE) troupe_hub_t *hub;
+    alignas(TRP_CACHE_LINE) troupe_hub_t *hub;
     trp_dispatcher_t *d;
     troupe_ref_t shard_actor; /* None: no connections live here. Immutable once the hub is open. */
     /* Held by the owner to change target sets, and by visitors to read them. */

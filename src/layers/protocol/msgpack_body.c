@@ -13,7 +13,7 @@
 
 #include "protocol/limits.h"
 
-_Static_assert(TROUPE_BODY_DEPTH_MAX <= TRP_UNPACK_DEPTH_MAX, "msgpack-c reads the deepest body");
+static_assert(TROUPE_BODY_DEPTH_MAX <= TRP_UNPACK_DEPTH_MAX, "msgpack-c reads the deepest body");
 
 troupe_err_t trp_msgpack_decode(trp_unpack_zone_t **zone_p, trp_view_t body,
                                 const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble,

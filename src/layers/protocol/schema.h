@@ -6,7 +6,6 @@
 #ifndef TROUPE_PROTOCOL_SCHEMA_H
 #define TROUPE_PROTOCOL_SCHEMA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

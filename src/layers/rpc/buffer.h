@@ -8,7 +8,6 @@
 #ifndef TROUPE_RPC_BUFFER_H
 #define TROUPE_RPC_BUFFER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -23,7 +23,6 @@
 #ifndef TROUPE_RPC_CALL_PACER_H
 #define TROUPE_RPC_CALL_PACER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef TROUPE_RPC_DYNAMIC_H
 #define TROUPE_RPC_DYNAMIC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/call.h>

@@ -6,7 +6,6 @@
 #ifndef TROUPE_RPC_LOGIN_H
 #define TROUPE_RPC_LOGIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

@@ -17,7 +17,7 @@
 /* The head holds the struct's address at the time when its pointers were valid. */
 #define OBJECT_HEAD_SIZE sizeof(uint64_t)
 
-_Static_assert(OBJECT_HEAD_SIZE % TRP_FLAT_ALIGN == 0, "a struct behind its head is aligned");
+static_assert(OBJECT_HEAD_SIZE % TRP_FLAT_ALIGN == 0, "a struct behind its head is aligned");
 
 static size_t object_gap(size_t at)
 {

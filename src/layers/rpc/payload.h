@@ -16,7 +16,6 @@
 #ifndef TROUPE_RPC_PAYLOAD_H
 #define TROUPE_RPC_PAYLOAD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

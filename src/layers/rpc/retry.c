@@ -5,7 +5,7 @@
 
 #include <troupe/intercept.h>
 
-_Static_assert(TROUPE_ATTEMPTS_MAX == 9, "the header has one digit");
+static_assert(TROUPE_ATTEMPTS_MAX == 9, "the header has one digit");
 
 /* The header is parsed only here, so a successful call pays nothing for it. */
 static bool retry_has_attempts(const trp_attempt_t *attempt, trp_view_t headers)

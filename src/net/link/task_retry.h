@@ -12,7 +12,6 @@
 #ifndef TROUPE_LINK_TASK_RETRY_H
 #define TROUPE_LINK_TASK_RETRY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

@@ -12,7 +12,6 @@
 #ifndef TROUPE_NODE_ADMIN_ADMIN_H
 #define TROUPE_NODE_ADMIN_ADMIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -13,7 +13,6 @@
 #ifndef TROUPE_NODE_ADMIN_ADMIN_REQUEST_H
 #define TROUPE_NODE_ADMIN_ADMIN_REQUEST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef TROUPE_NODE_ADMIN_ADMIN_SESSION_H
 #define TROUPE_NODE_ADMIN_ADMIN_SESSION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #include "node/config/cgroup.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,11 +3,10 @@
 
 /* Sets options from a YAML file. Sections nest only as far as the table's keys have dots, which bounds the recursion. */
 
-#include <libgen.h>
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/text.h"
 #include "base/text_file.h"
@@ -396,13 +395,19 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
 /* Returns NULL for the working directory, and for a pipe, which lies in no folder. */
 static const char *config_folder_of(const char *path, char out[PATH_MAX])
 {
-    char copy[PATH_MAX];
+    char working[PATH_MAX];
     struct stat about;
-    if (strchr(path, '/') == NULL || stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
+    const char *slash = strrchr(path, '/');
+    if (slash == NULL || stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
         return NULL;
     }
-    (void)trp_text_copy(copy, sizeof(copy), path);
-    return realpath(dirname(copy), out);
+    const int size = (int)(slash - path);
+    if (path[0] != '/' && getcwd(working, sizeof(working)) != NULL) {
+        (void)trp_text_format(out, PATH_MAX, "%s/%.*s", working, size, path);
+    } else {
+        (void)trp_text_format(out, PATH_MAX, "%.*s", size, path);
+    }
+    return out;
 }
 
 troupe_err_t troupe_config_load_file(troupe_config_t *config, const char *path)

@@ -8,7 +8,6 @@
 #ifndef TROUPE_NODE_CONFIG_OPTION_H
 #define TROUPE_NODE_CONFIG_OPTION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

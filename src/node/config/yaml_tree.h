@@ -11,7 +11,6 @@
 #ifndef TROUPE_NODE_CONFIG_YAML_TREE_H
 #define TROUPE_NODE_CONFIG_YAML_TREE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

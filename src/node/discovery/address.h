@@ -8,7 +8,6 @@
 #ifndef TROUPE_NODE_DISCOVERY_ADDRESS_H
 #define TROUPE_NODE_DISCOVERY_ADDRESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

@@ -25,7 +25,6 @@
 #ifndef TROUPE_NODE_DISCOVERY_KNOWN_PEERS_H
 #define TROUPE_NODE_DISCOVERY_KNOWN_PEERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <troupe/actor.h>

@@ -15,8 +15,6 @@
 #ifndef TROUPE_NODE_DISCOVERY_SEEDS_H
 #define TROUPE_NODE_DISCOVERY_SEEDS_H
 
-#include <stdbool.h>
-
 #include <troupe/error.h>
 #include <troupe/node.h>
 

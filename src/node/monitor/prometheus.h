@@ -11,8 +11,6 @@
 #ifndef TROUPE_NODE_MONITOR_PROMETHEUS_H
 #define TROUPE_NODE_MONITOR_PROMETHEUS_H
 
-#include <stdbool.h>
-
 #include <troupe/meter.h>
 
 #include "node/monitor/counters.h"

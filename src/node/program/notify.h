@@ -10,7 +10,6 @@
 #define TROUPE_NODE_PROGRAM_NOTIFY_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 #include <sys/un.h>

@@ -78,7 +78,7 @@ typedef struct trp_intern_cache {
         copies; /* Id -> trp_atom_t, whose `refs` holds its count in `drops` at the time of the copy. */
     size_t size;
     /* The last name that found no space. */
-    _Alignas(trp_atom_t) uint8_t uncached[sizeof(trp_atom_t) + TRP_ATOM_SIZE_MAX];
+    alignas(trp_atom_t) uint8_t uncached[sizeof(trp_atom_t) + TRP_ATOM_SIZE_MAX];
 } trp_intern_cache_t;
 
 /* `len_max` 0 means TRP_INTERN_LEN_DEFAULT. TROUPE_ENOMEM. */

@@ -75,4 +75,13 @@ bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 void trp_group_words(const trp_pubsub_shard_t *shard, const trp_choice_t *choice,
                      trp_routing_words_t *ret_words);
 
+/* The receivers that a pair of switches chooses. If neither is set, a publish reaches all. */
+static inline troupe_publish_to_t trp_publish_audience(bool to_groups, bool to_subscribers)
+{
+    if (to_groups == to_subscribers) {
+        return TROUPE_TO_ALL;
+    }
+    return to_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS;
+}
+
 #endif

@@ -16,7 +16,6 @@
 #ifndef TROUPE_PUBSUB_REGISTRY_NODE_ENTRIES_H
 #define TROUPE_PUBSUB_REGISTRY_NODE_ENTRIES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

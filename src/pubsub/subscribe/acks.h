@@ -15,7 +15,6 @@
 #ifndef TROUPE_PUBSUB_SUBSCRIBE_ACKS_H
 #define TROUPE_PUBSUB_SUBSCRIBE_ACKS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

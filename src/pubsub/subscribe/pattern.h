@@ -15,7 +15,6 @@
 #ifndef TROUPE_PUBSUB_SUBSCRIBE_PATTERN_H
 #define TROUPE_PUBSUB_SUBSCRIBE_PATTERN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

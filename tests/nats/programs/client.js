@@ -3,16 +3,12 @@
 
 // The part of npm's client in test_clients.py:  node client.js URL OPTIONS [roll | watch | pull | work]
 
-import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, wsconnect } from "@nats-io/transport-node";
 
 const [servers, options, mode] = process.argv.slice(2);
 const timeout = 20000;
-if (servers.startsWith("ws")) {
-    globalThis.WebSocket ??= createRequire(import.meta.url)("/usr/share/nodejs/ws");
-}
 if (mode === "watch") { // For each two lines of input: connects, and says whether the connection has survived.
     const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
     while (!(await lines.next()).done) {

@@ -6,7 +6,6 @@
 #ifndef TROUPE_SIMULATOR_FLEET_H
 #define TROUPE_SIMULATOR_FLEET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Prints a line for each step. Returns whether all steps have succeeded, and no node has gone down. */

@@ -8,7 +8,6 @@
 #ifndef TROUPE_SIMULATOR_PLAN_H
 #define TROUPE_SIMULATOR_PLAN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -6,7 +6,6 @@
 #ifndef TROUPE_SIMULATOR_SCALE_H
 #define TROUPE_SIMULATOR_SCALE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/testkit.h>

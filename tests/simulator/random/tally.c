@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
+static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
 
 static const char *const invariants[TALLY_INVARIANTS] = {
     "split-brain", "second-cluster", "needless-down",  "membership",

@@ -6,7 +6,6 @@
 #ifndef TROUPE_SIMULATOR_TALLY_H
 #define TROUPE_SIMULATOR_TALLY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TALLY_INVARIANTS 39u

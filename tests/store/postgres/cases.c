@@ -504,7 +504,7 @@ int getaddrinfo(
     struct addrinfo **ret_found)
 {
     static _Atomic size_t lookups;
-    __typeof__(getaddrinfo) *real = NULL;
+    typeof(getaddrinfo) *real = NULL;
     void *symbol = dlsym(RTLD_NEXT, "getaddrinfo");
     memcpy(&real, &symbol, sizeof(symbol));
     if (name == NULL || strcmp(name, "db..invalid") != 0) {

@@ -6,7 +6,6 @@
 #ifndef TROUPE_STORE_SQLITE_DISK_H
 #define TROUPE_STORE_SQLITE_DISK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct disk_faults {

@@ -7,7 +7,6 @@
 #define TROUPE_TESTS_PUPPET_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/troupe.h>

@@ -5,7 +5,6 @@
 
 #include "base/arena.h"
 
-#include <stdalign.h>
 #include <string.h>
 
 #include "base/memory.h"

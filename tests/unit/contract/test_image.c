@@ -152,7 +152,7 @@ static void too_many_levels_have_no_image(void)
 /* A program may leave anything in members that it says aren't there. */
 static void what_is_absent_is_not_copied(void)
 {
-    _Alignas(8) char room[1024];
+    alignas(8) char room[1024];
     size_t size = 0;
     zoo_animal_t animal = zoo_animal_new();
     animal.age = 9;

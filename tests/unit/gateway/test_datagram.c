@@ -54,7 +54,7 @@ static troupe_err_t talker_init(troupe_actor_t *self, void *state, const void *a
 /* Sizes follow: each becomes a datagram of so many bytes, the first of which say its number. */
 static troupe_err_t talker_flood(troupe_actor_t *self, const uint8_t *body, size_t size)
 {
-    static _Thread_local uint8_t block[TRP_DATAGRAM_SIZE_MAX + 1];
+    static thread_local uint8_t block[TRP_DATAGRAM_SIZE_MAX + 1];
     for (uint32_t i = 0; i < (size - 1) / 4; i++) {
         uint32_t wanted = 0;
         memcpy(&wanted, body + 1 + i * sizeof(wanted), sizeof(wanted));

@@ -37,7 +37,7 @@ typedef struct news {
 
 static troupe_err_t send_plain(troupe_actor_t *self, uint32_t len, uint32_t size)
 {
-    static _Thread_local uint8_t body[TRP_DATAGRAM_SIZE_MAX];
+    static thread_local uint8_t body[TRP_DATAGRAM_SIZE_MAX];
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
         uint32_t number = atomic_fetch_add(&record.number, 1);

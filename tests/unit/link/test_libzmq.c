@@ -26,7 +26,7 @@
 
 static _Atomic bool is_interrupting;
 static _Atomic(void (*)(void)) before_send; /* Once, before a message of a service is sent. */
-static _Thread_local bool was_interrupted;
+static thread_local bool was_interrupted;
 
 int zmq_msg_send(zmq_msg_t *message, void *socket, int flags)
 {

@@ -98,7 +98,7 @@ size_t services_count(troupe_node_t *node)
 /* ---- other processes --------------------------------------------------------------------------- */
 
 /* Says where it is, and serves until it is killed, or its parent has gone. */
-static _Noreturn void process_main(const char *seed, nodes_serve_fn serve, int in, int out)
+[[noreturn]] static void process_main(const char *seed, nodes_serve_fn serve, int in, int out)
 {
     char address[NODES_ADDRESS_SIZE] = "";
     char byte = 0;

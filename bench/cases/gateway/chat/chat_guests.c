@@ -14,7 +14,7 @@
 #define GUESTS_EVENTS_MAX 128
 #define GUESTS_PATIENCE_MS 20000
 
-_Static_assert(sizeof(bench_chat_words_t) == BENCH_ECHO_BODY_SIZE, "words are a message");
+static_assert(sizeof(bench_chat_words_t) == BENCH_ECHO_BODY_SIZE, "words are a message");
 
 static bool guest_say(const bench_chat_guests_t *guests, uint32_t talker, uint64_t number)
 {

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_CHAT_GUESTS_H
 #define TROUPE_BENCH_CHAT_GUESTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cases/gateway/fanout/fanout_client.h"

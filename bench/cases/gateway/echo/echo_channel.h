@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_ECHO_CHANNEL_H
 #define TROUPE_BENCH_ECHO_CHANNEL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_ECHO_CLIENT_H
 #define TROUPE_BENCH_ECHO_CLIENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "echo_channel.h"

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_ECHO_DATAGRAM_H
 #define TROUPE_BENCH_ECHO_DATAGRAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define BENCH_DATAGRAM_RUN_LEN 64u /* Datagrams that the kernel cuts out of one piece at most. */

@@ -19,7 +19,7 @@
 #define CLIENT_RUNS_MAX (BENCH_ECHO_WINDOW / BENCH_DATAGRAM_RUN_LEN + 1)
 #define CLIENT_RUN_SIZE (BENCH_ECHO_WINDOW * BENCH_ECHO_BODY_SIZE) /* No more is under way. */
 
-_Static_assert(CLIENT_RUN_SIZE <= 65507, "a run is sent as one piece");
+static_assert(CLIENT_RUN_SIZE <= 65507, "a run is sent as one piece");
 
 typedef struct datagram_batch {
     struct mmsghdr in[BENCH_DATAGRAM_BATCH_LEN];

@@ -9,8 +9,8 @@
 
 #include "gateway/udp/offload.h"
 
-_Static_assert(BENCH_DATAGRAM_CONTROL_SIZE >= CMSG_SPACE(sizeof(int)) + CMSG_SPACE(sizeof(int)),
-               "room for what is asked and told");
+static_assert(BENCH_DATAGRAM_CONTROL_SIZE >= CMSG_SPACE(sizeof(int)) + CMSG_SPACE(sizeof(int)),
+              "room for what is asked and told");
 
 int bench_datagram_socket(int flags)
 {

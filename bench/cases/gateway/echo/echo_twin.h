@@ -8,7 +8,6 @@
 #ifndef TROUPE_BENCH_ECHO_TWIN_H
 #define TROUPE_BENCH_ECHO_TWIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "echo_channel.h"

@@ -9,7 +9,6 @@
 #ifndef TROUPE_BENCH_ECHO_WIRE_H
 #define TROUPE_BENCH_ECHO_WIRE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/alloc_count.h"

@@ -6,7 +6,6 @@
 #ifndef TROUPE_BENCH_FANOUT_CLIENT_H
 #define TROUPE_BENCH_FANOUT_CLIENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cases/gateway/echo/echo_channel.h"

@@ -7,7 +7,6 @@
 #ifndef TROUPE_BENCH_FANOUT_TWIN_H
 #define TROUPE_BENCH_FANOUT_TWIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cases/gateway/echo/echo_channel.h"

@@ -36,7 +36,7 @@ static void client_prepare(bench_json_client_t *client)
 {
     const uint32_t protocol = BENCH_JSON_PROTOCOL;
     const uint32_t body = (uint32_t)(sizeof(protocol) + strlen(CLIENT_TEXT));
-    _Static_assert(sizeof(CLIENT_TEXT) + BENCH_JSON_HEAD_SIZE < BENCH_JSON_FRAME_SIZE_MAX, "room");
+    static_assert(sizeof(CLIENT_TEXT) + BENCH_JSON_HEAD_SIZE < BENCH_JSON_FRAME_SIZE_MAX, "room");
     memcpy(client->frame, &body, sizeof(body));
     memcpy(client->frame + sizeof(body), &protocol, sizeof(protocol));
     memcpy(client->frame + BENCH_JSON_HEAD_SIZE, CLIENT_TEXT, strlen(CLIENT_TEXT));

@@ -3,7 +3,6 @@
 
 #include "json_work.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include <cjson/cJSON.h>

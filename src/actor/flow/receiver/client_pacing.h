@@ -16,8 +16,6 @@
 #ifndef TROUPE_ACTOR_FLOW_RECEIVER_CLIENT_PACING_H
 #define TROUPE_ACTOR_FLOW_RECEIVER_CLIENT_PACING_H
 
-#include <stdbool.h>
-
 #include "base/clock.h"
 #include "base/number.h"
 

@@ -21,8 +21,8 @@
 #define STATES_TIMEOUT_MS 10000u
 #define STATES_SEQ_DIGITS 16u
 
-_Static_assert(TROUPE_STATES_CURSOR_SIZE > STATES_SEQ_DIGITS + 2 * TROUPE_STORE_KEY_SIZE_MAX,
-               "a cursor holds any position");
+static_assert(TROUPE_STATES_CURSOR_SIZE > STATES_SEQ_DIGITS + 2 * TROUPE_STORE_KEY_SIZE_MAX,
+              "a cursor holds any position");
 
 /* A request that is ready to be sent. */
 typedef struct states_question {

@@ -255,10 +255,10 @@ trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer
 /* ---- options --------------------------------------------------------------------------------- */
 
 /* NOLINTNEXTLINE(misc-redundant-expression): the two limits may diverge. */
-_Static_assert(TROUPE_FRAME_SIZE_MAX <= TROUPE_BULK_SIZE_MAX, "a frame becomes a message's body");
-_Static_assert(TROUPE_FRAME_SIZE_MAX <= UINT32_MAX - 2 * TRP_FRAMER_HEAD_MAX,
-               "a state counts the bytes of a frame in 32 bits");
-_Static_assert(TRP_VARINT_SIZE_MAX <= TRP_FRAMER_HEAD_MAX, "a varint is a head");
+static_assert(TROUPE_FRAME_SIZE_MAX <= TROUPE_BULK_SIZE_MAX, "a frame becomes a message's body");
+static_assert(TROUPE_FRAME_SIZE_MAX <= UINT32_MAX - 2 * TRP_FRAMER_HEAD_MAX,
+              "a state counts the bytes of a frame in 32 bits");
+static_assert(TRP_VARINT_SIZE_MAX <= TRP_FRAMER_HEAD_MAX, "a varint is a head");
 
 /* CR LF. */
 #define LINE_END_SIZE_MAX 2u

@@ -17,7 +17,6 @@
 #ifndef TROUPE_GATEWAY_FRAMING_FRAMER_H
 #define TROUPE_GATEWAY_FRAMING_FRAMER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -16,7 +16,6 @@
 #define TROUPE_GATEWAY_OUTPUT_AUDIENCE_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/audience.h>

@@ -14,7 +14,7 @@
 #define UNIT_BLOCK_MIN 4u /* 1 KiB */
 #define UNIT_SHARE 8u
 
-_Static_assert(sizeof(trp_piece_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS, "a piece without room fits");
+static_assert(sizeof(trp_piece_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS, "a piece without room fits");
 
 /* ---- pieces ---------------------------------------------------------------------------------- */
 

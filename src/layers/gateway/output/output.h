@@ -17,7 +17,6 @@
 #define TROUPE_GATEWAY_OUTPUT_OUTPUT_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -19,7 +19,6 @@
 #define TROUPE_GATEWAY_OUTPUT_SLOW_CLIENTS_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef TROUPE_GATEWAY_OUTPUT_WRITER_H
 #define TROUPE_GATEWAY_OUTPUT_WRITER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -13,7 +13,7 @@ struct trp_attribute_value {
     unsigned char bytes[];
 };
 
-_Static_assert(offsetof(trp_attribute_value_t, bytes) % 16 == 0, "a value is 16-byte aligned");
+static_assert(offsetof(trp_attribute_value_t, bytes) % 16 == 0, "a value is 16-byte aligned");
 
 static uint32_t value_class(const troupe_attribute_t *attribute)
 {

@@ -7,7 +7,6 @@
 #ifndef TROUPE_GATEWAY_SESSION_INPUT_H
 #define TROUPE_GATEWAY_SESSION_INPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,7 +12,6 @@
 #ifndef TROUPE_GATEWAY_SESSION_MAILBOX_WATERMARK_H
 #define TROUPE_GATEWAY_SESSION_MAILBOX_WATERMARK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

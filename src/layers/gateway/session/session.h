@@ -11,7 +11,6 @@
 #ifndef TROUPE_GATEWAY_SESSION_SESSION_H
 #define TROUPE_GATEWAY_SESSION_SESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 

@@ -129,7 +129,7 @@ static const char *const unsent_names[] = {
     [TROUPE_UNSENT_LATE] = "late",           [TROUPE_UNSENT_STOPPED] = "stopped",
 };
 
-_Static_assert(TRP_ARRAY_LEN(unsent_names) == TROUPE_UNSENT_LEN, "each reason has its name");
+static_assert(TRP_ARRAY_LEN(unsent_names) == TROUPE_UNSENT_LEN, "each reason has its name");
 
 const char *trp_session_unsent_name(troupe_unsent_t reason)
 {

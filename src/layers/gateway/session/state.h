@@ -20,7 +20,6 @@
 #ifndef TROUPE_GATEWAY_SESSION_STATE_H
 #define TROUPE_GATEWAY_SESSION_STATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/session.h>

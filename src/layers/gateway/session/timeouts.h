@@ -10,7 +10,6 @@
 #ifndef TROUPE_GATEWAY_SESSION_TIMEOUTS_H
 #define TROUPE_GATEWAY_SESSION_TIMEOUTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/session.h>

@@ -6,7 +6,6 @@
 #ifndef TROUPE_GATEWAY_SESSION_TRANSPORT_H
 #define TROUPE_GATEWAY_SESSION_TRANSPORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 #include <sys/uio.h>

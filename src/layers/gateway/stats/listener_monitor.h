@@ -8,7 +8,6 @@
 #ifndef TROUPE_GATEWAY_STATS_LISTENER_MONITOR_H
 #define TROUPE_GATEWAY_STATS_LISTENER_MONITOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "gateway/listener/listener.h"

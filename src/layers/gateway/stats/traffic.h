@@ -8,7 +8,6 @@
 #ifndef TROUPE_GATEWAY_STATS_TRAFFIC_H
 #define TROUPE_GATEWAY_STATS_TRAFFIC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <troupe/handler.h>

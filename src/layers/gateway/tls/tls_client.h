@@ -8,7 +8,6 @@
 #define TROUPE_GATEWAY_TLS_TLS_CLIENT_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <openssl/ssl.h>

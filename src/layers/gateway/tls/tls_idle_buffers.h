@@ -8,8 +8,6 @@
 #ifndef TROUPE_GATEWAY_TLS_TLS_IDLE_BUFFERS_H
 #define TROUPE_GATEWAY_TLS_TLS_IDLE_BUFFERS_H
 
-#include <stdbool.h>
-
 #include <openssl/ssl.h>
 
 #include "actor/api/dispatcher.h"

@@ -13,7 +13,6 @@
 #ifndef TROUPE_GATEWAY_TLS_TLS_RELOAD_H
 #define TROUPE_GATEWAY_TLS_TLS_RELOAD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "gateway/listener/listener.h"

@@ -12,8 +12,8 @@
 
 #define PEER_CLASS 3u /* Pool class: 512 bytes. */
 
-_Static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + PEER_CLASS),
-               "a peer fits its block");
+static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + PEER_CLASS),
+              "a peer fits its block");
 
 typedef struct peer_key {
     const trp_gateway_address_t *address;

@@ -15,7 +15,6 @@
 #ifndef TROUPE_GATEWAY_UDP_UDP_H
 #define TROUPE_GATEWAY_UDP_UDP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

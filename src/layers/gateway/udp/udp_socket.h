@@ -6,8 +6,6 @@
 #ifndef TROUPE_GATEWAY_UDP_UDP_SOCKET_H
 #define TROUPE_GATEWAY_UDP_UDP_SOCKET_H
 
-#include <stdbool.h>
-
 #include "gateway/sockaddr.h"
 
 /* Binds a UDP socket, and stores the bound port in the address. `shares`: the listener's other sockets use the same

@@ -10,8 +10,6 @@
 #ifndef TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_FRAME_H
 #define TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_FRAME_H
 
-#include <stdbool.h>
-
 #include "base/bytes.h"
 #include "gateway/websocket/deflate.h"
 

@@ -5,7 +5,7 @@
 
 #define RECEIPT_TO_SIZE (3 * sizeof(uint64_t))
 
-_Static_assert(TROUPE_HUB_NAME_SIZE_MAX <= UINT8_MAX, "a byte says the size of a name");
+static_assert(TROUPE_HUB_NAME_SIZE_MAX <= UINT8_MAX, "a byte says the size of a name");
 
 /* ---- checking -------------------------------------------------------------------------------- */
 

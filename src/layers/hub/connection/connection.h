@@ -86,7 +86,7 @@ typedef struct trp_hub_connection {
     uint64_t replayed_ns;  /* Replays have used up the rate limit until then. */
     uint64_t throttled_ns; /* No request starts earlier: see broadcast/publish.h. */
     char id[TROUPE_REF_TEXT_SIZE];
-    _Alignas(TRP_STATE_ALIGN) unsigned char state[]; /* The program's. */
+    alignas(TRP_STATE_ALIGN) unsigned char state[]; /* The program's. */
 } trp_hub_connection_t;
 
 /* `self` must be a connection actor. */

@@ -411,8 +411,8 @@ void trp_replication_fini(trp_replication_t *replication)
 #define BARE_ITEM_SIZE_MAX (sizeof(",['leave','','','']") + DIGITS_MAX)
 #define ITEM_SIZE (BARE_ITEM_SIZE_MAX + (size_t)2 * TRP_HUB_QUOTED_SIZE)
 
-_Static_assert(HEAD_SIZE_MAX + BARE_ITEM_SIZE_MAX + TAIL_SIZE <= TRP_SYNC_MESSAGE_SIZE_MIN,
-               "the smallest bulletin takes an item");
+static_assert(HEAD_SIZE_MAX + BARE_ITEM_SIZE_MAX + TAIL_SIZE <= TRP_SYNC_MESSAGE_SIZE_MIN,
+              "the smallest bulletin takes an item");
 
 static const char *const verbs[TRP_SYNC_MESSAGE_VERB_LEN] = {
     [TRP_SYNC_MESSAGE_JOIN] = "join",   [TRP_SYNC_MESSAGE_LEAVE] = "leave",

@@ -5,8 +5,8 @@
 
 #include "hub/codec/json.h"
 
-_Static_assert(sizeof(trp_presence_entry_key_t) == sizeof(troupe_ref_t) + sizeof(void *),
-               "a key has no padding");
+static_assert(sizeof(trp_presence_entry_key_t) == sizeof(troupe_ref_t) + sizeof(void *),
+              "a key has no padding");
 
 void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t len_max)
 {

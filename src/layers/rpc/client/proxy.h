@@ -12,7 +12,6 @@
 #define TROUPE_RPC_CLIENT_PROXY_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/node.h>

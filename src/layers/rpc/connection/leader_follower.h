@@ -14,7 +14,6 @@
 #define TROUPE_RPC_CONNECTION_LEADER_FOLLOWER_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/latch.h"

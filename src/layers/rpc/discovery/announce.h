@@ -12,7 +12,6 @@
 #define TROUPE_RPC_DISCOVERY_ANNOUNCE_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -13,7 +13,6 @@
 #define TROUPE_RPC_DISCOVERY_DIRECTORY_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

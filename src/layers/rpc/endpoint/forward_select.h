@@ -8,7 +8,6 @@
 #ifndef TROUPE_RPC_ENDPOINT_FORWARD_SELECT_H
 #define TROUPE_RPC_ENDPOINT_FORWARD_SELECT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/list.h"

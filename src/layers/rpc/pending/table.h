@@ -15,7 +15,6 @@
 
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -113,8 +112,8 @@ struct trp_pending_table_shard {
     troupe_slot_t *chunks[TRP_PENDING_TABLE_CHUNKS];
 };
 
-_Static_assert(TRP_PENDING_TABLE_SHARD_LEN_MAX <= 1u << TRP_PENDING_TABLE_SHARD_SHIFT,
-               "an index fits below its shard");
+static_assert(TRP_PENDING_TABLE_SHARD_LEN_MAX <= 1u << TRP_PENDING_TABLE_SHARD_SHIFT,
+              "an index fits below its shard");
 
 static inline uint32_t trp_pending_table_id_shard(uint64_t id)
 {

@@ -11,7 +11,6 @@
 #ifndef TROUPE_RPC_SERVER_SERVANT_H
 #define TROUPE_RPC_SERVER_SERVANT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/service.h>

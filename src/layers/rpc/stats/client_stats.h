@@ -12,7 +12,6 @@
 #define TROUPE_RPC_STATS_CLIENT_STATS_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/services.h>

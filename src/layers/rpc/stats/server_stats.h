@@ -9,7 +9,6 @@
 #define TROUPE_RPC_STATS_SERVER_STATS_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/services.h>

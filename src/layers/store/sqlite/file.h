@@ -11,7 +11,6 @@
 #ifndef TROUPE_STORE_SQLITE_FILE_H
 #define TROUPE_STORE_SQLITE_FILE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

@@ -24,7 +24,7 @@ static const uint8_t zmtp_greeting[TRP_ZMTP_GREETING_SIZE] = {
 void trp_zmtp_put_opening(uint8_t out[TRP_ZMTP_OPENING_SIZE])
 {
     static const char ready[] = "\4\34" ZMTP_READY "\13Socket-Type\0\0\0\6DEALER";
-    _Static_assert(sizeof(zmtp_greeting) + sizeof(ready) - 1 == TRP_ZMTP_OPENING_SIZE, "it fits");
+    static_assert(sizeof(zmtp_greeting) + sizeof(ready) - 1 == TRP_ZMTP_OPENING_SIZE, "it fits");
     memcpy(out, zmtp_greeting, sizeof(zmtp_greeting));
     memcpy(out + sizeof(zmtp_greeting), ready, sizeof(ready) - 1);
 }

@@ -13,7 +13,6 @@
 #ifndef TROUPE_LINK_DIRECT_ZMTP_H
 #define TROUPE_LINK_DIRECT_ZMTP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -84,8 +84,8 @@ static bool key_agree(const uint8_t *own_secret, const uint8_t *peer_public, uin
 static bool key_expand(const uint8_t *agreed, const uint8_t *client, const uint8_t *server,
                        trp_link_secrets_t *ret_secrets)
 {
-    _Static_assert(sizeof(*ret_secrets) == TRP_LINK_PSK_SIZE + TRP_LINK_PASSWORD_SIZE,
-                   "HKDF fills both fields at once");
+    static_assert(sizeof(*ret_secrets) == TRP_LINK_PSK_SIZE + TRP_LINK_PASSWORD_SIZE,
+                  "HKDF fills both fields at once");
     size_t size = sizeof(*ret_secrets);
     EVP_PKEY_CTX *kdf = EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, NULL);
     uint8_t info[2 * KEY_RAW_SIZE];

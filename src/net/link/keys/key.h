@@ -8,7 +8,6 @@
 #ifndef TROUPE_LINK_KEYS_KEY_H
 #define TROUPE_LINK_KEYS_KEY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

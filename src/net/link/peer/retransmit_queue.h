@@ -16,7 +16,6 @@
 #ifndef TROUPE_LINK_PEER_RETRANSMIT_QUEUE_H
 #define TROUPE_LINK_PEER_RETRANSMIT_QUEUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "net/link/send/frame.h"

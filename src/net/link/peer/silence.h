@@ -17,7 +17,6 @@
 #ifndef TROUPE_LINK_PEER_SILENCE_H
 #define TROUPE_LINK_PEER_SILENCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "net/link/socket/system.h"

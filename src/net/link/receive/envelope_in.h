@@ -9,7 +9,6 @@
 #ifndef TROUPE_LINK_RECEIVE_ENVELOPE_IN_H
 #define TROUPE_LINK_RECEIVE_ENVELOPE_IN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "net/link/receive/reorder.h"

@@ -10,7 +10,6 @@
 #define TROUPE_LINK_RECEIVE_FRAME_SCAN_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

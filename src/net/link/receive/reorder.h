@@ -18,7 +18,6 @@
 #ifndef TROUPE_LINK_RECEIVE_REORDER_H
 #define TROUPE_LINK_RECEIVE_REORDER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

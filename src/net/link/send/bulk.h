@@ -10,7 +10,6 @@
 #ifndef TROUPE_LINK_SEND_BULK_H
 #define TROUPE_LINK_SEND_BULK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

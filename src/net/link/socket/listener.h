@@ -9,7 +9,6 @@
 #ifndef TROUPE_LINK_SOCKET_LISTENER_H
 #define TROUPE_LINK_SOCKET_LISTENER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

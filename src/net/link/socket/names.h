@@ -17,7 +17,6 @@
 #define TROUPE_LINK_SOCKET_NAMES_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

@@ -9,7 +9,6 @@
 #ifndef TROUPE_LINK_SOCKET_SYSTEM_H
 #define TROUPE_LINK_SOCKET_SYSTEM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>

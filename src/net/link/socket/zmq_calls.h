@@ -9,7 +9,6 @@
 #define TROUPE_LINK_SOCKET_ZMQ_CALLS_H
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include <zmq.h>

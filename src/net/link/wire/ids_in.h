@@ -9,7 +9,6 @@
 #ifndef TROUPE_LINK_WIRE_IDS_IN_H
 #define TROUPE_LINK_WIRE_IDS_IN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
