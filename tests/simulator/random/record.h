@@ -34,6 +34,7 @@ typedef struct opinion {
 /* What one incarnation has sent to another, and what has arrived. */
 typedef struct stream {
     uint64_t told;
+    uint64_t told_ms; /* When the last tell was sent. */
     uint64_t heard;
     uint64_t heard_sent_ms; /* When the last tell that has arrived was sent. */
     uint64_t last_stamp;
@@ -49,8 +50,8 @@ typedef struct life {
     uint64_t began_ms;
     troupe_node_state_t state;
     uint64_t member_uid; /* Its present membership, or the one that it seeks. */
-    uint64_t
-        away_until_ms;  /* When its last outage, with the recovery, ends. UINT64_MAX: it is away. */
+    /* When its last outage, with the recovery, ends. UINT64_MAX: it is away. */
+    uint64_t away_until_ms;
     bool is_forgetting; /* Its subscriber is hearing of the removals with which an outage begins. */
     bool has_lost_servers; /* It is a guest that has lost them during its stop. */
     bool has_ended;        /* It has crashed, or is down or stopping. */

@@ -225,6 +225,7 @@ static void worker_tell(troupe_actor_t *self, worker_t *worker, const life_t *pe
     static unsigned char bodies[PLAN_NODES_MAX][WORKLOAD_LARGE_SIZE];
     unsigned char *body = bodies[worker->life->host];
     note_t note = worker_note(worker, NOTE_TELL, ++worker->life->streams[peer->index].told);
+    worker->life->streams[peer->index].told_ms = note.sent_ms;
     uint64_t *bulk = &worker->life->streams[peer->index].bulk;
     *bulk = *bulk << 1 | (size == WORKLOAD_LARGE_SIZE);
     memcpy(body, &note, sizeof(note));
@@ -637,7 +638,9 @@ static const char *life_divergence(const life_t *life)
             continue;
         }
         const stream_t *stream = &life->streams[record.hosts[i].life->index];
-        if (stream->heard != stream->told) {
+        const bool had_outage = record_was_away(life, stream->told_ms) ||
+                                record_was_away(record.hosts[i].life, stream->told_ms);
+        if (stream->heard != stream->told && !had_outage) {
             return "has sent a tell that does not arrive";
         }
         if (stream->last_stamp < converged_stamps[life->index] ||

@@ -32,7 +32,8 @@ void trp_claim_on_grant(trp_entities_t *entities, const trp_entity_peer_t *peer,
  *
  * A copy has the id of its original. So a node sends its writer's turn to the oldest member that writes, and that member
  * looks for the turn in its own database. A node offers no durable kind before the first proof, and asks again every
- * few seconds, because a failover can leave two primaries.
+ * few seconds, because a failover can leave two primaries. A database that has gone back may be a copy, so the node then
+ * needs a new proof before it offers a durable kind again.
  *
  * Until a node is admitted, every member that has offered a durable kind counts as older. If none of these members reaches
  * its database, the node looks for their last writes in its own (fence/loss/recheck.h).
