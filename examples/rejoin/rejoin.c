@@ -107,7 +107,7 @@ static int service_run(service_t *service)
         /* It may have been given up at any time, also before all was made. */
         bool is_down = troupe_node_state(service->node) == TROUPE_NODE_DOWN;
         if (service->node != NULL) {
-            (void)!troupe_node_stop(service->node, 10000);
+            (void)!troupe_node_stop(service->node, TROUPE_STOP_DEFAULT);
         }
         if (is_down) {
             printf("The others have given node %d up.\n", number);

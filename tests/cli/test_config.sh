@@ -95,7 +95,7 @@ run 0 "$TROUPE" keygen --out "$WORK/etc/own.key"
 printf 'node.bind: 127.0.0.1:0\nsecurity.secret_key_file: own.key\nlog.file: own.log\n' >"$WORK/etc/paths.yaml"
 run 0 env -C "$WORK" "$TROUPE" node --check --config etc/paths.yaml
 run 0 env -C "$WORK" "$TROUPE" config --config etc/paths.yaml
-has OUT "$(realpath "$WORK")/etc/own.log"
+has OUT etc/own.log
 touch "$WORK/both"
 for line in {security.{secret_key,allowed_keys},nats.users,cluster.seeds}"_file: NAME" "store.url: NAME" \
     "log.file: NAME" "services.addresses: {a.b.ca_file: NAME}"; do

@@ -6,12 +6,14 @@
 they have missed broadcasts and bans. They log in again, and the hub works with other hubs as before."""
 
 import contextlib
+import http.client
 import json
 import os
 import signal
 import subprocess
 import sys
 import tempfile
+from urllib.parse import urlsplit
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import TOOL, free_port, run, wait  # noqa: E402
@@ -50,6 +52,12 @@ def await_acknowledgements():
     command = [TOOL, "links", "--json", "--socket", GUEST_SOCKET]
     wait(30, "the guest's link is empty",
          lambda: not any(link["queue_bytes"] for link in json.loads(subprocess.check_output(command))))
+
+
+def health_of(gate):
+    with contextlib.closing(http.client.HTTPConnection(urlsplit(gate.url).netloc, timeout=30)) as connection:
+        connection.request("GET", "/healthz")
+        return connection.getresponse().status
 
 
 def await_dismissal(client):
@@ -94,15 +102,18 @@ def a_hub_goes_on_after_its_server_has_restarted():
         with guest_of(server.node_address) as guest, member(guest, "bob") as bob:
             with member(server, "ann") as ann:
                 check_together(ann=ann, bob=bob)
-            await_acknowledgements()
-            servers.close()
-            wait(30, "the guest is away", lambda: "node.away" in guest.log())
-            # No other node hears of this join. That is no lost message, so the guest's stop must succeed.
-            with member(guest, "cat") as cat, member(servers.enter_context(Hubgate(options)), "dan") as dan:
-                await_dismissal(bob)
-                await_dismissal(cat)
-                with member(guest, "cat") as cat_again:
-                    check_together(cat=cat_again, dan=dan)
+            with guest.client("cat") as cat:
+                await_acknowledgements()
+                servers.close()
+                wait(30, "the guest is away", lambda: "node.away" in guest.log())
+                check(health_of(guest), 503, "the status for new clients")
+                # No other node hears of this join. That is no lost message, so the guest's stop must succeed.
+                cat.call("@join", GROUP)
+                with member(servers.enter_context(Hubgate(options)), "dan") as dan:
+                    await_dismissal(bob)
+                    await_dismissal(cat)
+                    with member(guest, "cat") as cat_again:
+                        check_together(cat=cat_again, dan=dan)
 
 
 sys.exit(run([

@@ -4,6 +4,7 @@
 """A guest that loses its cluster confirms nothing, closes its clients, and serves them again when it is back."""
 
 import json
+import subprocess
 
 from harness import Client, Message, Node, equal, pub, run, sync, until
 
@@ -35,6 +36,10 @@ def check_both_ways(server, ann, guest, bob):
             equal(next_message(sender).body, "answer")
 
 
+def is_ready(node):
+    return subprocess.run(node.command("ready"), capture_output=True).returncode == 0
+
+
 def check_closed(client):
     while (item := client.read()) != "EOF":
         assert item.startswith(("INFO ", "-ERR")), item
@@ -61,8 +66,10 @@ def test_publishes_and_requests_go_on_after_the_guest_was_downed():
 def test_publishes_and_requests_go_on_after_the_server_has_restarted():
     server, _, guest, bob = cluster()
     address = server.address()
-    server.stop()
-    guest.find(r"(node\.away)")
+    server.process.kill()
+    server.exit_code = server.process.wait()
+    until(lambda: not is_ready(guest))
+    bob.send(pub("ann", "news") + "PING\r\n")
     check_closed(bob)
     server = Node(f"--node.bind={address}")
     guest.find(r"(node\.back)")

@@ -28,6 +28,20 @@ static void good_messages_are_handled_after_many_bad_ones(void)
     stage_end();
 }
 
+static void rare_failures_hardly_slow_an_actor(void)
+{
+    static const troupe_behavior_t parser = {.size = sizeof(parser), .receive = parse};
+    stage_begin(1, 0);
+    const troupe_ref_t to = stage_spawn(0, &parser, NULL);
+    handled = 0;
+    for (uint32_t i = 0; i < 4000; i++) {
+        REQUIRE_OK(stage_tell(0, to, i % 50 == 0 ? 0 : 1));
+    }
+    stage_sleep(500);
+    CHECK_EQ_U64(handled, 3920);
+    stage_end();
+}
+
 static troupe_err_t fail_at_once(troupe_actor_t *self, void *state TRP_UNUSED,
                                  const void *args TRP_UNUSED)
 {
@@ -51,6 +65,7 @@ static void an_actor_that_always_fails_backs_off_and_is_named_once(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(good_messages_are_handled_after_many_bad_ones),
+    CHECK_CASE(rare_failures_hardly_slow_an_actor),
     CHECK_CASE(an_actor_that_always_fails_backs_off_and_is_named_once),
 };
 

@@ -219,7 +219,9 @@ static troupe_err_t owner_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                   const troupe_message_t *message)
 {
     troupe_outage_t outage;
-    REQUIRE(troupe_outage_read(troupe_actor_node(self), message, &outage));
+    if (!troupe_outage_read(troupe_actor_node(self), message, &outage)) {
+        return troupe_router_add(self, program.child, scene.counters[2]);
+    }
     return program.refills && outage.has_rejoined
                ? troupe_router_add(self, program.child, scene.counters[0])
                : TROUPE_OK;
@@ -239,6 +241,26 @@ static void a_router_takes_back_its_routee_even_if_its_owner_adds_it_too(void)
         stage_sleep(100);
         CHECK_EQ_U64(scene.taken[0], round + 1);
     }
+    stage_end();
+}
+
+static void a_router_takes_back_no_routee_whose_node_has_crashed(void)
+{
+    static const troupe_behavior_t owner = {
+        .size = sizeof(owner), .init = owner_init, .receive = owner_receive};
+    begin(3);
+    const troupe_ref_t ref = stage_spawn(scene.guest, &owner, NULL);
+    stage_sleep(100);
+    REQUIRE_OK(stage_tell(0, ref, 0));
+    stage_sleep(100);
+    REQUIRE_OK(troupe_sim_crash(stage.sim, 2));
+    stage_sleep(15000);
+    (void)scene_outlive(PAUSED);
+    for (uint32_t i = 0; i < 10; i++) {
+        REQUIRE_OK(stage_tell(0, program.child, 0));
+    }
+    stage_sleep(100);
+    CHECK_EQ_U64(scene.taken[0], 10);
     stage_end();
 }
 
@@ -495,6 +517,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_publish_that_has_waited_finds_the_subscriptions_of_slow_guests),
     CHECK_CASE(a_reader_of_a_history_catches_up_without_a_further_entry),
     CHECK_CASE(a_router_takes_back_its_routee_even_if_its_owner_adds_it_too),
+    CHECK_CASE(a_router_takes_back_no_routee_whose_node_has_crashed),
     CHECK_CASE(a_servers_router_takes_back_a_guests_actor_and_the_guest_warns_of_the_watch),
     CHECK_CASE(a_service_is_found_again_and_a_session_begins_anew),
     CHECK_CASE(a_proxy_follows_its_servant_and_learns_of_its_crash),

@@ -127,6 +127,20 @@ static void overlapping_work_of_a_ticker_ends(void)
     }
 }
 
+static void the_default_stop_waits_for_the_last_offloads_of_a_ticker(void)
+{
+    static const struct run plans[] = {
+        {.tick_ms = 1000, .work_ms = 1200, .offloads = true},
+        {.tick_ms = 1000, .work_ms = 1500, .offloads = true},
+        {.tick_ms = 1000, .work_ms = 1900, .offloads = true},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(plans); i++) {
+        begin(plans[i]);
+        CHECK_OK(troupe_node_stop(stage_node(0), TROUPE_STOP_DEFAULT));
+        stage_end();
+    }
+}
+
 static troupe_err_t relay_init(troupe_actor_t *self TRP_UNUSED, void *next,
                                const void *args TRP_UNUSED)
 {
@@ -213,6 +227,7 @@ static void tickers_go_on_after_a_leave(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(overlapping_work_of_a_ticker_ends),
+    CHECK_CASE(the_default_stop_waits_for_the_last_offloads_of_a_ticker),
     CHECK_CASE(a_pipeline_of_short_asks_behind_a_ticker_ends),
     CHECK_CASE(a_slow_request_beside_a_ticker_is_finished),
     CHECK_CASE(a_ticker_has_time_for_a_queue_of_its_own),

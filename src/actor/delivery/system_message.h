@@ -29,6 +29,7 @@ typedef struct trp_child_failed {
     uint64_t child;
     uint32_t child_index;
     uint32_t error;   /* troupe_err_t */
+    uint32_t taken;   /* The messages since its last failure. */
     bool is_expected; /* Its restart is not counted, so that callers cannot stop the child. */
 } trp_child_failed_t;
 

@@ -16,7 +16,8 @@
 #include "base/table.h"
 
 /* Without `restarts_max`, each restart beyond this many in a window waits, so that a failing child keeps no dispatcher
- * busy. The wait does not grow, because good messages may be queued behind the bad ones. */
+ * busy. The wait does not grow, because good messages may be queued behind the bad ones. It is divided by the number of
+ * messages since the last failure, or a subscriber that fails now and then would slow its topic for all. */
 #define TRP_PROMPT_RESTARTS_MAX 10u
 #define TRP_FREQUENT_BACKOFF_MS 100u
 #define TRP_WINDOW_MS_DEFAULT 60000u

@@ -85,6 +85,7 @@ struct trp_extra {
     uint32_t token_next;
     uint64_t restart_delay_ns;
     uint32_t failure; /* The troupe_err_t that has suspended or stopped the actor. */
+    uint32_t taken_at_failure;
     bool is_escalated;
     trp_alarm_t backoff;
     /* lifecycle/watch.c */

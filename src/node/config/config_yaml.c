@@ -6,7 +6,6 @@
 #include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/text.h"
 #include "base/text_file.h"
@@ -395,18 +394,12 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
 /* Returns NULL for the working directory, and for a pipe, which lies in no folder. */
 static const char *config_folder_of(const char *path, char out[PATH_MAX])
 {
-    char working[PATH_MAX];
     struct stat about;
     const char *slash = strrchr(path, '/');
     if (slash == NULL || stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
         return NULL;
     }
-    const int size = (int)(slash - path);
-    if (path[0] != '/' && getcwd(working, sizeof(working)) != NULL) {
-        (void)trp_text_format(out, PATH_MAX, "%s/%.*s", working, size, path);
-    } else {
-        (void)trp_text_format(out, PATH_MAX, "%.*s", size, path);
-    }
+    (void)trp_text_format(out, PATH_MAX, "%.*s", (int)(slash - path), path);
     return out;
 }
 

@@ -181,6 +181,6 @@ bool cloud_must_wait(void)
     const bool is_lone =
         seeds == 1 && plan->names == PLAN_NAMES_HOSTS && record.hosts[0].is_lost && !is_remembered;
     return is_seed_dead || is_lone || seeds == 0 ||
-           (seeds < 3 && 2 * living <= plan_servers(plan)) ||
+           ((seeds < 3 || is_remembered) && 2 * living <= plan_servers(plan)) ||
            (plan->names == PLAN_NAMES_SEEDS_DNS && seeds < plan->form_quorum);
 }

@@ -114,6 +114,8 @@ static inline trp_gateway_listener_t *trp_gateway_listener_of(trp_session_origin
     return TRP_CONTAINER_OF(source, trp_gateway_listener_t, source);
 }
 
+#define TRP_GATEWAY_LACKS_CLUSTER (TRP_CLOSED_CLUSTER | TRP_CLOSED_AWAY)
+
 /* Whether the node cannot serve a new client, for one of these TRP_CLOSED_* reasons. The monitor always answers. */
 static inline bool trp_gateway_listener_is_closed(const trp_gateway_listener_t *listener,
                                                   uint8_t reasons)
