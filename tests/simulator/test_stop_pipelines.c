@@ -230,6 +230,14 @@ static void a_stop_without_a_chosen_timeout_goes_on_while_its_backlog_shrinks(vo
     CHECK_EQ_U64(world.stored, plan.files);
 }
 
+static void it_goes_on_if_each_callback_takes_most_of_its_time(void)
+{
+    const pipeline_t plan = {
+        .stages = 2, .files = 4, .rows = 1, .stage_ms = 6000, .rows_per_ms = 1};
+    CHECK_OK(run_and_stop(plan, 2, TROUPE_STOP_DEFAULT));
+    CHECK_EQ_U64(world.stored, plan.files);
+}
+
 static void it_also_goes_on_while_a_stage_makes_more_than_it_takes(void)
 {
     const pipeline_t plan = {
@@ -253,6 +261,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_stop_recognizes_slow_endless_work_early),
     CHECK_CASE(a_loop_without_an_end_fails_the_stop_at_its_timeout),
     CHECK_CASE(a_stop_without_a_chosen_timeout_goes_on_while_its_backlog_shrinks),
+    CHECK_CASE(it_goes_on_if_each_callback_takes_most_of_its_time),
     CHECK_CASE(it_also_goes_on_while_a_stage_makes_more_than_it_takes),
     CHECK_CASE(endless_work_need_not_be_proved_twice),
 };
