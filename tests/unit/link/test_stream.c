@@ -178,7 +178,7 @@ static void bulk_open(bulk_bench_t *bench, size_t size_max)
 {
     REQUIRE_OK(trp_depot_init(&bench->depot, 64u << 20));
     trp_bulk_set_init(&bench->set, 1);
-    bench->budget = (trp_bulk_budget_t){&bench->depot, size_max, 0};
+    bench->budget = (trp_bulk_budget_t){.depot = &bench->depot, .size_max = size_max};
 }
 
 static void bulk_close(bulk_bench_t *bench)

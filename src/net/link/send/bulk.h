@@ -16,6 +16,7 @@
 
 #include "actor/api/budget.h"
 #include "base/table.h"
+#include "net/link/limits.h"
 #include "net/link/topic_hooks.h"
 #include "net/link/wire/wire.h"
 #include "net/link/work_queue.h"
@@ -135,7 +136,14 @@ typedef struct trp_bulk_budget {
     trp_depot_t *depot;
     size_t size_max;
     size_t used;
+    size_t spare; /* The sum of trp_bulk_extra_size over the unfinished bodies. */
 } trp_bulk_budget_t;
+
+/* The bytes of the bodies that a sender may begin beside an unfinished one of this size. They cannot wait for memory. */
+static inline uint64_t trp_bulk_extra_size(uint64_t size)
+{
+    return TRP_LINK_LARGE_CHUNK_SIZE + size / 4;
+}
 
 void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed);
 void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget);
