@@ -18,7 +18,8 @@ getconf GNU_LIBC_VERSION
 sudo apt-get update
 lines=$(sed -n '/^<!-- tests\/install\/installed_portable.sh/,/^$/s/^    //p' docs/guide/python.md)
 (eval "$lines")
-python3 scripts/lib/loopback.py ~/venv/bin/python tests/install/installed_wheel.py
+# The commands of scripts/toolchain are in /usr/local/bin.
+PATH=${PATH#/usr/local/bin:} python3 scripts/lib/loopback.py ~/venv/bin/python tests/install/installed_wheel.py
 
-sudo apt-get install gcc libc6-dev pkg-config cmake make
+sudo apt-get install libc6-dev pkg-config make
 PATH=$PATH:/opt/compiler/bin python3 scripts/lib/loopback.py ~/venv/bin/python tests/install/installed_tarball.py

@@ -339,7 +339,7 @@ static bool are_well(const life_t *a, const life_t *b, uint64_t since_ms)
     return is_member_since(a, since_ms) && is_member_since(b, since_ms);
 }
 
-/* A link between a hidden guest and another guest needs one server that runs, and whose links to both work. */
+/* A link between a hidden guest and another guest needs one server that is up, and whose links to both work. */
 static uint64_t relay_hindered_until_ms(const life_t *a, const life_t *b)
 {
     if (!a->is_guest || !b->is_guest ||
@@ -349,11 +349,12 @@ static uint64_t relay_hindered_until_ms(const life_t *a, const life_t *b)
     uint64_t until_ms = UINT64_MAX;
     for (uint32_t i = 0; i < plan_servers(record.plan); i++) {
         const host_t *server = &record.hosts[i];
-        if (server->life != NULL && !server->life->has_ended) {
+        if (server->life != NULL && !server->life->has_ended && server->life->up_ms != 0) {
             const uint64_t linked_ms =
                 trp_max(server->hindered_until_ms[a->host], server->hindered_until_ms[b->host]);
             const bool is_new = server->life->began_ms > trp_max(a->began_ms, b->began_ms);
-            const uint64_t started_ms = is_new ? server->life->began_ms + RECORD_RECOVERY_MS : 0;
+            const uint64_t started_ms = trp_max(
+                server->life->up_ms, is_new ? server->life->began_ms + RECORD_RECOVERY_MS : 0);
             until_ms = trp_min(until_ms, trp_max(started_ms, linked_ms));
         }
     }
