@@ -172,7 +172,8 @@ def a_node_that_left_is_struck_off_and_one_that_died_is_not():
         assert known_by(fleet[0]) == {fleet[2].address}
         fleet[0].kill()
         fleet[0].start()
-        wait(12, "it forms a cluster without those who are gone", lambda: are_whole(fleet.nodes[:1]))
+        fleet[1].start()
+        wait(12, "two seeds form a cluster without the one that is gone", lambda: are_whole(fleet.nodes[:2]))
 
 
 def a_damaged_or_unwritable_file_of_peers_is_a_warning():

@@ -129,16 +129,16 @@ def memory_and_the_backlog_of_a_thread_are_explained():
 
 def subscribers_tells_whom_a_publish_reaches():
     with cluster(2) as (first, second), contextlib.ExitStack() as stack:
-        for words in ("jobs.* --pattern --group workers", "jobs.*.done --pattern", "jobs.>", "Jobs.eu", "jobs.eu",
+        for words in ("jobs.* --group workers", "jobs.*.done", "jobs.>", "Jobs.eu", "jobs.eu",
                       "jobs.eu --group troupe.queue.a", "unrelated"):
             stack.enter_context(running(TOOL, "sub", *words.split(), "--socket", second.admin))
         wait(30, "all are known", lambda: len(subscribers(first, "jobs.eu") + subscribers(first, "unrelated")) == 7)
         for node in (first, second):
             assert subscribers(node, "jobs.eu") == [
                 ("Jobs.eu", "", "shop-2", "no: the name differs"),
-                ("jobs.*", "workers", "shop-2", "only by a request or a publish to groups"),
+                ("jobs.*", "workers", "shop-2", "one of the group"),
                 ("jobs.*.done", "", "shop-2", "no: the pattern does not match"),
-                ("jobs.>", "", "shop-2", "no: subscribed as a name, not as a pattern"),
+                ("jobs.>", "", "shop-2", "yes"),
                 ("jobs.eu", "", "shop-2", "yes"),
                 ("jobs.eu", "troupe.queue.a", "shop-2", "one of the group")]
             assert "jobs.*.done" in node.tool("topics")

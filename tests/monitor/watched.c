@@ -189,6 +189,7 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
     troupe_hub_t *hub = NULL;
     (void)user;
     options.name = "shop";
+    options.supervision.restarts_max = 10;
     return troupe_monitor_add_check(node, "database", check_database, NULL) ||
                    add_metric(node, "shop_orders_total", paid) ||
                    add_metric(node, "shop_carts", paid) ||

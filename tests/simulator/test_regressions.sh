@@ -20,11 +20,12 @@ fi
     <(grep -E '^seed=(495000185|505003337|507002335) ' "$TROUPE_SOURCE_DIR/tests/simulator/random/regressions.txt")
 
 # Seeds that have lost a split found no cluster beside a majority that is out of sight.
-split="seed=1 nodes=7 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0 store=1 partition@8000+50000:012/3456=0"
-"$program" --strict second-cluster --count "$schedules" --plan "$split peers_file=1"
+cluster="seed=1 nodes=7 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0"
+split="partition@8000+50000:012/3456=0"
+"$program" --strict second-cluster --count "$schedules" --plan "$cluster peers_file=1 store=1 $split"
 
 # They do if they restart without a memory. The two clusters merge, and no durable entity has two owners meanwhile.
 report=$("$program" --count "$schedules" --plan \
-    "$split peers_file=0 crash@20000+500:0/=0 crash@20000+500:1/=0 crash@20000+500:2/=0")
+    "$cluster peers_file=0 store=1 $split crash@20000+500:0/=0 crash@20000+500:1/=0 crash@20000+500:2/=0")
 grep -E "^second-cluster +$schedules +$schedules +$schedules$" <<<"$report"
 grep -E "^fence +$schedules +0 +0$" <<<"$report"
