@@ -111,7 +111,7 @@ def a_guest_rejoins_after_its_address_has_vanished_and_returned():
                           *(f"--{key}={value}" for key, value in guest.options.items())], log)
         wait(15, "the guest has joined", is_member)
         command(*guest.prefix, "ip", "addr", "flush", "dev", "eth0")
-        wait(40, "the guest has given up", lambda: "node.rejoins" in guest.log())
+        wait(40, "the guest has given up", lambda: "node.away" in guest.log())
         wait(15, "its new node runs without a network", lambda: guest.info().get("state") == "joining")
         command(*guest.prefix, "ip", "addr", "add", f"{network.host(1)}/24", "dev", "eth0")
         wait(30, "the guest is back", is_member)
