@@ -24,7 +24,7 @@ has ERR "offers no X25519"
 for policy in "Protocol = -TLSv1.3" "CipherString = DEFAULT@SECLEVEL=4"; do
     printf '%s\n' "openssl_conf = init" "[init]" "ssl_conf = ssl" "[ssl]" "system_default = policy" "[policy]" \
         "$policy" >"$WORK/openssl.cnf"
-    run 2 timeout 20 "${without_x25519[@]}" node --node.bind=127.0.0.1:0 "--security.secret_key_file=$WORK/node.key"
+    run 1 timeout 20 "${without_x25519[@]}" node --node.bind=127.0.0.1:0 "--security.secret_key_file=$WORK/node.key"
     has ERR "offers no X25519 or no TLS 1.3"
 done
 
