@@ -91,6 +91,47 @@ static void no_message_is_lost_while_both_nodes_change_their_keys(void)
     scene_close(&b);
 }
 
+static void count_tls_failure(const troupe_log_record_t *record, void *user)
+{
+    if (strcmp(record->event, "link.tls.failed") == 0) {
+        atomic_fetch_add((_Atomic uint64_t *)user, 1);
+    }
+}
+
+/* The new key cannot open the messages that the peer has already sealed for the old one. */
+static void a_new_key_in_mid_traffic_causes_no_tls_failure(void)
+{
+    static scene_t a, b;
+    static probe_t source, sink;
+    static scene_ledger_t ledger;
+    static scene_plan_t plans[6];
+    static trp_log_t log;
+    static _Atomic uint64_t warnings;
+    make_keys();
+    scene_prepare(&a, UID_A);
+    scene_prepare(&b, UID_B);
+    use_keys(&a.end, 0, KEYS_LEN);
+    use_keys(&b.end, 1, KEYS_LEN);
+    trp_log_init(&log, count_tls_failure, &warnings, TROUPE_LOG_WARN);
+    b.end.options.log = &log;
+    scene_start(&a);
+    scene_start(&b);
+    scene_connect(&a, &b, NULL);
+    troupe_ref_t to = scene_receiver(&b, &sink, &ledger, 1);
+    troupe_ref_t from = stage_puppet_at(&a.stage, &source, 0);
+    const uint64_t burst_len = 5000;
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(plans); i++) {
+        plans[i] = scene_plan(to, i, burst_len, 4096);
+        stage_post(&a.stage, from, scene_send_burst, &plans[i]);
+        CHECK_EVENTUALLY(atomic_load(&ledger.total) > i * burst_len, PAIR_WAIT_MS);
+        reload(&b.end, 2 + i % 2, KEYS_LEN);
+        CHECK_EVENTUALLY(atomic_load(&ledger.total) == (i + 1) * burst_len, PAIR_WAIT_MS);
+    }
+    CHECK_EQ_U64(atomic_load(&warnings), 0);
+    scene_close(&a);
+    scene_close(&b);
+}
+
 static void a_node_with_a_new_key_is_reached_with_that_key_only(void)
 {
     pair_end_t a, old, young;
@@ -203,6 +244,7 @@ static void a_timeout_does_not_skip_the_right_key(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_key_is_added_and_revoked),
     CHECK_CASE(no_message_is_lost_while_both_nodes_change_their_keys),
+    CHECK_CASE(a_new_key_in_mid_traffic_causes_no_tls_failure),
     CHECK_CASE(a_node_with_a_new_key_is_reached_with_that_key_only),
     CHECK_CASE(another_allowed_key_cannot_take_over_an_incarnation),
     CHECK_CASE(a_named_key_is_tried_first_but_only_if_it_is_allowed),

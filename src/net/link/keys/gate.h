@@ -38,6 +38,8 @@ static inline bool trp_gate_admits(const trp_link_t *link, const char *key, trp_
 troupe_err_t trp_gate_open(trp_link_t *link);
 /* Answers these questions. */
 void trp_gate_answer(trp_link_t *link);
+/* Whether the connection with that user id has passed the gate before this node got its present key. */
+bool trp_gate_is_stale(const trp_link_t *link, const char *user_id);
 
 /* ---- the client ------------------------------------------------------------------------------ */
 

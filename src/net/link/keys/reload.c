@@ -63,6 +63,7 @@ troupe_err_t trp_keys_reload(trp_link_t *link, trp_key_set_t **keys_p)
     trp_route_check_keys(link);
     reload_close(link, has_new_key);
     if (has_new_key) {
+        link->zap_stale_replies = link->zap_replies;
         trp_inbound_drop_peer(link, NULL);
         trp_tls_server_clear(link);
     }
