@@ -18,6 +18,7 @@ from fleet import SLOWNESS, TOOL, Fleet, Node, run, wait  # noqa: E402
 BLOCKER = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-blocker")
 TIMEOUT_US = 80000
 QUIET_SECONDS = 2 * TIMEOUT_US / 1e6  # Eight probes.
+EXTEND = "EXTEND_TIMEOUT_USEC=30000000"
 STUCK = "STATUS=up, but a dispatcher does not answer"
 
 
@@ -121,6 +122,50 @@ def only_a_stuck_dispatcher_of_the_default_group_starves_the_watchdog():
         node.stop()
 
 
+@contextlib.contextmanager
+def blocker(variables=(), **options):
+    with Fleet(1, Service, **{"dispatchers.groups": "blocking=1"}, **options) as fleet:
+        node = fleet[0]
+        node.command = [BLOCKER]
+        node.variables.update(variables)
+        node.listen().start().hear("READY=1")
+        yield node
+
+
+def a_default_stop_extends_the_managers_timeout_until_it_returns():
+    with blocker() as node:
+        node.block("blocking")
+        node.signal(signal.SIGTERM)
+        node.hear("STOPPING=1")
+        node.hear(EXTEND, 3)
+        node.process.stdin.close()
+        node.process.wait(60 * SLOWNESS)
+
+
+def stop_until_cut_short(node):
+    """Releases the program's callbacks only when the stop has given up on its actors. Returns the exit code."""
+    node.socket.setblocking(False)
+    node.signal(signal.SIGTERM)
+
+    def is_cut_short():
+        with contextlib.suppress(BlockingIOError):
+            while True:
+                node.heard += node.socket.recv(4096).decode().split("\n")
+        return "step=users" in node.log()
+
+    wait(60, "the stop is cut short", is_cut_short)
+    node.process.stdin.close()
+    return node.process.wait(60 * SLOWNESS)
+
+
+def a_stop_with_a_chosen_timeout_extends_nothing():
+    with blocker(**{"node.stop_timeout_ms": 1000}) as node:
+        node.block("blocking")
+        node.heard.clear()
+        stop_until_cut_short(node)
+        assert EXTEND not in node.heard, node.heard
+
+
 def the_watchdog_of_another_process_is_not_fed():
     with Fleet(1, Service) as fleet:
         node = fleet[0]
@@ -154,6 +199,8 @@ CASES = [
     a_node_reports_to_a_path_and_to_an_abstract_name,
     a_node_is_ready_once_it_has_joined_and_is_not_stopping_when_it_rejoins,
     only_a_stuck_dispatcher_of_the_default_group_starves_the_watchdog,
+    a_default_stop_extends_the_managers_timeout_until_it_returns,
+    a_stop_with_a_chosen_timeout_extends_nothing,
     the_watchdog_of_another_process_is_not_fed,
     readiness_is_repeated_if_the_managers_queue_was_full,
     wrong_variables_are_logged_and_stop_nothing,
