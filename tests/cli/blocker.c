@@ -2,9 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* A program on troupe_main whose dispatchers a test can block. It has an actor /user/GROUP in each of the groups
- * `default` and `blocking`. At a message, the actor prints a line, and waits for a byte on standard input. */
+ * `default` and `blocking`. At a message, the actor prints a line, and waits for a byte on standard input. With
+ * the variable BLOCKER_AT_STOP, its `stop` callback waits for a byte too. */
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include <troupe/troupe.h>
 
@@ -20,10 +22,21 @@ static troupe_err_t blocker_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
+static void blocker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)state;
+    (void)reason;
+    if (getenv("BLOCKER_AT_STOP") != NULL) { /* NOLINT(concurrency-mt-unsafe): nobody sets one. */
+        (void)getchar();
+    }
+}
+
 static const troupe_behavior_t blocker_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "blocker",
     .receive = blocker_receive,
+    .stop = blocker_stop,
 };
 
 static troupe_err_t blocker_spawn(troupe_node_t *node, const char *group)

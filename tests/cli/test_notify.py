@@ -166,6 +166,31 @@ def a_stop_with_a_chosen_timeout_extends_nothing():
         assert EXTEND not in node.heard, node.heard
 
 
+def a_server_whose_stop_has_lost_mail_exits_with_4():
+    with blocker(**{"node.stop_timeout_ms": 1000}) as node:
+        node.block("blocking")
+        node.tool("tell", "/user/blocking", "never read")
+        assert stop_until_cut_short(node) == 4
+
+
+def a_stop_that_gives_up_on_a_stop_callback_exits_with_4():
+    with blocker({"BLOCKER_AT_STOP": "1"}, **{"node.stop_timeout_ms": 1000}) as node:
+        assert stop_until_cut_short(node) == 4
+
+
+def a_guest_that_meets_another_cluster_after_an_outage_exits_with_5():
+    with Fleet(2, Service, **{"dispatchers.groups": "blocking=1"}) as fleet:
+        server, guest = fleet.nodes
+        guest.command, guest.seeds = [BLOCKER], [server.address]
+        guest.options = {**guest.options, "cluster.guest": "true"}
+        server.start()
+        guest.listen().start().hear("READY=1")
+        server.stop()
+        server.options = {"cluster.name": "another"}
+        server.start()
+        assert guest.process.wait(60 * SLOWNESS) == 5 and "node.away" in guest.log()
+
+
 def the_watchdog_of_another_process_is_not_fed():
     with Fleet(1, Service) as fleet:
         node = fleet[0]
@@ -201,6 +226,9 @@ CASES = [
     only_a_stuck_dispatcher_of_the_default_group_starves_the_watchdog,
     a_default_stop_extends_the_managers_timeout_until_it_returns,
     a_stop_with_a_chosen_timeout_extends_nothing,
+    a_server_whose_stop_has_lost_mail_exits_with_4,
+    a_stop_that_gives_up_on_a_stop_callback_exits_with_4,
+    a_guest_that_meets_another_cluster_after_an_outage_exits_with_5,
     the_watchdog_of_another_process_is_not_fed,
     readiness_is_repeated_if_the_managers_queue_was_full,
     wrong_variables_are_logged_and_stop_nothing,

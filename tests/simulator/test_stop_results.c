@@ -6,6 +6,7 @@
 #include <troupe/async.h>
 #include <troupe/entity.h>
 
+#include "node/node_private.h"
 #include "simulator/stage.h"
 
 enum { SOURCE, TARGET, OWN, NODES };
@@ -537,7 +538,69 @@ static void whoever_keeps_a_question_can_learn_that_its_ask_has_ended(void)
     }
 }
 
+/* ---- the exit code --------------------------------------------------------------------------- */
+
+/* Returns whether troupe_main would exit with 4. The stage's open port keeps the stopped node allocated. */
+static bool stop_loses_mail(void)
+{
+    const trp_node_t *node = trp_node_of(stage_node(OWN));
+    return stop() == TROUPE_ETIMEOUT && atomic_load(&node->has_lost_mail);
+}
+
+static troupe_err_t tell_ann(troupe_actor_t *self, void *state TRP_UNUSED,
+                             const troupe_message_t *message TRP_UNUSED)
+{
+    troupe_kind_t *kind = NULL;
+    TROUPE_TRY(troupe_kind_open(stage_node(OWN), "order", &kind));
+    return troupe_entity_tell(self, troupe_entity(kind, "ann"), TROUPE_TYPE_BYTES, "", 0);
+}
+
+static troupe_err_t block(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                          const troupe_message_t *message TRP_UNUSED)
+{
+    stage_sleep(10000);
+    return TROUPE_OK;
+}
+
+/* The owner's links go on, so the step `delivery` finds nothing left. */
+static void beside_a_silent_owner_a_stop_loses_mail_only_if_a_tell_waits_for_it(void)
+{
+    static const troupe_behavior_t blocker = {sizeof(blocker), .receive = block};
+    static const troupe_behavior_t client = {sizeof(client), .receive = tell_ann};
+    for (uint32_t tells = 0; tells < 2; tells++) {
+        begin((struct results_scene){.stop_ms = 2000});
+        REQUIRE_OK(troupe_kind_offer(
+            stage_node(TARGET), TROUPE_WITH(kind, .name = "order", .behavior = &counter), NULL));
+        const troupe_ref_t teller = stage_spawn(OWN, &client, "client");
+        stage_sleep(3000);
+        const troupe_ref_t blockers[] = {stage_spawn(TARGET, &blocker, NULL),
+                                         stage_spawn(TARGET, &blocker, NULL)};
+        for (size_t i = 0; i < TRP_ARRAY_LEN(blockers); i++) {
+            REQUIRE_OK(stage_tell(TARGET, blockers[i], 1));
+        }
+        stage_sleep(10);
+        REQUIRE_OK(tells > 0 ? stage_tell(OWN, teller, 1) : TROUPE_OK);
+        CHECK_EQ_U64(stop_loses_mail(), tells);
+        stage_sleep(20000);
+        stage_end();
+    }
+}
+
+static void a_stop_that_cuts_off_an_arriving_body_has_lost_mail(void)
+{
+    begin((struct results_scene){.stop_ms = 2000});
+    const troupe_ref_t to = stage_spawn(OWN, &counter, NULL);
+    REQUIRE_OK(troupe_sim_bandwidth(stage.sim, SOURCE, OWN, 100000));
+    REQUIRE_OK(stage_tell(SOURCE, to, MIB));
+    stage_sleep(2000);
+    CHECK(stop_loses_mail());
+    CHECK(has_warned("step=bodies") && scene.got == 0);
+    stage_end();
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(beside_a_silent_owner_a_stop_loses_mail_only_if_a_tell_waits_for_it),
+    CHECK_CASE(a_stop_that_cuts_off_an_arriving_body_has_lost_mail),
     CHECK_CASE(a_stop_fails_if_a_peer_is_downed_with_its_mail),
     CHECK_CASE(a_stop_fails_if_a_peer_is_downed_in_the_middle_of_a_large_body),
     CHECK_CASE(a_large_body_that_has_not_begun_to_travel_counts_once),
