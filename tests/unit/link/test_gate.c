@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "net/link/keys/gate.h"
+#include "net/link/keys/seal.h"
 #include "proxy.h"
 #include "scene.h"
 
@@ -234,6 +235,79 @@ static void a_connection_does_not_inherit_the_state_of_its_routing_id(void)
     end();
 }
 
+static void count_tls_failure(const troupe_log_record_t *record, void *user)
+{
+    if (strcmp(record->event, "link.tls.failed") == 0) {
+        atomic_fetch_add((_Atomic uint64_t *)user, 1);
+    }
+}
+
+static void a_bad_tls_handshake_is_logged(void)
+{
+    static trp_log_t log;
+    static _Atomic uint64_t warnings;
+    begin();
+    use_keys(&b, 1, 0, 2);
+    trp_log_init(&log, count_tls_failure, &warnings, TROUPE_LOG_WARN);
+    b.options.log = &log;
+    REQUIRE_OK(pair_start(&b));
+    trp_link_shared_t shared;
+    REQUIRE(trp_link_key_derive(&all[0], &secrets[0], &all[1], &shared));
+    void *zmq = zmq_ctx_new();
+    void *dealer = connect_with(zmq, shared.outbound.password);
+    REQUIRE(zmq_send(dealer, "not a ClientHello", 17, 0) > 0);
+    CHECK_EVENTUALLY(atomic_load(&warnings) == 1, PAIR_WAIT_MS);
+    (void)zmq_close(dealer);
+    (void)zmq_ctx_term(zmq);
+    end();
+}
+
+static void shake_hands(void *dealer, trp_seal_t *seal)
+{
+    uint8_t answer[TRP_SEAL_FLIGHT_SIZE_MAX];
+    uint8_t flight[TRP_SEAL_FLIGHT_SIZE_MAX];
+    int size = 0;
+    while (!trp_seal_is_open(seal)) {
+        trp_buf_t out = trp_buf_fixed(flight, sizeof(flight));
+        REQUIRE(trp_seal_handshake(seal, trp_view_make(answer, (size_t)size), &out));
+        REQUIRE(zmq_send(dealer, out.data, out.size, 0) > 0);
+        if (!trp_seal_is_open(seal)) {
+            size = zmq_recv(dealer, answer, sizeof(answer), 0);
+            REQUIRE(size > 0);
+        }
+    }
+}
+
+static void a_part_behind_a_sealed_message_fails_the_connection(void)
+{
+    begin();
+    use_keys(&b, 1, 0, 2);
+    REQUIRE_OK(pair_start(&b));
+    trp_link_shared_t shared;
+    REQUIRE(trp_link_key_derive(&all[0], &secrets[0], &all[1], &shared));
+    void *zmq = zmq_ctx_new();
+    void *dealer = connect_with(zmq, shared.outbound.password);
+    trp_psk_tls_context_t *context = trp_psk_tls_context_create();
+    REQUIRE(context != NULL);
+    trp_seal_t *seal = trp_seal_create(context, NULL, shared.outbound.psk, false);
+    REQUIRE(seal != NULL);
+    shake_hands(dealer, seal);
+    for (uint32_t i = 0; i < 2; i++) {
+        zmq_msg_t part;
+        REQUIRE(zmq_msg_init_size(&part, 1) == 0);
+        memset(zmq_msg_data(&part), 0, 1);
+        REQUIRE(trp_seal_part(seal, &part, i == 0));
+        REQUIRE(zmq_msg_send(&part, dealer, ZMQ_SNDMORE) > 0);
+    }
+    REQUIRE(zmq_send(dealer, "third", 5, 0) > 0);
+    CHECK_EQ_I64(zmq_recv(dealer, NULL, 0, 0), 0); /* TLS has failed. */
+    trp_seal_destroy(&seal);
+    trp_psk_tls_context_destroy(&context);
+    (void)zmq_close(dealer);
+    (void)zmq_ctx_term(zmq);
+    end();
+}
+
 /* ---- what passes ----------------------------------------------------------------------------- */
 
 static void one_connection_offers_31_keys(void)
@@ -339,6 +413,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_connection_that_is_reflected_to_its_sender_is_refused),
     CHECK_CASE(a_repeated_password_gives_only_the_public_key),
     CHECK_CASE(a_connection_does_not_inherit_the_state_of_its_routing_id),
+    CHECK_CASE(a_bad_tls_handshake_is_logged),
+    CHECK_CASE(a_part_behind_a_sealed_message_fails_the_connection),
     CHECK_CASE(one_connection_offers_31_keys),
     CHECK_CASE(the_proxy_sees_plain_text_without_keys),
     CHECK_CASE(a_damaged_byte_ends_the_session_and_loses_nothing),
