@@ -174,6 +174,26 @@ def the_logs_name_the_member_that_has_asked():
             wait(10, event, lambda: f"{event} by={laptop.address}" in server.log())
 
 
+def a_seed_of_another_cluster_with_other_keys_does_not_prevent_a_founding():
+    with Fleet(3) as fleet:
+        first, second, stranger = fleet.nodes
+        for name in "ours", "theirs":
+            make_key(f"{fleet.folder}/{name}")
+        for node, name in (first, "ours"), (second, "ours"), (stranger, "theirs"):
+            node.options = {"security.secret_key_file": f"{fleet.folder}/{name}",
+                            "security.allowed_keys_file": f"{fleet.folder}/{name}.pub"}
+        stranger.seeds = [stranger.address]
+        stranger.start()
+        wait(30, "the other cluster", lambda: are_whole([stranger]))
+        first.start()
+        wait(60, "a warning", lambda: any("cluster.waiting" in line and "not among this node's allowed keys" in line
+                                          for line in first.log().splitlines()))
+        second.start()
+        wait(60, "a cluster", lambda: are_whole([first, second]))
+        assert are_whole([stranger]) and "is not in the allow-list" in stranger.log()
+
+
 sys.exit(run([keys_are_added_rotated_and_revoked_without_a_restart, a_bad_file_leaves_the_old_keys_in_force,
               only_the_servers_need_the_list_of_keys, top_shows_a_guest_that_refuses_another,
-              the_logs_name_the_member_that_has_asked]))
+              the_logs_name_the_member_that_has_asked,
+              a_seed_of_another_cluster_with_other_keys_does_not_prevent_a_founding]))
