@@ -79,6 +79,15 @@ def topics_keep_order_headers_and_bodies_of_any_size():
 
 
 @case
+def a_plain_publish_reaches_a_group_unless_it_is_for_subscribers():
+    with troupe.Node() as node, node.subscribe("t", group="w") as member, node.subscribe("t") as plain:
+        node.publish("t", "news", groups=False)
+        node.publish("t", "job")
+        assert [message.text for message in take(plain, 2)] == ["news", "job"]
+        assert member.receive(PATIENCE).text == "job"
+
+
+@case
 def queues_and_groups_share_the_messages():
     got = queue.Queue()
     with join() as a, join() as b:

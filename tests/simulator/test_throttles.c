@@ -3,6 +3,8 @@
 
 /* Senders remember that no throttle limits a topic, and dispatchers that a channel is idle. Neither may miss a change. */
 
+#include <troupe/async.h>
+
 #include "actor/flow/notice.h"
 #include "actor/flow/sender/throttle.h"
 #include "actor/runtime.h"
@@ -22,6 +24,8 @@ static struct throttles_scene {
     uint32_t topics_len;
     troupe_publish_options_t options;
     uint32_t sent;
+    uint32_t got;      /* By the subscriber that keeps up, */
+    uint32_t got_cold; /* and by the one that pauses. */
 } scene;
 
 static troupe_err_t flood_init(troupe_actor_t *self, void *state TRP_UNUSED,
@@ -227,7 +231,64 @@ static void a_round_of_grants_from_many_receivers_visits_them_only_a_few_times(v
     stage_end();
 }
 
+static troupe_err_t reader_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                const void *args TRP_UNUSED)
+{
+    return stage_subscribe(self, "feed");
+}
+
+static troupe_err_t reader_receive(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                   const troupe_message_t *message TRP_UNUSED)
+{
+    scene.got++;
+    return TROUPE_OK;
+}
+
+static troupe_err_t cold_wake(troupe_actor_t *self, void *state TRP_UNUSED,
+                              const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+/* Pauses at its first message, as if to load a cache. */
+static troupe_err_t cold_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                 const troupe_message_t *message TRP_UNUSED)
+{
+    if (scene.got_cold++ > 0) {
+        return TROUPE_OK;
+    }
+    TROUPE_TRY(troupe_hold(self, 30000));
+    return troupe_sleep(self, 8000, cold_wake, NULL);
+}
+
+static void a_new_subscriber_that_pauses_does_not_slow_its_topic(void)
+{
+    static const troupe_behavior_t reader = {sizeof(reader), .init = reader_init,
+                                             .receive = reader_receive};
+    static const troupe_behavior_t cold = {sizeof(cold), .init = reader_init,
+                                           .receive = cold_receive};
+    scene = (struct throttles_scene){0};
+    stage_begin(1, 1024 * MIB);
+    (void)stage_spawn(0, &reader, NULL);
+    (void)stage_spawn(0, &cold, NULL);
+    stage_sleep(1000);
+    const uint64_t begin_ns = trp_clock_now();
+    while (scene.sent < 50000) { /* 5,000 a second, for 10 s. */
+        REQUIRE_OK(stage_publish(0, "feed", 8));
+        if (++scene.sent % 50 == 0) {
+            stage_sleep(10);
+        }
+    }
+    CHECK(trp_clock_now() - begin_ns < 12 * TRP_NS_PER_S);
+    stage_sleep(1000);
+    CHECK_EQ_U64(scene.got, scene.sent);
+    CHECK_EQ_U64(scene.got_cold, scene.sent);
+    stage_end();
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_new_subscriber_that_pauses_does_not_slow_its_topic),
     CHECK_CASE(a_round_of_grants_from_many_receivers_visits_them_only_a_few_times),
     CHECK_CASE(a_new_throttle_limits_a_sender_as_soon_as_the_first_does),
     CHECK_CASE(a_port_does_not_carry_a_clear_stamp_to_a_limited_topic),
