@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Three guests, each started in another way with node.reconnect, outlive the restart of their only server. */
+/* Three guests, each started in another way, outlive the restart of their only server. */
 
 #include <csignal>
 #include <thread>
@@ -80,12 +80,11 @@ try {
 void guests_outlive_their_server(troupe::node &from_run, const char *seed)
 {
     troupe::node first{{"node.bind", seed}};
-    troupe::node from_settings{
-        {"cluster.seeds", seed}, {"cluster.guest", "true"}, {"node.reconnect", "true"}};
+    troupe::node from_settings{{"cluster.seeds", seed}, {"cluster.guest", "true"}};
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     options.bind = "127.0.0.1:0";
     options.seeds = {&seed, 1};
-    options.guest = options.reconnect = true;
+    options.guest = true;
     troupe::node from_options(options);
     troupe::check(troupe_node_wait_up(from_run.raw(), 40000));
 
@@ -116,8 +115,7 @@ void a_loss_of_which_the_program_has_heard_fails_no_stop(const char *seed)
     troupe::node first{{"node.bind", seed}};
     first.spawn<Echo>();
     const auto join = [seed] {
-        return troupe::node{
-            {"cluster.seeds", seed}, {"cluster.guest", "true"}, {"node.reconnect", "true"}};
+        return troupe::node{{"cluster.seeds", seed}, {"cluster.guest", "true"}};
     };
     troupe::node guests[] = {join(), join(), join()};
     const auto witness = guests[0].spawn<Witness>();
@@ -150,7 +148,7 @@ int main() // NOLINT(bugprone-exception-escape): an exception fails the test.
                            "--admin.socket=none"};
     char *argv[] = {words[0].data(), words[1].data(), words[2].data(), words[3].data(), nullptr};
     troupe_main_options_t options = TROUPE_MAIN_OPTIONS_INIT;
-    options.reconnect = true;
+    options.reconnect = true; // It has no effect, but programs that set it must still compile.
     return troupe::program().run(4, argv, options, [&](troupe::node &node) {
         return std::jthread([&] {
             guests_outlive_their_server(node, seed.c_str());

@@ -49,7 +49,7 @@ static void configure_seeds_file(uint32_t index, troupe_node_options_t *options,
     options->seeds.len = 0;
     if (index == 0) {
         options->seeds_file = "seeds";
-        options->guest = options->reconnect = true;
+        options->guest = true;
     }
 }
 

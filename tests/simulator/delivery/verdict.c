@@ -9,7 +9,7 @@
  * 2. Without a fault, no call and no stop fails, and no drop is counted.
  * 3. A bystander's calls and its stop do not fail.
  * 4. If both sides still run at the end, messages arrive again.
- * 5. A guest loses its cluster only if the event leaves no choice. With node.reconnect, its node never ends. */
+ * 5. A guest loses its cluster only if the event leaves no choice. Its node never ends. */
 
 #include <stdio.h>
 
