@@ -28,8 +28,10 @@ static struct {
     long slow_each; /* Each such job takes `slow_ms`, and the others no time. 0: none does. */
     long slow_ms;
     long size;
-    long keys; /* The jobs have so many keys in turn; 0: none. These two need release 0.9. */
+    long keys; /* The jobs have so many keys in turn; 0: none. */
     long delay_ms;
+    long ids;  /* 1: each job has an id. */
+    long busy; /* So many jobs come first, with one key whose first job keeps failing. */
 } plan = {.size = 1};
 
 static troupe_joined_t *member;
@@ -56,6 +58,9 @@ static void must(troupe_err_t err)
 static troupe_err_t handle(const troupe_entry_t *entry, void *context)
 {
     (void)context;
+    if (entry->seq <= (uint64_t)plan.busy) {
+        return TROUPE_EFAILED;
+    }
     begun++;
     if (entry->bytes.data[0] != 0) {
         const long len = ++running;
@@ -81,7 +86,7 @@ static void *work(void *unused)
     return unused;
 }
 
-static void append(long len, long slow_each)
+static void append(long len, long slow_each, bool is_busy)
 {
     static char body[TROUPE_DURABLE_BODY_SIZE_MAX];
     troupe_producer_t *producer = NULL;
@@ -89,14 +94,18 @@ static void append(long len, long slow_each)
     for (long i = 0; i < len; i++) {
         body[0] = (char)(slow_each > 0 && i % slow_each == slow_each / 2);
         troupe_entry_options_t options = TROUPE_ENTRY_OPTIONS_INIT;
-#ifdef TROUPE_ENTRY_KEY_HEADER
         char key[32] = "";
         if (plan.keys > 0) {
             (void)snprintf(key, sizeof(key), "order-%ld", i % plan.keys);
         }
+        if (is_busy) {
+            (void)snprintf(key, sizeof(key), "busy");
+        }
+        if (plan.ids > 0) {
+            options.id = (troupe_text_t){(const char *)&i, sizeof(i)};
+        }
         options.key = troupe_text_from(key);
         options.delay_ms = (uint64_t)plan.delay_ms;
-#endif
         must(troupe_producer_send_with(producer, &options, type, body, (size_t)plan.size,
                                        PATIENCE_MS));
     }
@@ -119,7 +128,8 @@ static void read_plan(char **words)
     } fields[] = {{"workers=", &plan.workers}, {"warm=", &plan.warm},
                   {"jobs=", &plan.jobs},       {"slow_each=", &plan.slow_each},
                   {"slow_ms=", &plan.slow_ms}, {"size=", &plan.size},
-                  {"keys=", &plan.keys},       {"delay_ms=", &plan.delay_ms}};
+                  {"keys=", &plan.keys},       {"delay_ms=", &plan.delay_ms},
+                  {"ids=", &plan.ids},         {"busy=", &plan.busy}};
     for (; *words != NULL; words++) {
         troupe_err_t err = TROUPE_EINVAL;
         for (size_t i = 0; i < sizeof(fields) / sizeof(*fields); i++) {
@@ -144,8 +154,11 @@ int main(int argc, char **argv)
         member->node,
         TROUPE_WITH(type, .name = "job", .version = 1, .size_max = TROUPE_DURABLE_BODY_SIZE_MAX),
         &type));
-    append(plan.warm > 0 ? plan.warm : plan.jobs, plan.warm > 0 ? 0 : plan.slow_each);
+    const double append_begin_s = now_s();
+    append(plan.busy, 0, true);
+    append(plan.warm > 0 ? plan.warm : plan.jobs, plan.warm > 0 ? 0 : plan.slow_each, false);
     double begin_s = now_s();
+    const double append_s = begin_s - append_begin_s;
     const long workers = plan.workers;
     for (long i = 0; i < workers; i++) {
         must(pthread_create(&threads[i], NULL, work, NULL) == 0 ? TROUPE_OK : TROUPE_ENOMEM);
@@ -154,15 +167,16 @@ int main(int argc, char **argv)
         await_jobs(plan.warm);
         (void)usleep(200000);
         begin_s = now_s();
-        append(plan.jobs, plan.slow_each);
+        append(plan.jobs, plan.slow_each, false);
     }
     await_jobs(workers > 0 ? plan.warm + plan.jobs : 0);
     must(troupe_node_stop(member->node, PATIENCE_MS));
     for (long i = 0; i < workers; i++) {
         (void)pthread_join(threads[i], NULL);
     }
-    printf("{\"seconds\": %f, \"quick_seconds\": %f, \"at_once\": %ld, \"repeated\": %ld}\n",
+    printf("{\"seconds\": %f, \"quick_seconds\": %f, \"at_once\": %ld, \"repeated\": %ld, "
+           "\"append_seconds\": %f}\n",
            end_s - begin_s, quick_end_s - begin_s, (long)running_max,
-           workers > 0 ? begun - plan.warm - plan.jobs : 0);
+           workers > 0 ? begun - plan.warm - plan.jobs : 0, append_s);
     return 0;
 }

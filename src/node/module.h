@@ -33,7 +33,8 @@ typedef enum trp_start_stage {
 
 /* The phases of a stop or leave in which modules take part. shutdown.c has the whole table. */
 typedef enum trp_stop_phase {
-    TRP_PHASE_CORE, /* No module has a callback here. */
+    TRP_PHASE_CORE,        /* No module has a callback here. */
+    TRP_PHASE_FINISH_JOBS, /* Before the stop's time begins. Its deadline may be TRP_CLOCK_NEVER. */
     TRP_PHASE_MOVE_CLIENTS,
     TRP_PHASE_REFUSE_WORK, /* Must not wait. Its deadline is for work that has begun. */
     TRP_PHASE_END_SESSIONS,

@@ -4,6 +4,7 @@
 /* Consumers, ids, headers, and operating a durable topic, on whole nodes in virtual time. */
 
 #include "durable/durable.h"
+#include "durable/worker.h"
 #include "simulator/topic.h"
 
 static troupe_consumer_info_t described;
@@ -66,11 +67,11 @@ static void an_id_makes_a_repeat_harmless_for_an_hour(void)
     REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
     CHECK_EQ_U64(publish_with(producer, "first", 1), 1);
     send_values(producer, 2, 3);
-    CHECK_EQ_U64(publish_with(producer, "first", 9), 1);
+    CHECK_EQ_U64(publish_with(producer, "first", 1), 1);
     CHECK_OK(troupe_sim_store_lose_answers(sim, find_owner(), 1));
     CHECK_EQ_U64(publish_with(producer, "second", 4), 4);
     move_topic();
-    CHECK_EQ_U64(publish_with(producer, "second", 9), 4);
+    CHECK_EQ_U64(publish_with(producer, "second", 4), 4);
     troupe_sim_sleep(sim, 3600000);
     CHECK_EQ_U64(publish_with(producer, "first", 5), 5);
     read_log(node, 0);
@@ -148,7 +149,7 @@ static troupe_err_t fail_often(const troupe_entry_t *entry, void *context TRP_UN
     return entry->failures < 300 ? TROUPE_EFAILED : TROUPE_EEND;
 }
 
-static void a_worker_without_options_obeys_the_stored_ones(void)
+static void a_worker_without_options_resets_all_but_the_window(void)
 {
     troupe_node_t *node = begin(4);
     const troupe_consumer_options_t visitor = consumer;
@@ -159,9 +160,13 @@ static void a_worker_without_options_obeys_the_stored_ones(void)
     consume(node, 1, 1);
     CHECK_OK(troupe_consumer_seek(node, TOPIC, "billing", 1, PATIENCE_MS));
     move_topic();
-    CHECK_OK(troupe_consumer_run(node, &visitor, 1000, fail_often, NULL));
+    CHECK_OK(trp_worker_run_as_stored(node, &visitor, 1000, fail_often, NULL));
     CHECK_EQ_U64(describe(node).dead_letters, 0);
     CHECK(described.window == 1 && described.lag == 2 && described.retrying == 0);
+    consumer = visitor;
+    consume(node, 2, 2);
+    (void)describe(node);
+    CHECK(described.window == 1 && described.tries_max == 30 && described.backoff_ms == 1000);
     troupe_sim_destroy(&sim);
 }
 
@@ -352,7 +357,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_id_makes_a_repeat_harmless_for_an_hour),
     CHECK_CASE(each_entry_of_a_batch_with_ids_gets_its_own_number),
     CHECK_CASE(entries_that_keep_failing_hold_up_no_others),
-    CHECK_CASE(a_worker_without_options_obeys_the_stored_ones),
+    CHECK_CASE(a_worker_without_options_resets_all_but_the_window),
     CHECK_CASE(a_worker_that_makes_progress_does_not_time_out),
     CHECK_CASE(the_entries_of_a_node_that_is_down_do_not_wait_for_their_timeout),
     CHECK_CASE(an_entry_that_crashes_the_topics_own_node_becomes_a_dead_letter),

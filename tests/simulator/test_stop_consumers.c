@@ -178,17 +178,18 @@ static void a_job_that_outlasts_the_stop_comes_again_and_takes_no_time_from_late
     begin((struct consumers_scene){.job_ms = 20000, .stop_callback_ms = 3000});
     (void)stage_spawn(GUEST, &next_stage, NULL);
     start_first_job(GUEST);
-    CHECK_LE_U64(stop(GUEST), 11500);
+    CHECK_LE_U64(stop(GUEST), STOP_MS + 3500);
     CHECK(strstr(stage.warnings, "node.entries_unfinished") != NULL);
     CHECK_EQ_U64(end(), 1);
 }
 
-static void a_stop_in_a_cut_succeeds_although_the_verdict_cannot_be_sent(void)
+static void a_stop_in_a_cut_fails_because_the_verdict_cannot_be_sent(void)
 {
     begin((struct consumers_scene){.job_ms = 2000});
     start_first_job(GUEST);
     REQUIRE_OK(troupe_sim_partition(stage.sim, &(uint32_t){GUEST}, 1));
-    (void)stop(GUEST);
+    CHECK_ERR(troupe_node_stop(stage_node(GUEST), STOP_MS), TROUPE_ETIMEOUT);
+    CHECK(strstr(stage.warnings, "consumer.unacknowledged") != NULL);
     REQUIRE_OK(troupe_sim_heal(stage.sim));
     CHECK_EQ_U64(end(), 1);
 }
@@ -197,7 +198,7 @@ static void an_idle_thread_in_a_cut_fails_no_stop(void)
 {
     begin((struct consumers_scene){0});
     REQUIRE_OK(troupe_sim_thread(stage.sim, GUEST, consume, NULL));
-    stage_sleep(500);
+    stage_sleep(3000); /* The topic has confirmed the last verdicts by then. */
     REQUIRE_OK(troupe_sim_partition(stage.sim, &(uint32_t){GUEST}, 1));
     stage_sleep(8000);
     (void)stop(GUEST);
@@ -265,7 +266,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_leave_waits_for_the_job_and_ends_the_call_only_afterwards),
     CHECK_CASE(a_stop_finishes_the_work_that_the_job_passes_on),
     CHECK_CASE(a_job_that_outlasts_the_stop_comes_again_and_takes_no_time_from_later_steps),
-    CHECK_CASE(a_stop_in_a_cut_succeeds_although_the_verdict_cannot_be_sent),
+    CHECK_CASE(a_stop_in_a_cut_fails_because_the_verdict_cannot_be_sent),
     CHECK_CASE(an_idle_thread_in_a_cut_fails_no_stop),
     CHECK_CASE(a_stop_in_a_cut_fails_if_it_loses_a_producers_entry),
     CHECK_CASE(a_job_that_stops_its_own_node_does_not_wait_for_itself),

@@ -43,7 +43,6 @@ typedef struct trp_letter_queue {
     uint64_t counted;         /* Taken messages that the balance knows of. */
     pthread_t reader;         /* The thread that has taken a message last. */
     uint32_t batches;         /* Batches that troupe_inbox_run is handling. */
-    bool is_in_job;           /* See trp_inbox_set_in_job. */
     _Atomic bool has_limited; /* Senders have had to wait for it. Relaxed: only for a hint. */
     _Atomic uint64_t dropped;
     /* The mutex passes the messages, and this decides who owns one. */

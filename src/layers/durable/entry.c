@@ -5,6 +5,8 @@
 
 #include "durable/entry.h"
 
+#include "base/ascii.h"
+
 /* ---- numbers --------------------------------------------------------------------------------- */
 
 troupe_err_t trp_durable_put_numbers(trp_buf_t *out, const uint64_t *numbers, size_t len)
@@ -114,6 +116,12 @@ trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry)
     return extras;
 }
 
+bool trp_durable_is_key_header(trp_view_t name)
+{
+    return name.size == strlen(TROUPE_ENTRY_KEY_HEADER) &&
+           trp_ascii_ncasecmp((const char *)name.data, TROUPE_ENTRY_KEY_HEADER, name.size) == 0;
+}
+
 trp_view_t trp_durable_key(const trp_durable_extras_t *extras)
 {
     trp_view_t in = extras->headers;
@@ -121,7 +129,7 @@ trp_view_t trp_durable_key(const trp_durable_extras_t *extras)
     trp_view_t value;
     while (in.size > 0 && trp_view_take_block(&in, in.size, &name) == TROUPE_OK &&
            trp_view_take_block(&in, in.size, &value) == TROUPE_OK) {
-        if (trp_view_equal_string(name, TROUPE_ENTRY_KEY_HEADER)) {
+        if (trp_durable_is_key_header(name)) {
             return value;
         }
     }

@@ -70,6 +70,8 @@ troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras
 /* If the entry is a wrapper, makes it the entry inside, and returns the extras. Otherwise these are empty. */
 trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry);
 
+/* The case of the letters does not matter. */
+bool trp_durable_is_key_header(trp_view_t name);
 /* Empty if the entry has no key. */
 trp_view_t trp_durable_key(const trp_durable_extras_t *extras);
 

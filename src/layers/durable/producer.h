@@ -10,6 +10,10 @@
 
 #include "durable/client.h"
 
+/* Explains TROUPE_EEXIST to a client. */
+#define TRP_DURABLE_ID_IN_USE_TEXT                                                                 \
+    "a different entry has had this id in the last hour, so this one is not stored"
+
 struct troupe_producer {
     trp_durable_client_t client;
     troupe_inbox_t *inbox;
@@ -19,8 +23,12 @@ struct troupe_producer {
     uint32_t in_flight;
     size_t sent_size; /* Bytes sent since the producer last had nothing in flight. */
     uint64_t last;
-    troupe_err_t error; /* Not OK: the actor has given up. */
-    bool may_restart;   /* The program has got that error, so the next entry gets a new actor. */
+    uint64_t duplicates;
+    uint64_t refused_len;  /* Entries whose ids were in use: those that the next flush reports, */
+    uint64_t reported_len; /* and those that earlier ones have reported. */
+    bool has_unflushed;    /* No flush has told the program about its last entries. */
+    troupe_err_t error;    /* Not OK: the actor has given up. */
+    bool may_restart;      /* The program has got that error, so the next entry gets a new actor. */
     trp_buf_t entry;
     trp_buf_t scratch;
 };
@@ -28,8 +36,5 @@ struct troupe_producer {
 /* As troupe_producer_open. With `ends_if_full`, a full store stops the producer with EFULL. */
 troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
                                bool ends_if_full, troupe_producer_t **ret_producer);
-
-/* Whether the reply to troupe_producer_ask_with says that the topic already had the entry's id. Any thread. */
-bool trp_producer_is_duplicate(const troupe_reply_t *reply);
 
 #endif

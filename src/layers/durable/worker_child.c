@@ -13,6 +13,7 @@
 
 #define WORKER_PAUSE_MAX_MS 500u /* Between two looks at a parent that is stuck. */
 #define WORKER_PAUSE_TIMER 2u
+#define WORKER_UNREAD_TIMER 3u
 
 static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
                                       const troupe_reply_t *reply, void *context);
@@ -25,7 +26,7 @@ static bool worker_must_retire(troupe_actor_t *self, const trp_worker_t *worker)
         trp_entity_holds_up_move(trp_entity_of(parent))) {
         return true;
     }
-    return worker->has_waited && trp_worker_is_node_stopping(worker);
+    return trp_worker_is_node_stopping(worker);
 }
 
 /* Entries would time out in the mailbox of such a parent, and become dead letters without a try. */
@@ -113,12 +114,25 @@ static void worker_blame_batch(trp_worker_t *worker, trp_durable_batch_t batch)
     }
 }
 
+/* The time that the topic gives the parent for a batch, unless the job is renewed. */
+static uint64_t worker_batch_timeout_ms(const trp_worker_t *worker)
+{
+    return (uint64_t)worker->timeout_ms + worker->timeout_ms / TRP_DURABLE_BATCH_PART;
+}
+
+/* The timer's message has one byte, unlike that of a pause. */
+static void worker_check_later(troupe_actor_t *self, trp_worker_t *worker, uint64_t delay_ms)
+{
+    worker->is_checking = troupe_timer_once(self, WORKER_UNREAD_TIMER, delay_ms,
+                                            worker->client.type, "", 1) == TROUPE_OK;
+}
+
 static troupe_err_t worker_ask_parent(troupe_actor_t *self, trp_worker_t *worker,
                                       trp_durable_frame_t frame)
 {
-    const uint64_t timeout_ms =
-        trp_min(frame.batch.ack_timeout_ms + frame.batch.ack_timeout_ms / TRP_DURABLE_BATCH_PART,
-                TROUPE_ASK_TIMEOUT_MAX_MS);
+    const uint64_t timeout_ms = worker->job->is_renewed ? TROUPE_ASK_TIMEOUT_MAX_MS
+                                                        : trp_min(worker_batch_timeout_ms(worker),
+                                                                  TROUPE_ASK_TIMEOUT_MAX_MS);
     trp_buf_t before = worker->batch; /* The frame may point into it. */
     trp_buf_init(&worker->batch, UINT32_MAX);
     troupe_err_t err = trp_durable_put_frame(&worker->batch, &frame);
@@ -129,7 +143,13 @@ static troupe_err_t worker_ask_parent(troupe_actor_t *self, trp_worker_t *worker
     worker->settled_size = worker->verdicts.size;
     worker->is_unread = err == TROUPE_OK;
     if (err == TROUPE_OK) {
+        worker->ask = troupe_ask_last(self).id;
+        worker->asked_ns = troupe_now(self);
+        trp_job_begin(worker->job, worker->fetch.serial - 1, timeout_ms);
         worker_blame_batch(worker, frame.batch);
+    }
+    if (err == TROUPE_OK && worker->job->is_renewed && !worker->is_checking) {
+        worker_check_later(self, worker, worker_batch_timeout_ms(worker));
     }
     trp_buf_fini(&before);
     return err == TROUPE_OK ? err : trp_durable_client_pause(self, &worker->client);
@@ -160,6 +180,7 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
     trp_view_t verdicts = trp_view_make(reply->message.body, reply->message.size);
     uint8_t outcome = TRP_WORKER_GOES_ON;
     (void)context;
+    trp_job_end(worker->job);
     if (reply->error == TROUPE_OK && reply->message.type.id == worker->client.type.id &&
         trp_view_take_u8(&verdicts, &outcome) == TROUPE_OK) {
         worker->is_ending = outcome == TRP_WORKER_ENDS;
@@ -176,7 +197,6 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
         worker->commit = NULL;
     }
     trp_durable_frame_t rest;
-    worker->has_waited |= outcome == TRP_WORKER_HELD;
     if (outcome == TRP_WORKER_HELD && !worker_must_retire(self, worker) &&
         worker_find_rest(worker, &rest)) {
         return worker_ask_parent(self, worker, rest);
@@ -197,6 +217,9 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
     if (reply->error != TROUPE_OK ||
         trp_durable_client_read(&worker->client, &reply->message, TRP_DURABLE_FETCH, &frame) !=
             TROUPE_OK) {
+        if (worker->verdicts.size > 0) {
+            trp_job_note_miss(worker->job);
+        }
         return trp_durable_client_pause(self, &worker->client);
     }
     worker->client.misses = 0;
@@ -229,15 +252,36 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
 static troupe_err_t worker_start(troupe_actor_t *self, void *state, const void *args)
 {
     memcpy(state, args, sizeof(trp_worker_t));
+    TROUPE_TRY(trp_worker_start(state));
     return worker_fetch(self, state);
 }
 
-/* Its only mail is the end of a pause. */
+/* Only a job that has begun may take any time. A batch that waits in the mailbox of a held parent times out. */
+static troupe_err_t worker_check_unread(troupe_actor_t *self, trp_worker_t *worker)
+{
+    const troupe_actor_t *parent = trp_cell_find(self->dispatcher, self->parent);
+    const uint64_t until_ns = worker->asked_ns + trp_clock_from_ms(worker_batch_timeout_ms(worker));
+    worker->is_checking = false;
+    if (!worker->is_unread || parent == NULL || !trp_cell_has_mail(parent)) {
+        return TROUPE_OK;
+    }
+    if (troupe_now(self) < until_ns) {
+        worker_check_later(self, worker, trp_clock_left_ms(until_ns));
+        return TROUPE_OK;
+    }
+    trp_ask_cancel(self->dispatcher, worker->ask);
+    return worker_on_verdicts(self, worker, &(troupe_reply_t){.error = TROUPE_ETIMEOUT}, NULL);
+}
+
+/* Its only mail comes from its timers. */
 static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     trp_worker_t *worker = state;
-    return message->type.id == worker->client.type.id ? worker_fetch(self, worker) : TROUPE_OK;
+    if (message->type.id != worker->client.type.id) {
+        return TROUPE_OK;
+    }
+    return message->size == 0 ? worker_fetch(self, worker) : worker_check_unread(self, worker);
 }
 
 /* Gives back what the worker holds. If the parent has failed in a batch, that counts as a failure of its entries. */
@@ -247,6 +291,7 @@ static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     (void)reason;
     worker->is_ending = true;
     trp_buf_fini(&worker->batch);
+    trp_job_destroy(&worker->job);
     if (worker->commit != NULL) {
         worker->commit->stopped = *worker;
         worker->commit->worker = &worker->commit->stopped;
@@ -255,9 +300,7 @@ static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     worker_withdraw_unread(self, worker);
     const trp_durable_frame_t frame = trp_worker_frame(worker, 0);
     (void)!trp_durable_client_send(self, &worker->client, &frame, NULL);
-    if (worker->verdicts.size > 0) {
-        trp_durable_client_warn_of_verdicts(&worker->client, frame.consumer);
-    }
+    trp_durable_client_report_verdicts(&worker->client, &frame);
     trp_worker_fini(worker);
 }
 

@@ -75,6 +75,7 @@ static void worker_record(troupe_actor_t *self, troupe_ref_t asker, trp_view_t v
     if (worker == NULL || worker->commit != NULL || self->dispatcher->current != self) {
         return;
     }
+    trp_job_end(worker->job);
     worker->busy_ns += trp_clock_now() - worker->busy_since_ns;
     if (!trp_cell_is_stateful(self)) {
         trp_worker_set_verdicts(worker, verdicts);
@@ -257,6 +258,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     trp_worker_t *worker = trp_worker_find(self->dispatcher, message->sender);
     if (worker != NULL) {
         worker->is_unread = false;
+        trp_job_begin(worker->job, worker->fetch.serial - 1, worker->timeout_ms);
         worker->busy_since_ns = trp_clock_now();
     } else if (trp_worker_is_near(self->dispatcher, message->sender) &&
                trp_ask_owner(self->dispatcher, message->sender.id) == NULL) {

@@ -19,6 +19,10 @@
 #define TRP_STORE_CLOCK_SHARD (TRP_STORE_OWN_SHARD + 2)
 #define TRP_STORE_TRIMS_SHARD (TRP_STORE_OWN_SHARD + 3)   /* See entity/fence/trims.h. */
 #define TRP_STORE_DELAYED_SHARD (TRP_STORE_OWN_SHARD + 4) /* See durable/owner/delayed.h. */
+#define TRP_STORE_IDS_SHARD (TRP_STORE_OWN_SHARD + 5)     /* See durable/owner/ids.h. */
+
+/* The name of an APPEND that replaces another row. The log stores no names. */
+#define TRP_STORE_MOVED "moved"
 
 #define TRP_STORE_OUTBOX_NAME_SIZE 24u
 
@@ -55,13 +59,14 @@ static inline troupe_store_row_t trp_store_cluster_row(const char *name)
 }
 
 /* Whether rows add to the program's data: an entry, an event, or a state that replaces no events. A full database
- * refuses these, and keeps its last room for leases, positions, retention and deletion. */
+ * refuses these, and keeps its last room for leases, positions, moved rows, retention and deletion. */
 static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t len)
 {
     bool has_state = false;
     bool has_trim = false;
     for (const troupe_store_row_t *row = rows; len > 0; row++, len--) {
-        if (row->op == TROUPE_STORE_APPEND || trp_store_row_fills_outbox(row) ||
+        if ((row->op == TROUPE_STORE_APPEND && row->name.size == 0) ||
+            trp_store_row_fills_outbox(row) ||
             (row->op == TROUPE_STORE_PUT && row->shard == TRP_STORE_DELAYED_SHARD)) {
             return true;
         }

@@ -330,13 +330,19 @@ static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer,
     return wins ? memory_put_id(self, MEMORY_SHARDS, row->shard, next, writer) : TROUPE_OK;
 }
 
+static troupe_err_t memory_append(memory_store_t *self, troupe_store_row_t row)
+{
+    row.name = troupe_text_from("");
+    return memory_find(self, MEMORY_LOG, &row) != NULL ? TROUPE_EBODY
+                                                       : memory_put(self, MEMORY_LOG, row);
+}
+
 static troupe_err_t memory_change(memory_store_t *self, uint64_t writer,
                                   const troupe_store_row_t *row)
 {
     switch (row->op) {
     case TROUPE_STORE_APPEND:
-        return memory_find(self, MEMORY_LOG, row) != NULL ? TROUPE_EBODY
-                                                          : memory_put(self, MEMORY_LOG, *row);
+        return memory_append(self, *row);
     case TROUPE_STORE_PUT:
     case TROUPE_STORE_DELETE:
         return memory_change_cell(self, *row);

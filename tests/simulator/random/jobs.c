@@ -18,6 +18,9 @@
 #define JOBS_TIMEOUT_MS 20000u
 #define JOBS_DELAY_MAX_MS 20000u
 #define JOBS_WORK_MAX_MS 400u
+/* One run in eight begins with so many quick jobs that the default window parks some. */
+#define JOBS_BURST_LEN 2400u
+#define JOBS_BURST_WORK_MAX_MS 20u
 
 enum { JOBS_TICK = 1 }; /* The other timers have a job's number plus one as their key. */
 
@@ -47,18 +50,28 @@ typedef struct jobs_end {
     uint64_t fails;
 } jobs_end_t;
 
-static const troupe_consumer_options_t jobs_consumer = {.size = sizeof(jobs_consumer),
-                                                        .topic = JOBS_TOPIC,
-                                                        .name = "work",
-                                                        .window = 64,
-                                                        .ack_timeout_ms = 15000,
-                                                        .tries_max = 4,
-                                                        .backoff_ms = 100};
+static troupe_consumer_options_t jobs_consumer = {.size = sizeof(jobs_consumer),
+                                                  .topic = JOBS_TOPIC,
+                                                  .name = "work",
+                                                  .ack_timeout_ms = 15000,
+                                                  .tries_max = 4,
+                                                  .backoff_ms = 100};
 
 static job_t jobs[JOBS_MAX];
 static uint64_t jobs_len;
 static job_key_t job_keys[JOBS_KEYS];
 static bool is_removing;
+
+static uint64_t jobs_burst_len(void)
+{
+    return trp_hash_u64(record.plan->seed) % 8 == 0 ? JOBS_BURST_LEN : 0;
+}
+
+static uint64_t job_work_ms(uint64_t number)
+{
+    return trp_hash_u64(number) %
+           (number <= jobs_burst_len() ? JOBS_BURST_WORK_MAX_MS : JOBS_WORK_MAX_MS);
+}
 
 static uint64_t job_delay_ms(uint64_t number)
 {
@@ -135,8 +148,8 @@ static troupe_err_t jobs_begin(const troupe_entry_t *entry, void *context)
     jobs_check_delivery(entry, number);
     jobs_check_key(worker->life, entry, number);
     MUST(troupe_entry_keep(entry, &end.lease));
-    return troupe_timer_once(worker->self, number + 1, trp_hash_u64(number) % JOBS_WORK_MAX_MS,
-                             TROUPE_TYPE_BYTES, &end, sizeof(end));
+    return troupe_timer_once(worker->self, number + 1, job_work_ms(number), TROUPE_TYPE_BYTES, &end,
+                             sizeof(end));
 }
 
 static void jobs_finish(troupe_actor_t *self, const jobs_end_t *end)
@@ -196,6 +209,10 @@ static troupe_err_t jobs_receive(troupe_actor_t *self, void *state, const troupe
     if (!is_removing) {
         jobs_ask_for_removal(self);
     }
+    while (jobs_len < jobs_burst_len()) {
+        jobs[++jobs_len].sent_ms = record_now();
+        MUST(jobs_append(self, member, jobs_len));
+    }
     MUST(++jobs_len < JOBS_MAX ? TROUPE_OK : TROUPE_EFULL);
     jobs[jobs_len].sent_ms = record_now();
     MUST(jobs_append(self, member, trp_max(jobs_len - 1, 1)));
@@ -223,6 +240,7 @@ void jobs_start(life_t *life, troupe_node_t *node)
     const troupe_spawn_options_t spawn = {
         .size = sizeof(spawn), .args = &member, .args_size = sizeof(member)};
     if (record.plan->jobs) {
+        jobs_consumer.window = jobs_burst_len() > 0 ? 0 : 64;
         record_must_start(life, troupe_node_spawn(node, &behavior, &spawn, NULL));
     }
 }

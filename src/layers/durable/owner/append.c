@@ -5,29 +5,104 @@
 
 #include "durable/owner/append.h"
 
+#include "base/text.h"
 #include "durable/owner/cursor.h"
+#include "durable/owner/delayed.h"
+#include "durable/owner/ids.h"
 #include "durable/owner/queue.h"
+#include "entity/state/journal.h"
 
-troupe_err_t trp_durable_append(trp_durable_topic_t *topic, trp_durable_entry_t *entry,
-                                uint64_t now_ms)
+/* The receipt for an entry whose id an earlier one has. */
+static trp_durable_receipt_t append_judge(const trp_durable_new_entry_t *entry,
+                                          const trp_ids_record_t *id, const trp_ids_record_t *first)
 {
-    trp_durable_entry_t inner = *entry;
-    const trp_view_t id = trp_durable_unwrap(&inner).id;
-    entry->seq = trp_durable_ids_find(topic, id);
-    if (entry->seq != 0) {
+    const bool is_same = first->content == 0 || first->content == id->content;
+    const bool is_delayed = entry->delay_ms > 0 || (first->seq & TRP_IDS_DELAYED) != 0;
+    return (trp_durable_receipt_t){is_delayed ? TROUPE_DURABLE_END : first->seq,
+                                   is_same ? TRP_DURABLE_DUPLICATE : TRP_DURABLE_ID_IN_USE};
+}
+
+/* A flush only tells that some entry was refused. */
+static void append_log_refusal(trp_durable_topic_t *topic, trp_durable_entry_t entry)
+{
+    char texts[2][TRP_LOG_TEXT_SIZE_MAX / 4];
+    const trp_dispatcher_t *d = topic->self->dispatcher;
+    const trp_view_t name = topic->gauge.topic;
+    const trp_view_t id = trp_durable_unwrap(&entry).id;
+    TRP_LOG_LIMITED(d->runtime->log, &topic->id_log_limit, d->now, TROUPE_LOG_ENTITY,
+                    TROUPE_LOG_WARN, "entry.id_in_use", "topic=%s id=%s",
+                    trp_text_escape(texts[0], sizeof(texts[0]), name.data, name.size),
+                    trp_text_escape(texts[1], sizeof(texts[1]), id.data, id.size));
+}
+
+static troupe_err_t append_to_log(trp_durable_topic_t *topic, trp_durable_entry_t entry,
+                                  const trp_ids_record_t *id, uint64_t now_ms, bool is_moved)
+{
+    TROUPE_TRY(trp_durable_log_append(topic, now_ms, is_moved, &entry));
+    TROUPE_TRY(trp_ids_add(topic, *id, entry.seq));
+    return trp_durable_cursors_offer(topic, &entry);
+}
+
+troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_new_entry_t *entry,
+                                uint64_t now_ms, trp_durable_receipt_t *ret_receipt)
+{
+    const trp_ids_record_t id = trp_ids_describe(entry);
+    const trp_ids_record_t *first = trp_ids_find(topic, &id);
+    if (first != NULL) {
+        *ret_receipt = append_judge(entry, &id, first);
+        if (ret_receipt->outcome == TRP_DURABLE_ID_IN_USE) {
+            append_log_refusal(topic, trp_durable_entry_of(entry));
+        }
         return TROUPE_OK;
     }
-    TROUPE_TRY(trp_durable_log_append(topic, now_ms, entry));
-    if (id.size > 0) {
-        TROUPE_TRY(trp_durable_ids_add(topic, id));
+    if (entry->delay_ms == 0) {
+        *ret_receipt = (trp_durable_receipt_t){.seq = topic->entries.last + 1};
+        return append_to_log(topic, trp_durable_entry_of(entry), &id, now_ms, false);
     }
-    return trp_durable_cursors_offer(topic, entry);
+    *ret_receipt = (trp_durable_receipt_t){.seq = TROUPE_DURABLE_END};
+    TROUPE_TRY(trp_durable_delayed_add(topic, entry, now_ms));
+    return trp_ids_add(topic, id, TRP_IDS_DELAYED | topic->queue.serial);
+}
+
+/* Equal entries that were published hours apart for the same time are duplicates too. Stores of 0.9 have such an entry's
+ * record under its plain id. */
+troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_entry_t entry,
+                                    uint64_t now_ms)
+{
+    entry.delay_ms = 1;
+    const trp_ids_record_t id = trp_ids_describe(&entry);
+    const trp_ids_record_t due = trp_ids_when_due(id);
+    const trp_ids_record_t *plain = trp_ids_find(topic, &id);
+    if (trp_ids_find(topic, &due) != NULL || (plain != NULL && plain->content == 0)) {
+        return TROUPE_OK;
+    }
+    return append_to_log(topic, trp_durable_entry_of(&entry), &due, now_ms, true);
+}
+
+trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic,
+                                                const trp_durable_new_entry_t *entry,
+                                                trp_durable_next_t *next)
+{
+    const bool is_delayed = entry->delay_ms > 0;
+    const trp_ids_record_t id = trp_ids_describe(entry);
+    const trp_ids_record_t *first = trp_ids_find(topic, &id);
+    if (first != NULL) {
+        const trp_durable_receipt_t receipt = append_judge(entry, &id, first);
+        if (receipt.outcome == TRP_DURABLE_ID_IN_USE ||
+            first->seq != (is_delayed ? TRP_IDS_DELAYED | next->serial : next->seq)) {
+            return receipt;
+        }
+    }
+    if (is_delayed) {
+        next->serial++;
+        return (trp_durable_receipt_t){.seq = TROUPE_DURABLE_END};
+    }
+    return (trp_durable_receipt_t){.seq = next->seq++};
 }
 
 troupe_err_t trp_durable_append_finish(trp_durable_topic_t *topic)
 {
-    TROUPE_TRY(trp_durable_ids_save(topic));
-    TROUPE_TRY(trp_durable_ids_expire(topic));
+    TROUPE_TRY(trp_ids_save(topic));
     TROUPE_TRY(trp_durable_log_save(topic));
     TROUPE_TRY(trp_durable_queue_save(topic));
     return trp_durable_cursors_serve(topic);

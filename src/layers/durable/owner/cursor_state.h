@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A cursor's state, and the functions of cursor.c that the requests in consumer.c use.
+/* A cursor's state, and the functions of cursor.c and loading.c that the other files of consumers use.
  *
  * Thread rule: as log.h. */
 
@@ -9,7 +9,10 @@
 #define TROUPE_DURABLE_OWNER_CURSOR_STATE_H
 
 #include "base/multimap.h"
+#include "durable/owner/park.h"
 #include "durable/owner/window.h"
+
+#define TRP_CURSOR_LOADED_SIZE_MAX ((size_t)4 * 1024 * 1024) /* The copies of entries. */
 
 typedef struct trp_cursor_waiter {
     trp_node_link_t link;
@@ -30,6 +33,7 @@ typedef struct trp_cursor {
     trp_node_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
+    trp_park_t parking;
     trp_buf_t recent; /* These two are the stored records, until the topic starts. */
     trp_buf_t archive;
     uint64_t save_ns;         /* When the new leases must be stored; 0: there are none. */
@@ -39,7 +43,7 @@ typedef struct trp_cursor {
     uint64_t missed_logged;   /* The part of the window's `missed` that the log has had. */
     uint64_t finished;        /* The window's position when the cursor was last served. */
     /* The hash of the key that the log has named as filling the window; 0: none. */
-    uint32_t logged_key;
+    uint64_t logged_key;
     bool has_leases;     /* At the last review. So some jobs may be slow. */
     bool has_worker;     /* A worker has come since the load. Until then, no entries are loaded. */
     uint64_t reading;    /* The first entry of the page that is being read; 0: none. */
@@ -62,6 +66,8 @@ typedef struct trp_cursor {
 
 /* NULL: the topic has no such consumer. */
 trp_cursor_t *trp_cursor_find(const trp_durable_topic_t *topic, trp_view_t name);
+/* NULL: the consumer with that `id` was removed or moved. */
+trp_cursor_t *trp_cursor_find_id(const trp_durable_topic_t *topic, uintptr_t id);
 /* NULL: no memory. */
 trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name);
 void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter);
@@ -82,10 +88,15 @@ uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_
                              bool is_pulled);
 /* Handles timeouts and dead letters, delivers to the waiting workers, and saves the window. */
 troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor);
+/* Saves the window, at once if it has changed. */
+troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* The number of unfinished entries. */
 uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cursor);
 /* Finds the entries that wait for their key, and returns the first slot whose key must be read for that, or NULL. */
 const trp_window_slot_t *trp_cursor_block(const trp_durable_topic_t *topic, trp_cursor_t *cursor);
+/* Starts to read `len` entries from `first` on, unless another page is being read. */
+troupe_err_t trp_cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t first,
+                             uint64_t len);
 /* Starts to read the entries that are delivered next, unless they are in memory. */
 troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Marks a held entry as kept. If memory is short, drops the copy, so that kept entries can fill the whole window. */

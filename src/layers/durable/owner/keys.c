@@ -5,7 +5,7 @@
 
 #include "durable/owner/keys.h"
 
-#define KEYS_HASH_MARK (UINT32_C(1) << 31) /* Keeps a hash apart from the values that are none. */
+#define KEYS_HASH_MARK (UINT64_C(1) << 63) /* Keeps a hash apart from the values that are none. */
 #define KEYS_SET_LEN (2 * TROUPE_CONSUMER_WINDOW_MAX)
 
 void trp_keys_note(trp_window_t *window, trp_window_slot_t *slot, trp_view_t key)
@@ -14,14 +14,14 @@ void trp_keys_note(trp_window_t *window, trp_window_slot_t *slot, trp_view_t key
         slot->key = TRP_WINDOW_KEY_NONE;
         return;
     }
-    slot->key = (uint32_t)trp_hash_bytes(key.data, key.size, 0) | KEYS_HASH_MARK;
+    slot->key = trp_hash_bytes(key.data, key.size, 0) | KEYS_HASH_MARK;
     window->has_keys = true;
 }
 
 /* Returns whether the set had the hash before. The set is never more than half full. */
-static bool keys_add(uint32_t set[KEYS_SET_LEN], uint32_t hash)
+static bool keys_add(uint64_t set[KEYS_SET_LEN], uint64_t hash)
 {
-    uint32_t at = hash % KEYS_SET_LEN;
+    size_t at = hash % KEYS_SET_LEN;
     while (set[at] != 0 && set[at] != hash) {
         at = (at + 1) % KEYS_SET_LEN;
     }
@@ -35,10 +35,11 @@ const trp_window_slot_t *trp_keys_block(trp_window_t *window, uint64_t expired, 
     if (!window->has_keys) {
         return NULL;
     }
-    uint32_t seen[KEYS_SET_LEN] = {0};
+    uint64_t seen[KEYS_SET_LEN] = {0};
     const size_t len = trp_min(trp_window_len(window), window->options.len);
     const trp_window_slot_t *unknown = NULL;
     const trp_window_slot_t *blocking = NULL;
+    const bool has_parked = trp_parked_len(&window->parked) > 0;
     window->blocked_len = 0;
     for (size_t i = 0; i < len; i++) {
         trp_window_slot_t *slot = &trp_window_slots(window)[i];
@@ -48,7 +49,9 @@ const trp_window_slot_t *trp_keys_block(trp_window_t *window, uint64_t expired, 
         if (!trp_keys_has_key(slot)) {
             continue;
         }
-        const bool must_wait = keys_add(seen, slot->key) || unknown != NULL;
+        const bool must_wait =
+            keys_add(seen, slot->key) || unknown != NULL ||
+            (has_parked && trp_parked_blocks(&window->parked, slot->seq, slot->key));
         blocking = unknown;
         slot->is_blocked = must_wait && slot->state == TRP_WINDOW_DUE;
         window->blocked_len += slot->is_blocked;
@@ -62,7 +65,7 @@ const trp_window_slot_t *trp_keys_block(trp_window_t *window, uint64_t expired, 
 /* The majority vote of Boyer and Moore: if a key has over half of the slots, it is the candidate in the end. */
 const trp_window_slot_t *trp_keys_find_majority(const trp_window_t *window, trp_view_t *ret_key)
 {
-    uint32_t candidate = 0;
+    uint64_t candidate = 0;
     size_t lead = 0;
     TRP_WINDOW_FOREACH (slot, window) {
         if (lead == 0) {

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A consumer's position: a *slot* for each unfinished entry up to `high`. All other entries up to there are finished.
+/* A consumer's position: a *slot* for each unfinished entry up to `high`. All other entries up to there are finished,
+ * or parked (parked.h).
  *
  *     finished | slot  done  done  slot  slot  done | not looked at
  *                                               high
@@ -10,7 +11,7 @@
  * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
  * merged even if the first is newer.
  *
- * A slot that is held, delayed or doomed also has a *record*. The records are the `type` of the first cell, so each
+ * A slot that is held, delayed or doomed, or has lost a node, also has a *record*. The records are the `type` of the first cell, so each
  * write of the position also replaces or clears them. If they outgrow WINDOW_RECENT_SIZE_MAX, they move to a
  * third cell, the *archive*, and later saves hold only the records that have changed since.
  *
@@ -22,6 +23,7 @@
 #define TROUPE_DURABLE_OWNER_WINDOW_H
 
 #include "durable/owner/log.h"
+#include "durable/owner/parked.h"
 
 /* Why a delivery has failed. The values are stored. */
 typedef enum trp_window_cause {
@@ -54,8 +56,9 @@ typedef struct trp_window_slot {
     uint64_t node;
     uint64_t serial; /* The serial of the FETCH that took the entry. */
     uint64_t spent;  /* The last lease whose worker has reported a failure. */
+    uint64_t key;    /* A hash of the entry's key (keys.h). */
     uint32_t failures;
-    uint32_t key;     /* A hash of the entry's key (keys.h). */
+    uint8_t losses;   /* The failures in which the worker's node was lost. */
     uint8_t state;    /* A trp_window_state_t. */
     uint8_t cause;    /* A trp_window_cause_t, for the last failure. */
     bool is_archived; /* The archive has its present record. */
@@ -86,7 +89,11 @@ typedef struct trp_window {
     uint64_t missed_at;  /* before this one. */
     uint64_t generation; /* A seek or lost commits raise it, which voids earlier deliveries. */
     trp_window_options_t options;
+    /* The last worker has not chosen these options. That is not stored, because each FETCH says it. */
+    bool has_default_tries;
+    bool has_default_backoff;
     trp_buf_t slots; /* Sorted by `seq`. */
+    trp_parked_t parked;
     size_t loaded_size;
     size_t blocked_len;
     bool has_keys;        /* Some entry has had a key. Until then, no slot is blocked. */
@@ -109,10 +116,22 @@ static inline trp_window_slot_t *trp_window_slots(const trp_window_t *window)
     return (void *)window->slots.data;
 }
 
+/* The entry before the first slot. */
+static inline uint64_t trp_window_base(const trp_window_t *window)
+{
+    return trp_window_len(window) > 0 ? trp_window_slots(window)->seq - 1 : window->high;
+}
+
 /* All entries up to this one are acknowledged, dead or expired. */
 static inline uint64_t trp_window_finished(const trp_window_t *window)
 {
-    return trp_window_len(window) > 0 ? trp_window_slots(window)->seq - 1 : window->high;
+    return trp_min(trp_window_base(window), trp_parked_lowest(&window->parked) - 1);
+}
+
+/* The entries that wait for their key, as of the last trp_keys_block. */
+static inline uint64_t trp_window_blocked_len(const trp_window_t *window)
+{
+    return window->blocked_len + window->parked.blocked.len;
 }
 
 static inline bool trp_window_is_leased(const trp_window_slot_t *slot)
@@ -125,6 +144,11 @@ static inline bool trp_window_is_held(const trp_window_slot_t *slot)
     return slot->state == TRP_WINDOW_IN_BATCH || trp_window_is_leased(slot);
 }
 
+static inline bool trp_window_is_due(const trp_window_slot_t *slot, uint64_t now)
+{
+    return !trp_window_is_held(slot) && slot->due_ns <= now && !slot->is_blocked;
+}
+
 /* Also call it with the present state after any other change of the slot's record. Set `worker` before a held state. */
 void trp_window_set_state(trp_window_slot_t *slot, trp_window_state_t state);
 
@@ -134,11 +158,21 @@ void trp_window_fini(trp_window_t *window);
 
 /* Stores the options that a request has given. */
 void trp_window_take_options(trp_window_t *window, const trp_durable_options_t *given);
+/* The same for a worker. An option that it has not given returns to its default, except the window, on which order depends. */
+void trp_window_take_worker_options(trp_window_t *window, const trp_durable_options_t *given);
+
+void trp_window_count_failure(trp_window_slot_t *slot, trp_window_cause_t cause);
+/* How often the entry may still fail. The last of these failures makes it a dead letter. */
+uint64_t trp_window_tries_left(const trp_window_t *window, const trp_window_slot_t *slot);
+/* The wait after the entry's next failure. */
+uint64_t trp_window_backoff_ms(const trp_window_t *window, const trp_window_slot_t *slot);
 
 /* NULL: the entry has no slot. */
 trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq);
 /* Adds a slot for the entry after `high`. The other slots may move. NULL: no memory. */
 trp_window_slot_t *trp_window_extend(trp_window_t *window);
+/* Adds a copy of the slot, for an entry that was parked. The other slots may move. ENOMEM. */
+troupe_err_t trp_window_insert(trp_window_t *window, const trp_window_slot_t *slot);
 /* Adds slots up to that entry, if a window can hold them. An earlier owner may have delivered it. ENOMEM. */
 troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq);
 
@@ -148,7 +182,8 @@ troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot,
 void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot);
 /* An empty text removes the error. So does a lack of memory. */
 void trp_window_set_error(trp_window_slot_t *slot, trp_view_t text);
-/* Follow it with trp_window_compact. */
+/* These end a slot, because its entry is parked or finished. Follow them with trp_window_compact. */
+void trp_window_release(trp_window_t *window, trp_window_slot_t *slot);
 void trp_window_finish(trp_window_t *window, trp_window_slot_t *slot);
 void trp_window_compact(trp_window_t *window);
 /* Counts the entries up to `expired` as missed, except kept ones, and loaded ones that are held or given up. */

@@ -1,0 +1,227 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "durable/jobs.h"
+
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "entity/mail/send.h"
+
+#define JOBS_TICK_NS TRP_NS_PER_S
+/* A renewal gives the rest of a batch back, so the first one must come after the worker has stopped beginning entries. */
+#define JOBS_RENEW_NS (TRP_DURABLE_ACK_TIMEOUT_MS / 3 * TRP_NS_PER_MS)
+#define JOBS_CONFIRM_NS (10 * TRP_NS_PER_S) /* A stop waits so long for a topic that is away. */
+#define JOBS_WARN_NS                                                                               \
+    (60 * TRP_NS_PER_S) /* Further warnings come whenever a job's age has doubled. */
+
+static_assert(TRP_DURABLE_BATCH_PART > 3, "see JOBS_RENEW_NS");
+
+#define JOB_OF(at) TRP_CONTAINER_OF(at, trp_job_t, link)
+
+/* ---- the alarm ------------------------------------------------------------------------------- */
+
+/* A copy of a job, for use outside the mutex. */
+typedef struct jobs_due {
+    trp_durable_client_t client;
+    char consumer[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    trp_durable_renew_t renew;
+    uint64_t warning_s; /* The job's age if a warning is due, or else 0. */
+} jobs_due_t;
+
+/* Returns whether the job is to be renewed now. */
+static bool jobs_take_due(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
+{
+    const uint64_t begun_ns = atomic_load(&job->begun_ns);
+    if (!job->is_renewed || begun_ns == 0 ||
+        now < trp_max(begun_ns, job->renewed_ns) + JOBS_RENEW_NS) {
+        return false;
+    }
+    const trp_durable_renew_t renew = {job->client.id, atomic_load(&job->serial),
+                                       atomic_load(&job->seq)};
+    if (atomic_load(&job->begun_ns) != begun_ns) {
+        return false; /* The numbers may belong to the next batch. */
+    }
+    *ret_due = (jobs_due_t){.client = job->client, .renew = renew};
+    memcpy(ret_due->consumer, job->consumer, sizeof(job->consumer));
+    job->renewed_ns = now;
+    const uint64_t warned_age_ns = trp_max(job->warned_ns, begun_ns) - begun_ns;
+    if (now - begun_ns >= trp_max(JOBS_WARN_NS, 2 * warned_age_ns)) {
+        job->warned_ns = now;
+        ret_due->warning_s = (now - begun_ns) / TRP_NS_PER_S;
+    }
+    return true;
+}
+
+static void jobs_renew(trp_dispatcher_t *d, const jobs_due_t *due)
+{
+    const trp_durable_client_t *client = &due->client;
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_RENEW,
+                                       .consumer = trp_view_from_string(due->consumer),
+                                       .renew = due->renew};
+    const troupe_entity_t topic = troupe_entity(client->kind, client->topic);
+    uint8_t bytes[TROUPE_DURABLE_NAME_SIZE_MAX + 5 * TRP_VARINT_SIZE_MAX];
+    trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
+    (void)!trp_durable_put_frame(&out, &frame);
+    trp_entity_notify(d, &topic, client->type, trp_buf_view(&out));
+
+    char names[2][TRP_LOG_TEXT_SIZE_MAX / 4];
+    const uint64_t seq = due->renew.running_seq;
+    TRP_LOG(
+        due->warning_s != 0 ? d->runtime->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
+        "consumer.long_job", "topic=%s consumer=%s seq=%llu seconds=%llu advice=%s",
+        trp_text_escape(names[0], sizeof(names[0]), client->topic, strlen(client->topic)),
+        trp_text_escape(names[1], sizeof(names[1]), due->consumer, strlen(due->consumer)),
+        (unsigned long long)(seq != TROUPE_DURABLE_END ? seq : 0),
+        (unsigned long long)due->warning_s,
+        "the job keeps its entry until it ends; choose a timeout to have hung jobs tried again");
+}
+
+/* Renews the jobs that are due. Returns false if the node has no more workers. */
+static bool jobs_renew_all(trp_dispatcher_t *d, trp_jobs_t *jobs)
+{
+    trp_buf_t list;
+    trp_buf_init(&list, SIZE_MAX);
+    pthread_mutex_lock(&jobs->mutex);
+    TRP_LIST_FOREACH (link, &jobs->workers) {
+        jobs_due_t due;
+        if (jobs_take_due(JOB_OF(link), d->now, &due)) {
+            (void)!trp_buf_append(&list, &due, sizeof(due)); /* A job can miss two renewals. */
+        }
+    }
+    const bool has_workers = !trp_list_is_empty(&jobs->workers);
+    jobs->is_ticking = has_workers;
+    pthread_mutex_unlock(&jobs->mutex);
+    for (size_t i = 0; i < list.size / sizeof(jobs_due_t); i++) {
+        jobs_renew(d, &((const jobs_due_t *)(const void *)list.data)[i]);
+    }
+    trp_buf_fini(&list);
+    return has_workers;
+}
+
+static void jobs_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_jobs_t *jobs = TRP_CONTAINER_OF(alarm, trp_jobs_t, alarm);
+    const uint64_t boot_ns = trp_clock_boot();
+    if (boot_ns >= atomic_load(&jobs->tick_ns) + jobs->down_ns) {
+        atomic_store(&jobs->woken_ns, boot_ns);
+    }
+    atomic_store(&jobs->tick_ns, boot_ns);
+    if (jobs_renew_all(d, jobs)) {
+        trp_alarm_set(d, alarm, d->now + trp_min(JOBS_TICK_NS, jobs->down_ns / 2));
+    }
+}
+
+static void jobs_start_alarm(trp_dispatcher_t *d, void *payload, size_t size TRP_UNUSED)
+{
+    trp_alarm_t *alarm = *(trp_alarm_t **)payload;
+    jobs_on_alarm(d, alarm);
+}
+
+/* ---- the node's jobs ------------------------------------------------------------------------- */
+
+void trp_jobs_init(trp_jobs_t *jobs, uint64_t down_ns)
+{
+    *jobs = (trp_jobs_t){.alarm.fn = jobs_on_alarm, .down_ns = down_ns};
+    (void)pthread_mutex_init(&jobs->mutex, NULL);
+    trp_list_init(&jobs->workers);
+}
+
+void trp_jobs_fini(trp_jobs_t *jobs)
+{
+    TRP_LIST_FOREACH_SAFE (link, &jobs->workers) {
+        trp_free(JOB_OF(link));
+    }
+    (void)pthread_mutex_destroy(&jobs->mutex);
+}
+
+/* A handler that stops its own node cannot wait for itself. */
+size_t trp_jobs_count(trp_jobs_t *jobs)
+{
+    const uint64_t now = trp_clock_now();
+    size_t len = 0;
+    pthread_mutex_lock(&jobs->mutex);
+    TRP_LIST_FOREACH (link, &jobs->workers) {
+        const trp_job_t *job = JOB_OF(link);
+        len += now < atomic_load(&job->until_ns) && !pthread_equal(job->thread, pthread_self());
+    }
+    pthread_mutex_unlock(&jobs->mutex);
+    return len;
+}
+
+/* ---- one worker ------------------------------------------------------------------------------ */
+
+troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_durable_client_t *client,
+                            const char *consumer, bool is_renewed, trp_job_t **ret_job)
+{
+    trp_job_t *job = trp_alloc(sizeof(*job));
+    if (job == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *job = (trp_job_t){
+        .jobs = jobs, .client = *client, .is_renewed = is_renewed, .thread = pthread_self()};
+    (void)trp_text_copy(job->consumer, sizeof(job->consumer), consumer);
+    trp_runtime_t *runtime = trp_node_runtime(client->node);
+    trp_alarm_t *alarm = &jobs->alarm;
+    troupe_err_t err = TROUPE_OK;
+    pthread_mutex_lock(&jobs->mutex);
+    trp_list_push_back(&jobs->workers, &job->link);
+    if (!jobs->is_ticking) { /* Under the mutex, so that no other worker relies on a task that fails. */
+        atomic_store(&jobs->tick_ns, trp_clock_boot());
+        err = trp_runtime_post(runtime, trp_runtime_system_index(runtime), jobs_start_alarm,
+                               (const void *)&alarm, sizeof(void *));
+        jobs->is_ticking = err == TROUPE_OK;
+    }
+    pthread_mutex_unlock(&jobs->mutex);
+    if (err != TROUPE_OK) {
+        trp_job_destroy(&job);
+        return err;
+    }
+    *ret_job = job;
+    return TROUPE_OK;
+}
+
+void trp_job_destroy(trp_job_t **job_p)
+{
+    trp_job_t *job = *job_p;
+    if (job != NULL) {
+        pthread_mutex_lock(&job->jobs->mutex);
+        trp_list_remove(&job->link);
+        pthread_mutex_unlock(&job->jobs->mutex);
+        trp_free_p((void *)job_p);
+    }
+}
+
+void trp_job_begin(trp_job_t *job, uint64_t serial, uint64_t timeout_ms)
+{
+    atomic_store(&job->begun_ns, 0); /* See jobs_take_due. */
+    atomic_store(&job->serial, serial);
+    trp_job_set_entry(job, TROUPE_DURABLE_END);
+    trp_job_extend(job, timeout_ms);
+    atomic_store(&job->begun_ns, trp_clock_now());
+}
+
+void trp_job_extend(trp_job_t *job, uint64_t timeout_ms)
+{
+    atomic_store(&job->until_ns, job->is_renewed ? TRP_CLOCK_NEVER
+                                                 : trp_clock_now() + trp_clock_from_ms(timeout_ms));
+}
+
+void trp_job_end(trp_job_t *job)
+{
+    const bool is_stopping = atomic_load(&job->jobs->is_stopping);
+    atomic_store(&job->begun_ns, 0);
+    atomic_store(&job->until_ns, is_stopping ? trp_clock_now() + JOBS_CONFIRM_NS : 0);
+}
+
+void trp_job_note_miss(trp_job_t *job)
+{
+    if (!atomic_load(&job->jobs->is_stopping)) {
+        atomic_store(&job->until_ns, trp_clock_now() + JOBS_CONFIRM_NS);
+    }
+}
+
+void trp_job_note_answer(trp_job_t *job)
+{
+    atomic_store(&job->until_ns, 0);
+}

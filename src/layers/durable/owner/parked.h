@@ -1,0 +1,72 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The index of a consumer's *parked* entries, which have left the window to wait for a retry or for their key. Their slots are
+ * cells in the store (park.h). Memory has a bit for each entry, and a record for each key.
+ *
+ * The unfinished entries of one key lie in this order, and any part may be empty:
+ *
+ *     a parked retry, or slots in the window | the key's parked *queue* | newer slots in the window
+ *
+ * Thread rule: as log.h. */
+
+#ifndef TROUPE_DURABLE_OWNER_PARKED_H
+#define TROUPE_DURABLE_OWNER_PARKED_H
+
+#include "base/list.h"
+#include "base/number.h"
+#include "durable/owner/seq_set.h"
+
+/* The parked entries that wait for one key. None lies outside `first` to `last`. */
+typedef struct trp_parked_queue {
+    trp_node_link_t ready;
+    uint64_t key;
+    uint64_t first;
+    uint64_t last;
+} trp_parked_queue_t;
+
+typedef struct trp_parked {
+    uint64_t id;      /* Begins the names of the cells; 0: there are none. */
+    uint64_t skipped; /* The entries up to this one have expired, though their cells may be left. */
+    trp_seq_set_t retries;
+    trp_seq_set_t blocked;
+    trp_map_t retry_of_key; /* The number of the key's first entry, if that is a parked retry. */
+    trp_map_t queue_of_key;
+    trp_list_t ready; /* The queues whose key may be free. */
+    uint64_t due_ms;  /* No retry is due earlier, except in a page that is being read. */
+    bool has_dropped; /* Entries have gone without their cells. */
+} trp_parked_t;
+
+static inline uint64_t trp_parked_len(const trp_parked_t *parked)
+{
+    return parked->retries.len + parked->blocked.len;
+}
+
+/* UINT64_MAX: no entry is parked. */
+static inline uint64_t trp_parked_lowest(const trp_parked_t *parked)
+{
+    return trp_min(trp_seq_set_lowest(&parked->retries), trp_seq_set_lowest(&parked->blocked));
+}
+
+void trp_parked_init(trp_parked_t *parked);
+void trp_parked_fini(trp_parked_t *parked);
+
+/* `key` is a hash, or 0 for a retry without a key. ENOMEM. */
+troupe_err_t trp_parked_add_retry(trp_parked_t *parked, uint64_t seq, uint64_t key,
+                                  uint64_t due_ms);
+troupe_err_t trp_parked_add_blocked(trp_parked_t *parked, uint64_t seq, uint64_t key);
+/* These take an entry that returns to the window. A queue's entries return in order. False: the entry is not parked. */
+bool trp_parked_take_retry(trp_parked_t *parked, uint64_t seq, uint64_t key);
+bool trp_parked_take_blocked(trp_parked_t *parked, uint64_t seq, uint64_t key);
+
+/* Whether an earlier entry with that key may be parked. */
+bool trp_parked_blocks(const trp_parked_t *parked, uint64_t seq, uint64_t key);
+/* An entry with that key has finished, so the key's queue may go on. */
+void trp_parked_wake(trp_parked_t *parked, uint64_t key);
+
+/* Drops the retry of an entry that an earlier try has finished after all. */
+void trp_parked_finish_retry(trp_parked_t *parked, uint64_t seq);
+/* Drops the entries up to `expired`, and returns how many there were. */
+uint64_t trp_parked_skip(trp_parked_t *parked, uint64_t expired);
+
+#endif
