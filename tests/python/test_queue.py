@@ -4,6 +4,7 @@
 """Durable topics as a job queue: retries, dead letters, keys and delays."""
 
 import asyncio
+import contextlib
 import json
 import logging
 import math
@@ -12,6 +13,8 @@ import queue
 import subprocess
 import threading
 import time
+from typing import Any
+from unittest.mock import patch
 
 from harness import BUILD, PATIENCE, case, eventually, main, only_server, raises, troupe
 
@@ -181,9 +184,62 @@ async def a_delayed_entry_has_no_number_and_never_comes_early():
             assert (entry.seq, entry.text, entry.key) == (1, "soon", "k") and time.monotonic() - began >= 0.5
             assert await node.append("jobs", "now", delay=0) == 2
             assert json.loads(durable("jobs", "--json"))["delayed"] == 1
-            for wrong in -1, 367 * 86400:
+            assert await node.append("jobs", "overdue", delay=-0.01) == 3
+            for wrong in math.nan, 367 * 86400:
                 with raises(troupe.Invalid, "delay must be from 0 to 31622400 seconds"):
                     await node.append("jobs", "", delay=wrong)
+
+
+async def resolved(result: Any) -> Any:
+    return await result if asyncio.iscoroutine(result) else result
+
+
+@case
+async def an_append_tells_a_duplicate_from_another_entry_with_its_id() -> None:
+    with only_server(*STORE) as (address, _), troupe.Node(seeds=address) as blocking:
+        async with troupe.aio.Node(seeds=address) as in_loop:
+            for topic, node in ("blocking", blocking), ("in_loop", in_loop):
+                for id, delay, seq in ("now", None, 1), ("later", 3600, None):
+                    assert await resolved(node.append(topic, "tea", id=id, delay=delay, duplicate_ok=False)) == seq
+                    assert await resolved(node.append(topic, "tea", id=id, delay=delay)) == seq
+                    with raises(troupe.Duplicate, id) as caught:
+                        await resolved(node.append(topic, "tea", id=id, delay=delay, duplicate_ok=False))
+                    assert caught[0].seq == seq
+                    with raises(troupe.IdInUse, f"a different entry of {topic} has had the id '{id}' in the last hour"):
+                        await resolved(node.append(topic, "gin", id=id, delay=delay))
+                assert await resolved(node.append(topic, "gin")) == 2
+
+
+@case
+async def an_append_that_times_out_says_that_it_may_be_stored() -> None:
+    with troupe.Node() as blocking:
+        async with troupe.aio.Node() as in_loop:
+            for node in blocking, in_loop:
+                with raises(troupe.Timeout, "store.url; the entry may still be stored"):
+                    await resolved(node.append("jobs", "", timeout=0.1))
+                # Python's own timeout comes only if the library's is late.
+                with patch("troupe._blocking.GRACE", -0.9), patch("troupe.aio.GRACE", -0.9):
+                    with patch.object(node, "_check_offered"):
+                        with raises(troupe.Timeout, "within 1 s; the entry may still be stored"):
+                            await resolved(node.append("jobs", "", timeout=1))
+                with contextlib.suppress(troupe.Timeout):  # The entries are still queued.
+                    await resolved(node.close(0))
+
+
+@case
+async def the_log_of_a_failure_names_the_job() -> None:
+    async def cancelled(_: troupe.Entry) -> None:
+        raise asyncio.CancelledError
+
+    records = warnings()
+    with only_server(*STORE) as (address, _):
+        async with troupe.aio.Node(seeds=address) as node:
+            await node.append("jobs", "", id="bill-7", key="order-7")
+            for name, handler in ("raises", lambda _: 1 / 0), ("cancelled", cancelled):
+                node.consume("jobs", name, handler, tries=2, backoff=0.01)
+                for number in 1, 2:
+                    assert await asyncio.to_thread(records.get, timeout=PATIENCE) == (
+                        f"the consumer {name} of jobs has raised: seq=1 id='bill-7' key='order-7' try={number}")
 
 
 if __name__ == "__main__":

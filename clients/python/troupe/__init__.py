@@ -20,15 +20,15 @@ with _contextlib.suppress(ImportError):
 
 from . import _native
 from ._blocking import Actor, Node, Ref, Subscription
-from ._errors import Error, Failed, Invalid, NotFound, Retry, Stopped, Timeout
+from ._errors import Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout
 from ._handlers import Consumer
 from ._message import Entry, Message, Outage, State, StatePage
 
-__all__ = ["Actor", "Consumer", "Entry", "Error", "Failed", "Invalid", "Message", "Node", "NotFound", "Outage", "Ref",
-           "Retry", "State", "StatePage", "Stopped", "Subscription", "Timeout"]
+__all__ = ["Actor", "Consumer", "Duplicate", "Entry", "Error", "Failed", "IdInUse", "Invalid", "Message", "Node",
+           "NotFound", "Outage", "Ref", "Retry", "State", "StatePage", "Stopped", "Subscription", "Timeout"]
 __version__ = _native.version
 
-for _error in Error, Failed, Invalid, NotFound, Retry, Stopped, Timeout:
+for _error in Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout:
     _error.__module__ = __name__  # For tracebacks.
 
 if _typing.TYPE_CHECKING:

@@ -50,6 +50,19 @@ class Invalid(Error, ValueError):
     code = EINVAL
 
 
+class IdInUse(Invalid):
+    """An append has stored nothing, because a different entry has had its id in the last hour."""
+
+    code = EEXIST
+
+
+class Duplicate(Error):
+    """With `duplicate_ok=False`: the topic has this entry already. `seq` is its number, or None if it has a delay."""
+
+    code = EEXIST
+    seq: int | None = None
+
+
 class Failed(Error):
     """The other side has refused or raised. An error that a contract declares has a `name` and `fields`."""
 
