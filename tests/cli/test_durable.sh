@@ -30,6 +30,11 @@ for _ in 1 2; do
     run 0 "$TROUPE" pub "${at[@]}" --durable --id order-7 --header zone=utc orders salt
     has OUT "stored as 4"
 done
+has OUT "a duplicate, already stored as 4"
+run 0 "$TROUPE" pub "${at[@]}" --durable --id order-7 --json orders salt
+has OUT '"seq":4,"duplicate":true'
+run 1 "$TROUPE" pub "${at[@]}" --durable --id order-7 orders pepper
+has ERR "a different entry has had this id in the last hour"
 run 0 "$TROUPE" sub "${at[@]}" --consumer billing --count 1 --headers orders
 has OUT "> zone: utc"
 run 2 "$TROUPE" pub "${at[@]}" --id order-7 orders salt
@@ -133,8 +138,11 @@ ended 0 "$PID"
 # Keys, delays, and the removal of finished entries.
 start_node a "--store.url=$WORK/jobs.db"
 run 0 "$TROUPE" pub "${at[@]}" --durable --key order-7 jobs first
-run 0 "$TROUPE" pub "${at[@]}" --durable --delay 7d jobs "next week"
+run 0 "$TROUPE" pub "${at[@]}" --durable --delay 7d --id week jobs "next week"
 has OUT "stored for later"
+lacks OUT duplicate
+run 0 "$TROUPE" pub "${at[@]}" --durable --delay 7d --id week jobs "next week"
+has OUT "a duplicate, already stored for later"
 run 0 "$TROUPE" pub "${at[@]}" --durable --delay 100ms --key order-7 jobs soon
 run 0 "$TROUPE" sub "${at[@]}" --consumer work --count 2 --headers jobs
 has OUT "> Troupe-Order-Key: order-7"

@@ -23,7 +23,7 @@ ORDERS = Path(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-orders")
 POSTGRES = Path(os.environ["TROUPE_SOURCE_DIR"], "examples", "orders", "postgres.sh")
 STATES = ("entities", "shop.orders", "--states")
 CENTS = 2**53 + 1  # A double cannot hold it.
-MANY = 5000
+MANY = 10001  # More than the default limit of other listings.
 
 
 class Shop(Node):
@@ -72,6 +72,7 @@ def all_kinds_of_states_are_printed_at_the_readers_pace() -> None:
         assert len(states) == MANY + 3
         assert int(states["ann"]["json"]["cents"]) == CENTS and states["ann"]["type"] == "shop.order"
         assert states["text"]["body"] == "t\u00e9a\n" and states["ff"]["body_hex"] == "00" * 2**20
+        assert len(shop.tool("entities", "shop.orders", "many", "--keys").splitlines()) == MANY
         assert len(shop.states("many499")) == 11 and len(shop.states("--limit", "7")) == 7
 
         def reads() -> int:

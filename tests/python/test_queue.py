@@ -8,7 +8,6 @@ import contextlib
 import json
 import logging
 import math
-import os
 import queue
 import subprocess
 import threading
@@ -101,11 +100,8 @@ async def a_dead_letter_has_the_handlers_error():
         assert tries == ["hopeless", "both", "busy", "busy", "long", "long"]
         assert [json.loads(line)["last_error"] for line in durable("jobs", "dead", "--json").splitlines()] == [
             "no such order", "KeyError: 'price'", "the bank is busy", "KeyError: '" + "\xe4" * 122]
-        assert durable("jobs", "dead").splitlines()[1] == "2 consumer=c origin_seq=2 failures=1: both"
-        screen, terminal = os.openpty()
-        with open(screen) as shown, open(terminal) as output:
-            subprocess.run([*DURABLE, "jobs", "dead"], stdout=output, check=True)
-            assert shown.readline() == '1 consumer=c origin_seq=1 failures=1 error="no such order": hopeless\n'
+        assert durable("jobs", "dead").splitlines()[0] == (
+            '1 consumer=c origin_seq=1 failures=1 error="no such order": hopeless')
 
 
 @case

@@ -11,7 +11,7 @@
 #include "client.h"
 #include "print.h"
 
-#define ENTITIES_LIMIT 10000u
+#define ENTITIES_SHOW_LIMIT 10000u
 #define ENTITIES_CLUSTER_COLUMNS_LEN 3u
 
 static void entities_print(const tool_args_t *args, const cJSON *reply)
@@ -155,7 +155,8 @@ tool_exit_t tool_run_entities(const tool_args_t *args)
         return entities_print_states(args, request);
     }
     if (is_stored) {
-        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", ENTITIES_LIMIT));
+        const uint32_t limit = tool_flag(args, "keys") != NULL ? 0 : ENTITIES_SHOW_LIMIT;
+        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", limit));
     }
     tool_exit_t code = tool_call_rows(args, request, "rows", &reply);
     if (code != TOOL_OK) {

@@ -34,7 +34,7 @@ static const tool_flag_t tool_entities_flags[] = {
      "print the states of all keys that begin with KEY, as JSON lines"},
     {TOOL_FLAG_BOOL, "delete", "", "delete the entity of KEY, also if it cannot load"},
     {TOOL_FLAG_BOOL, "yes", "", "confirm --delete"},
-    {TOOL_FLAG_NUMBER, "limit", "N", "at most N keys or rows; 10000, or all with --states; 0: all"},
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most N keys or rows; all, or 10000 with --show; 0: all"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -104,7 +104,7 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
     {TOOL_FLAG_MS, "wait", "MS", "wait this long for a subscriber"},
     {TOOL_FLAG_BOOL, "durable", "", "store it in the durable topic, and print its number"},
-    {TOOL_FLAG_TEXT, "id", "ID", "with --durable: store nothing if the topic has this id"},
+    {TOOL_FLAG_TEXT, "id", "ID", "with --durable: store it only once within an hour"},
     {TOOL_FLAG_TEXT, "key", "KEY", "with --durable: workers get the entries of one key in turn"},
     {TOOL_FLAG_TEXT, "delay", "TIME",
      "with --durable: append it after this time, such as 90s or 7d"},
