@@ -312,7 +312,7 @@ def a_consumer_takes_its_timeout_and_window():
         node.append("slow", "")
         for _ in "12":
             node.consume("slow", "c", lambda e: (got.put(e.failures), e.failures or is_over.wait()), timeout=0.3)
-        assert [got.get(timeout=20) for _ in "12"] == [0, 1]  # The default is 30 s.
+        assert [got.get(timeout=20) for _ in "12"] == [0, 1]  # By default, it would never come again.
         is_over.set()
         for i in range(3):
             node.append("ordered", i)
@@ -364,13 +364,19 @@ def a_guest_returns_beside_a_running_job_which_runs_once():
 
 @case
 def a_close_without_servers_waits_for_no_acknowledgement():
+    def close_while_away():
+        eventually(lambda: node.state == "joining")
+        may_end.set()
+        with raises(troupe.Timeout, "lost"):
+            node.close(PATIENCE)
+
     begun, may_end = threading.Event(), threading.Event()
     with only_server("--store.url=away.db") as (address, restart):
         node = troupe.Node(seeds=address)
         node.append("jobs", "")
         node.consume("jobs", "c", lambda _: (begun.set(), may_end.wait()))
         assert begun.wait(PATIENCE)
-        restart(lambda: (eventually(lambda: node.state == "joining"), may_end.set(), node.close(PATIENCE)))
+        restart(close_while_away)
 
 
 @case

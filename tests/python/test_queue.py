@@ -140,13 +140,19 @@ def an_entry_counts_the_missed_ones_before_it():
 
 @case
 def a_close_without_an_acknowledgement_is_logged():
+    def close_while_away():
+        eventually(lambda: node.state == "joining")
+        may_end.set()
+        with raises(troupe.Timeout, "lost"):
+            node.close()
+
     begun, may_end, records = threading.Event(), threading.Event(), warnings()
     with only_server("--store.url=only.db") as (address, restart):
         node = troupe.Node(seeds=address)
         node.append("jobs", "")
         node.consume("jobs", "c", lambda _: (begun.set(), may_end.wait()))
         assert begun.wait(PATIENCE)
-        restart(lambda: (eventually(lambda: node.state == "joining"), may_end.set(), node.close(PATIENCE)))
+        restart(close_while_away)
     while "consumer.unacknowledged" not in records.get(timeout=PATIENCE):
         pass
 

@@ -42,8 +42,8 @@ typedef struct py_consumer {
     troupe_consumer_options_t options;
     PyObject *handler;
     PyThreadState *thread;
-    bool is_working; /* From the first entry on, a stop waits for the acknowledgements. */
-    bool is_late;    /* The incarnation has ended during a handler, and the thread stays outside. */
+    bool is_late; /* The incarnation has ended during a handler, and the thread stays outside. */
+    uint64_t renewal; /* The last round of py_renew_leases that has seen it. */
     py_job_t job;
     const troupe_entry_t *entry; /* While the consumer is in the list of busy ones. */
     struct py_consumer *next_busy;
@@ -110,17 +110,10 @@ static troupe_err_t durable_take_verdict(py_job_t *job, const troupe_entry_t *en
 static troupe_err_t durable_on_entry(const troupe_entry_t *entry, void *context)
 {
     py_consumer_t *consumer = context;
-    if (!consumer->is_working && troupe_node_work_begin(consumer->incarnation) != TROUPE_OK) {
-        return TROUPE_ECANCELED;
-    }
-    consumer->is_working = true;
     PyEval_RestoreThread(consumer->thread);
     PyObject *verdict = durable_call(consumer, entry);
     const troupe_err_t err = durable_take_verdict(&consumer->job, entry, verdict);
     Py_XDECREF(verdict);
-    if (consumer->is_late && consumer->node->stops == consumer->stops) {
-        troupe_node_work_end(consumer->incarnation);
-    }
     consumer->thread = PyEval_SaveThread();
     return consumer->is_late ? TROUPE_ECANCELED : err;
 }
@@ -176,21 +169,44 @@ static void durable_renew(py_node_t *node, const py_consumer_t *consumer, uint32
     }
 }
 
+/* The library renews and awaits only the jobs that have begun in this incarnation. */
+static bool durable_needs_renewals(const py_consumer_t *consumer)
+{
+    return consumer->stops != consumer->node->stops && consumer->options.ack_timeout_ms == 0;
+}
+
 PyObject *py_renew_leases(PyObject *object, PyObject *Py_UNUSED(args))
 {
     py_node_t *node = (py_node_t *)object;
     const uint64_t stops = node->stops;
+    const uint64_t renewal = ++node->renewals;
     py_consumer_t *consumer = node->busy;
     while (consumer != NULL && node->is_running && node->stops == stops) {
-        if (consumer->job.told_in == stops) {
-            consumer = consumer->next_busy;
-        } else {
+        if (consumer->job.told_in != stops ||
+            (durable_needs_renewals(consumer) && consumer->renewal < renewal)) {
             consumer->job.told_in = stops;
+            consumer->renewal = renewal;
             durable_renew(node, consumer, DURABLE_RENEW_MS);
             consumer = node->busy;
+        } else {
+            consumer = consumer->next_busy;
         }
     }
     return py_none();
+}
+
+PyObject *py_has_jobs(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    return PyBool_FromLong(((py_node_t *)object)->jobs > 0);
+}
+
+PyObject *py_has_earlier_jobs(PyObject *object, PyObject *Py_UNUSED(args))
+{
+    const py_consumer_t *consumer = ((py_node_t *)object)->busy;
+    while (consumer != NULL && !durable_needs_renewals(consumer)) {
+        consumer = consumer->next_busy;
+    }
+    return PyBool_FromLong(consumer != NULL);
 }
 
 /* Any thread may call it. While it has the GIL, the consumer cannot leave the list, and so its entry stays valid. */
@@ -255,9 +271,6 @@ PyObject *py_consume(PyObject *node, PyObject *args)
     consumer.stops = consumer.node->stops;
     consumer.thread = PyEval_SaveThread();
     const troupe_err_t err = durable_run(&consumer);
-    if (consumer.is_working && !consumer.is_late) {
-        troupe_node_work_end(consumer.incarnation);
-    }
     PyEval_RestoreThread(consumer.thread);
     const bool is_settled = !consumer.is_late || durable_settle(&consumer);
     if (!consumer.is_late) {
