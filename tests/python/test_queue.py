@@ -244,5 +244,25 @@ async def the_log_of_a_failure_names_the_job() -> None:
                         f"the consumer {name} of jobs has raised: seq=1 id='bill-7' key='order-7' try={number}")
 
 
+@case
+def an_idle_worker_sleeps_until_it_is_closed() -> None:
+    def is_running() -> bool:
+        return any(thread.name == "troupe jobs" for thread in threading.enumerate())
+
+    with only_server(*STORE) as (address, _), troupe.Node(seeds=address) as node:
+        with patch.object(troupe.Consumer, "_is_over", autospec=True, side_effect=troupe.Consumer._is_over) as looks:
+            worker = node.consume("jobs", "c", print)
+            eventually(lambda: looks.call_count)
+            time.sleep(3)
+            assert looks.call_count <= 2 and consumer_of("jobs")["waiting"] == 1
+        began = time.monotonic()
+        worker.close()
+        eventually(lambda: not is_running())
+        assert time.monotonic() - began < 1
+        node.append("jobs", "")
+        worker = node.consume("jobs", "c", lambda _: (time.sleep(0.1), worker.close()))
+        eventually(lambda: not is_running() and consumer_of("jobs")["lag"] == 0)
+
+
 if __name__ == "__main__":
     main()

@@ -190,6 +190,42 @@ static void a_stop_waits_a_while_for_its_acknowledgement_and_fails_without_it(vo
     }
 }
 
+static void a_chosen_stop_gives_a_hung_job_its_time_only_once(void)
+{
+    work_begin(defaults);
+    work_add((job_t){.ms = 100000}, 1);
+    start(GUEST, THREAD);
+    const uint64_t begin_ms = work_now_ms();
+    CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
+    CHECK_LE_U64(work_now_ms() - begin_ms, 10500);
+    stage_sleep(100000);
+    stage_end();
+}
+
+static bool has_returned;
+
+static void consume_in_inbox(troupe_node_t *node TRP_UNUSED, void *inbox)
+{
+    CHECK_ERR(troupe_inbox_consume(inbox, &work.options, HOUR_MS, work_handle, NULL),
+              TROUPE_ESTOPPED);
+    has_returned = true;
+}
+
+static void another_thread_can_end_a_worker_that_waits_in_an_inbox(void)
+{
+    work_begin(defaults);
+    troupe_inbox_t *inbox = stage_inbox(GUEST, NULL);
+    REQUIRE_OK(troupe_port_open(stage_node(GUEST), &stage.ports[GUEST]));
+    work_add((job_t){0}, 3);
+    REQUIRE_OK(troupe_sim_thread(stage.sim, GUEST, consume_in_inbox, inbox));
+    stage_sleep(500);
+    troupe_port_kill(stage.ports[GUEST], troupe_inbox_ref(inbox));
+    stage_sleep(500);
+    const troupe_consumer_info_t info = work_consumer();
+    CHECK(has_returned && work.done == 3 && info.lag == 0 && info.waiting == 0);
+    stage_end();
+}
+
 static void a_worker_that_wakes_from_a_pause_begins_no_stale_job(void)
 {
     for (worker_kind_t kind = 0; kind < WORKER_KINDS; kind++) {
@@ -275,6 +311,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_default_stop_waits_for_a_long_job_and_takes_no_other),
     CHECK_CASE(a_default_stop_waits_for_a_hung_job_only_until_its_chosen_timeout),
     CHECK_CASE(a_stop_waits_a_while_for_its_acknowledgement_and_fails_without_it),
+    CHECK_CASE(a_chosen_stop_gives_a_hung_job_its_time_only_once),
+    CHECK_CASE(another_thread_can_end_a_worker_that_waits_in_an_inbox),
     CHECK_CASE(a_worker_that_wakes_from_a_pause_begins_no_stale_job),
     CHECK_CASE(the_default_tries_begin_after_a_second_and_last_three_hours),
     CHECK_CASE(a_job_that_kills_its_process_ends_after_five_losses_whatever_its_other_failures),

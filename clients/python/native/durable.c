@@ -10,8 +10,6 @@
 
 #include <poll.h>
 
-/* An idle consumer returns this often, so that it can end. */
-#define DURABLE_IDLE_MS 500u
 #define DURABLE_SETTLE_MS 10000u /* For one try, */
 #define DURABLE_PAUSE_MS 20      /* and between two. */
 #define DURABLE_RENEW_MS 60000u  /* The topic may have to wait for its database. */
@@ -40,7 +38,9 @@ typedef struct py_consumer {
     troupe_node_t *incarnation;
     uint64_t stops; /* The node's count in that incarnation. */
     troupe_consumer_options_t options;
+    troupe_inbox_t *inbox;
     PyObject *handler;
+    PyObject *on_start; /* Gets the reference of the worker's inbox, and says whether to go on. */
     PyThreadState *thread;
     bool is_late; /* The incarnation has ended during a handler, and the thread stays outside. */
     uint64_t renewal; /* The last round of py_renew_leases that has seen it. */
@@ -247,8 +247,32 @@ static troupe_err_t durable_run(py_consumer_t *consumer)
         }
         job->lease.id = 0;
     }
-    return troupe_consumer_run(consumer->incarnation, &consumer->options, DURABLE_IDLE_MS,
-                               durable_on_entry, consumer);
+    return troupe_inbox_consume(consumer->inbox, &consumer->options, UINT32_MAX, durable_on_entry,
+                                consumer);
+}
+
+/* The worker waits in an inbox whose reference the Python half knows, so that a close can wake it. */
+static troupe_err_t durable_open_inbox(py_consumer_t *consumer)
+{
+    TROUPE_TRY(troupe_inbox_open(consumer->incarnation, NULL, &consumer->inbox));
+    PyObject *goes_on =
+        PyObject_CallFunction(consumer->on_start, "N", py_ref(troupe_inbox_ref(consumer->inbox)));
+    const troupe_err_t err = goes_on == Py_True ? TROUPE_OK : TROUPE_ESTOPPED;
+    Py_XDECREF(goes_on);
+    return err;
+}
+
+PyObject *py_wake_consumer(PyObject *object, PyObject *args)
+{
+    const py_node_t *node = (py_node_t *)object;
+    troupe_ref_t inbox;
+    if (!PyArg_ParseTuple(args, "O&", py_ref_read, &inbox)) {
+        return NULL;
+    }
+    if (node->is_running) {
+        troupe_port_kill(node->port, inbox);
+    }
+    return py_none();
 }
 
 PyObject *py_consume(PyObject *node, PyObject *args)
@@ -257,9 +281,10 @@ PyObject *py_consume(PyObject *node, PyObject *args)
     troupe_consumer_options_t *options = &consumer.options;
     PyObject *last_job = NULL;
     unsigned long long start_seq = 0;
-    if (!PyArg_ParseTuple(args, "ssIIIIIKOY", &options->topic, &options->name, &options->batch_len,
+    if (!PyArg_ParseTuple(args, "ssIIIIIKOOY", &options->topic, &options->name, &options->batch_len,
                           &options->tries_max, &options->ack_timeout_ms, &options->window,
-                          &options->backoff_ms, &start_seq, &consumer.handler, &last_job) ||
+                          &options->backoff_ms, &start_seq, &consumer.handler, &consumer.on_start,
+                          &last_job) ||
         !py_node_enter(consumer.node)) {
         return NULL;
     }
@@ -269,8 +294,12 @@ PyObject *py_consume(PyObject *node, PyObject *args)
     options->start_seq = start_seq;
     consumer.incarnation = consumer.node->node;
     consumer.stops = consumer.node->stops;
+    troupe_err_t err = durable_open_inbox(&consumer);
     consumer.thread = PyEval_SaveThread();
-    const troupe_err_t err = durable_run(&consumer);
+    if (err == TROUPE_OK) {
+        err = durable_run(&consumer);
+    }
+    troupe_inbox_close(&consumer.inbox);
     PyEval_RestoreThread(consumer.thread);
     const bool is_settled = !consumer.is_late || durable_settle(&consumer);
     if (!consumer.is_late) {
