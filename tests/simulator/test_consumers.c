@@ -88,11 +88,13 @@ static void an_id_makes_a_repeat_harmless_for_an_hour(void)
 }
 
 static uint64_t receipts[6];
+static uint32_t duplicates;
 
 static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
                                const troupe_reply_t *reply, void *context)
 {
     *(uint64_t *)context = troupe_producer_seq(reply);
+    duplicates += troupe_producer_is_duplicate(reply);
     return TROUPE_OK;
 }
 
@@ -117,6 +119,7 @@ static void each_entry_of_a_batch_with_ids_gets_its_own_number(void)
     CHECK_OK(troupe_node_spawn(begin(2), &behavior, NULL, &(troupe_ref_t){0}));
     troupe_sim_sleep(sim, 10000);
     CHECK(memcmp(receipts, (uint64_t[]){1, 2, 3, 1, 2, 4}, sizeof(receipts)) == 0);
+    CHECK_EQ_U64(duplicates, 2);
     troupe_sim_destroy(&sim);
 }
 

@@ -100,6 +100,7 @@ static void equal_entries_for_one_time_run_once_although_published_hours_apart(v
     CHECK_OK(publish("nightly", "report", "", 2 * (uint64_t)HOUR_MS));
     stage_sleep(2 * (uint64_t)HOUR_MS + 1000);
     CHECK(topic_info().entries == 1 && topic_info().delayed == 0);
+    CHECK_EQ_U64(work_count_warnings("entry.due_twice topic=jobs id=nightly"), 1);
     end();
 }
 
@@ -233,6 +234,25 @@ static void a_closed_producer_finishes_its_queue_before_the_stop(void)
     }
 }
 
+static void free_store_soon(troupe_node_t *node TRP_UNUSED, void *user TRP_UNUSED)
+{
+    stage_sleep(2000);
+    REQUIRE_OK(troupe_sim_store_full(stage.sim, false));
+}
+
+static void a_stop_waits_while_a_closed_producer_tries_again(void)
+{
+    begin();
+    CHECK_OK(publish("", "tea", "", 0));
+    REQUIRE_OK(troupe_sim_store_full(stage.sim, true));
+    send_many();
+    troupe_producer_close(&producer);
+    REQUIRE_OK(troupe_sim_thread(stage.sim, OTHER_GUEST, free_store_soon, NULL));
+    CHECK_OK(troupe_node_stop(stage_node(GUEST), TROUPE_STOP_DEFAULT));
+    CHECK_EQ_U64(topic_info().entries, 501);
+    end();
+}
+
 static void a_stop_fails_if_a_closed_producer_could_not_store_its_entries(void)
 {
     begin();
@@ -286,6 +306,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entry_of_the_outbox_whose_id_is_in_use_becomes_a_dead_letter),
     CHECK_CASE(a_large_import_can_be_repeated_for_an_hour),
     CHECK_CASE(a_closed_producer_finishes_its_queue_before_the_stop),
+    CHECK_CASE(a_stop_waits_while_a_closed_producer_tries_again),
     CHECK_CASE(a_stop_fails_if_a_closed_producer_could_not_store_its_entries),
     CHECK_CASE(entries_that_a_flush_has_reported_fail_no_stop),
     CHECK_CASE(dead_letters_have_no_bound_of_their_own),

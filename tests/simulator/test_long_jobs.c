@@ -5,6 +5,7 @@
 
 #include <troupe/timer.h>
 
+#include "actor/api/runtime.h"
 #include "simulator/workers.h"
 
 #define MINUTE_MS 60000u
@@ -135,6 +136,57 @@ static void a_batch_that_a_held_actor_has_not_begun_goes_to_another_worker(void)
     stage_end();
 }
 
+static troupe_err_t block(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                          const troupe_message_t *message TRP_UNUSED)
+{
+    stage_sleep(MINUTE_MS);
+    return TROUPE_OK;
+}
+
+static void a_long_job_runs_once_although_its_topics_dispatcher_is_blocked(void)
+{
+    static const troupe_behavior_t blocker = {.size = sizeof(blocker), .receive = block};
+    work_begin(defaults);
+    work_add((job_t){.ms = 2 * MINUTE_MS}, 1);
+    work_start_threads(GUEST, 2);
+    stage_sleep(500);
+    REQUIRE_OK(troupe_port_open(stage_node(SERVER), &stage.ports[SERVER]));
+    for (uint32_t i = 0; i < trp_runtime_system_index(trp_node_runtime(stage_node(SERVER))); i++) {
+        troupe_ref_t ref;
+        REQUIRE_OK(troupe_node_spawn(stage_node(SERVER), &blocker,
+                                     TROUPE_WITH(spawn, .place = TROUPE_PLACE(i)), &ref));
+        CHECK_OK(stage_tell(SERVER, ref, 1));
+    }
+    stage_sleep(3 * (uint64_t)MINUTE_MS);
+    CHECK(work.begun == 1 && work_consumer().lag == 0);
+    stage_end();
+}
+
+static troupe_err_t ignore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                           const troupe_message_t *message TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
+static void a_batch_that_an_actor_ignores_goes_to_another_worker(void)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .state_size = sizeof(worker_kind_t),
+                                               .init = actor_init,
+                                               .receive = ignore};
+    const worker_kind_t kind = BLOCKING_ACTOR;
+    work_begin(defaults);
+    work_add((job_t){0}, 1);
+    REQUIRE_OK(troupe_node_spawn(stage_node(GUEST), &behavior,
+                                 TROUPE_WITH(spawn, .args = &kind, .args_size = sizeof(kind)),
+                                 NULL));
+    stage_sleep(500);
+    work_start_threads(OTHER_GUEST, 8);
+    stage_sleep(5 * (uint64_t)MINUTE_MS);
+    CHECK_EQ_U64(work.done, 1);
+    stage_end();
+}
+
 /* ---- stops and pauses ------------------------------------------------------------------------ */
 
 static void a_default_stop_waits_for_a_long_job_and_takes_no_other(void)
@@ -199,6 +251,31 @@ static void a_chosen_stop_gives_a_hung_job_its_time_only_once(void)
     CHECK_OK(troupe_node_stop(stage_node(GUEST), 10000));
     CHECK_LE_U64(work_now_ms() - begin_ms, 10500);
     stage_sleep(100000);
+    stage_end();
+}
+
+static troupe_err_t stop_node(const troupe_entry_t *entry TRP_UNUSED, void *node)
+{
+    stage_sleep(5000);
+    CHECK_OK(troupe_node_stop(node, TROUPE_STOP_DEFAULT));
+    return TROUPE_OK;
+}
+
+static void run_stopping(troupe_node_t *node, void *user TRP_UNUSED)
+{
+    CHECK_ERR(troupe_consumer_run(node, &work.options, HOUR_MS, stop_node, node), TROUPE_ESTOPPED);
+}
+
+static void a_stop_does_not_wait_for_a_job_that_waits_for_the_stop(void)
+{
+    work_begin(defaults);
+    work_add((job_t){0}, 1);
+    REQUIRE_OK(troupe_sim_thread(stage.sim, GUEST, run_stopping, NULL));
+    stage_sleep(500);
+    const uint64_t begin_ms = work_now_ms();
+    CHECK_OK(troupe_node_stop(stage_node(GUEST), 60000));
+    CHECK_LE_U64(work_now_ms() - begin_ms, 10000);
+    stage_sleep(1000);
     stage_end();
 }
 
@@ -313,6 +390,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_stop_waits_a_while_for_its_acknowledgement_and_fails_without_it),
     CHECK_CASE(a_chosen_stop_gives_a_hung_job_its_time_only_once),
     CHECK_CASE(another_thread_can_end_a_worker_that_waits_in_an_inbox),
+    CHECK_CASE(a_long_job_runs_once_although_its_topics_dispatcher_is_blocked),
+    CHECK_CASE(a_batch_that_an_actor_ignores_goes_to_another_worker),
+    CHECK_CASE(a_stop_does_not_wait_for_a_job_that_waits_for_the_stop),
     CHECK_CASE(a_worker_that_wakes_from_a_pause_begins_no_stale_job),
     CHECK_CASE(the_default_tries_begin_after_a_second_and_last_three_hours),
     CHECK_CASE(a_job_that_kills_its_process_ends_after_five_losses_whatever_its_other_failures),

@@ -6,6 +6,7 @@
 #include <troupe/store.h>
 
 #include "base/random.h"
+#include "durable/client.h"
 #include "entity/shards.h"
 #include "simulator/workers.h"
 
@@ -188,15 +189,24 @@ static void a_seek_or_a_deletion_drops_parked_entries_and_their_cells(void)
     }
 }
 
-static void a_late_acknowledgement_finishes_a_parked_entry(void)
+static void a_client_whose_pulls_never_wait_gets_past_the_jobs_that_wait(void)
 {
-    work_begin((troupe_consumer_options_t){.ack_timeout_ms = 1000, .backoff_ms = 10 * MINUTE_MS});
-    add_keyed(7, (job_t){.ms = MINUTE_MS}, 1);
-    work_start_threads(GUEST, 4);
-    stage_sleep(5000);
-    add_keyed(7, (job_t){0}, 1500);
-    stage_sleep(2 * MINUTE_MS);
-    CHECK(work.begun == 1501 && work_consumer().lag == 0 && parked_cells() == 0);
+    trp_durable_client_t client;
+    trp_durable_answer_t answer = {0};
+    work_begin(defaults);
+    add_keyed(7, (job_t){0}, 1100);
+    work_add((job_t){0}, 1);
+    REQUIRE_OK(troupe_consumer_seek(stage_node(GUEST), TOPIC, "work", 0, PATIENCE_MS));
+    REQUIRE_OK(trp_durable_client_init(&client, stage_node(GUEST), TOPIC));
+    troupe_inbox_t *inbox = stage_inbox(GUEST, NULL);
+    for (uint64_t worker = 1; worker <= 10; worker++) {
+        const trp_durable_frame_t pull = {TRP_DURABLE_PULL, trp_view_from_string("work"),
+                                          .pull = {.worker = worker, .len = 1}};
+        REQUIRE_OK(trp_durable_client_call(&client, inbox, &pull, UINT64_MAX, &answer));
+        stage_sleep(200);
+    }
+    troupe_letter_free(&answer.letter);
+    CHECK_EQ_U64(work_consumer().in_flight, 2);
     stage_end();
 }
 
@@ -242,7 +252,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_queue_keeps_its_parked_entries_until_they_are_finished),
     CHECK_CASE(a_purge_drops_parked_entries_and_frees_their_key),
     CHECK_CASE(a_seek_or_a_deletion_drops_parked_entries_and_their_cells),
-    CHECK_CASE(a_late_acknowledgement_finishes_a_parked_entry),
+    CHECK_CASE(a_client_whose_pulls_never_wait_gets_past_the_jobs_that_wait),
     CHECK_CASE(keys_stay_in_order_through_random_failures_restarts_and_outages),
 };
 

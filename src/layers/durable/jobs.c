@@ -23,8 +23,7 @@ static_assert(TRP_DURABLE_BATCH_PART > 3, "see JOBS_RENEW_NS");
 
 /* A copy of a job, for use outside the mutex. */
 typedef struct jobs_due {
-    trp_durable_client_t client;
-    char consumer[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    trp_job_worker_t worker;
     trp_durable_renew_t renew;
     uint64_t warning_s; /* The job's age if a warning is due, or else 0. */
 } jobs_due_t;
@@ -37,13 +36,12 @@ static bool jobs_take_due(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
         now < trp_max(begun_ns, job->renewed_ns) + JOBS_RENEW_NS) {
         return false;
     }
-    const trp_durable_renew_t renew = {job->client.id, atomic_load(&job->serial),
+    const trp_durable_renew_t renew = {job->worker.id, atomic_load(&job->serial),
                                        atomic_load(&job->seq)};
     if (atomic_load(&job->begun_ns) != begun_ns) {
         return false; /* The numbers may belong to the next batch. */
     }
-    *ret_due = (jobs_due_t){.client = job->client, .renew = renew};
-    memcpy(ret_due->consumer, job->consumer, sizeof(job->consumer));
+    *ret_due = (jobs_due_t){.worker = job->worker, .renew = renew};
     job->renewed_ns = now;
     const uint64_t warned_age_ns = trp_max(job->warned_ns, begun_ns) - begun_ns;
     if (now - begun_ns >= trp_max(JOBS_WARN_NS, 2 * warned_age_ns)) {
@@ -55,23 +53,23 @@ static bool jobs_take_due(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
 
 static void jobs_renew(trp_dispatcher_t *d, const jobs_due_t *due)
 {
-    const trp_durable_client_t *client = &due->client;
+    const trp_job_worker_t *worker = &due->worker;
     const trp_durable_frame_t frame = {.op = TRP_DURABLE_RENEW,
-                                       .consumer = trp_view_from_string(due->consumer),
+                                       .consumer = trp_view_from_string(worker->consumer),
                                        .renew = due->renew};
-    const troupe_entity_t topic = troupe_entity(client->kind, client->topic);
+    const troupe_entity_t topic = troupe_entity(worker->kind, worker->topic);
     uint8_t bytes[TROUPE_DURABLE_NAME_SIZE_MAX + 5 * TRP_VARINT_SIZE_MAX];
     trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
     (void)!trp_durable_put_frame(&out, &frame);
-    trp_entity_notify(d, &topic, client->type, trp_buf_view(&out));
+    trp_entity_notify(d, &topic, worker->type, trp_buf_view(&out));
 
     char names[2][TRP_LOG_TEXT_SIZE_MAX / 4];
     const uint64_t seq = due->renew.running_seq;
     TRP_LOG(
         due->warning_s != 0 ? d->runtime->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
         "consumer.long_job", "topic=%s consumer=%s seq=%llu seconds=%llu advice=%s",
-        trp_text_escape(names[0], sizeof(names[0]), client->topic, strlen(client->topic)),
-        trp_text_escape(names[1], sizeof(names[1]), due->consumer, strlen(due->consumer)),
+        trp_text_escape(names[0], sizeof(names[0]), worker->topic, strlen(worker->topic)),
+        trp_text_escape(names[1], sizeof(names[1]), worker->consumer, strlen(worker->consumer)),
         (unsigned long long)(seq != TROUPE_DURABLE_END ? seq : 0),
         (unsigned long long)due->warning_s,
         "the job keeps its entry until it ends; choose a timeout to have hung jobs tried again");
@@ -135,15 +133,17 @@ void trp_jobs_fini(trp_jobs_t *jobs)
     (void)pthread_mutex_destroy(&jobs->mutex);
 }
 
-/* A handler that stops its own node cannot wait for itself. */
 size_t trp_jobs_count(trp_jobs_t *jobs)
 {
     const uint64_t now = trp_clock_now();
     size_t len = 0;
     pthread_mutex_lock(&jobs->mutex);
     TRP_LIST_FOREACH (link, &jobs->workers) {
-        const trp_job_t *job = JOB_OF(link);
-        len += now < atomic_load(&job->until_ns) && !pthread_equal(job->thread, pthread_self());
+        trp_job_t *job = JOB_OF(link);
+        if (pthread_equal(job->thread, pthread_self())) {
+            atomic_store(&job->until_ns, 0);
+        }
+        len += now < atomic_load(&job->until_ns);
     }
     pthread_mutex_unlock(&jobs->mutex);
     return len;
@@ -151,17 +151,16 @@ size_t trp_jobs_count(trp_jobs_t *jobs)
 
 /* ---- one worker ------------------------------------------------------------------------------ */
 
-troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_durable_client_t *client,
-                            const char *consumer, bool is_renewed, trp_job_t **ret_job)
+troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_job_worker_t *worker, bool is_renewed,
+                            trp_job_t **ret_job)
 {
     trp_job_t *job = trp_alloc(sizeof(*job));
     if (job == NULL) {
         return TROUPE_ENOMEM;
     }
     *job = (trp_job_t){
-        .jobs = jobs, .client = *client, .is_renewed = is_renewed, .thread = pthread_self()};
-    (void)trp_text_copy(job->consumer, sizeof(job->consumer), consumer);
-    trp_runtime_t *runtime = trp_node_runtime(client->node);
+        .jobs = jobs, .worker = *worker, .is_renewed = is_renewed, .thread = pthread_self()};
+    trp_runtime_t *runtime = trp_node_runtime(worker->node);
     trp_alarm_t *alarm = &jobs->alarm;
     troupe_err_t err = TROUPE_OK;
     pthread_mutex_lock(&jobs->mutex);

@@ -12,8 +12,10 @@
 
 #include <pthread.h>
 
+#include <troupe/entity.h>
+
 #include "actor/api/dispatcher.h"
-#include "durable/client.h"
+#include "durable/wire.h"
 
 typedef struct trp_jobs {
     pthread_mutex_t mutex; /* Guards the next two fields. */
@@ -27,12 +29,21 @@ typedef struct trp_jobs {
     _Atomic bool is_stopping; /* Workers begin no further job. */
 } trp_jobs_t;
 
+/* A worker, and the address of its topic. */
+typedef struct trp_job_worker {
+    troupe_node_t *node;
+    troupe_kind_t *kind;
+    troupe_type_t type;
+    uint64_t id;
+    char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    char consumer[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+} trp_job_worker_t;
+
 /* The state of one worker's running job. */
 typedef struct trp_job {
     trp_node_link_t link; /* The fields up to `thread` never change. */
     trp_jobs_t *jobs;
-    trp_durable_client_t client;
-    char consumer[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    trp_job_worker_t worker;
     bool is_renewed; /* The program has chosen no timeout. */
     pthread_t thread;
     _Atomic uint64_t begun_ns; /* When the batch began; 0: none runs. */
@@ -47,7 +58,8 @@ void trp_jobs_init(trp_jobs_t *jobs, uint64_t down_ns);
 /* After the dispatchers have ended. */
 void trp_jobs_fini(trp_jobs_t *jobs);
 
-/* The number of jobs that a stop on this thread must wait for. */
+/* The number of jobs that a stop must wait for. A handler that stops its own node cannot end before the stop has, so the job of
+ * the calling thread no longer counts. */
 size_t trp_jobs_count(trp_jobs_t *jobs);
 
 /* Whether the process has been paused since `since_ns` for so long that other workers may have got its entries. Both times
@@ -59,8 +71,8 @@ static inline bool trp_jobs_have_paused(const trp_jobs_t *jobs, uint64_t since_n
 }
 
 /* Adds a worker that runs on the calling thread. ENOMEM, ESTOPPED. */
-troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_durable_client_t *client,
-                            const char *consumer, bool is_renewed, trp_job_t **ret_job);
+troupe_err_t trp_job_create(trp_jobs_t *jobs, const trp_job_worker_t *worker, bool is_renewed,
+                            trp_job_t **ret_job);
 void trp_job_destroy(trp_job_t **job_p);
 
 /* A batch begins. Unless the job is renewed, a stop waits for it for `timeout_ms`. */

@@ -109,9 +109,11 @@ static void a_client_that_only_names_an_allowed_key_does_not_pass_the_gate(void)
     expect_failure(TROUPE_EUNREACHABLE, TRP_LINK_OTHER_KEY);
 }
 
+/* If libzmq reads a whole greeting with another mechanism at once, it closes before it has named its own. */
 static void a_client_without_keys_is_told_so(void)
 {
     begin();
+    atomic_store(&proxy.trickles, true);
     use_keys(&b, 1, 0, 2);
     expect_failure(TROUPE_EAUTH, "the peer requires a key");
 }
@@ -119,6 +121,7 @@ static void a_client_without_keys_is_told_so(void)
 static void a_server_without_keys_is_told_so(void)
 {
     begin();
+    atomic_store(&proxy.trickles, true);
     use_keys(&a, 0, 0, 2);
     expect_failure(TROUPE_EAUTH, "the peer uses no keys");
 }

@@ -22,15 +22,15 @@ static trp_durable_receipt_t append_judge(const trp_durable_new_entry_t *entry,
                                    is_same ? TRP_DURABLE_DUPLICATE : TRP_DURABLE_ID_IN_USE};
 }
 
-/* A flush only tells that some entry was refused. */
-static void append_log_refusal(trp_durable_topic_t *topic, trp_durable_entry_t entry)
+/* A flush only tells that some entry was refused, and nobody waits for a delayed one. */
+static void append_log_id(trp_durable_topic_t *topic, const char *event, trp_durable_entry_t entry)
 {
     char texts[2][TRP_LOG_TEXT_SIZE_MAX / 4];
     const trp_dispatcher_t *d = topic->self->dispatcher;
     const trp_view_t name = topic->gauge.topic;
     const trp_view_t id = trp_durable_unwrap(&entry).id;
     TRP_LOG_LIMITED(d->runtime->log, &topic->id_log_limit, d->now, TROUPE_LOG_ENTITY,
-                    TROUPE_LOG_WARN, "entry.id_in_use", "topic=%s id=%s",
+                    TROUPE_LOG_WARN, event, "topic=%s id=%s",
                     trp_text_escape(texts[0], sizeof(texts[0]), name.data, name.size),
                     trp_text_escape(texts[1], sizeof(texts[1]), id.data, id.size));
 }
@@ -51,7 +51,7 @@ troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_ne
     if (first != NULL) {
         *ret_receipt = append_judge(entry, &id, first);
         if (ret_receipt->outcome == TRP_DURABLE_ID_IN_USE) {
-            append_log_refusal(topic, trp_durable_entry_of(entry));
+            append_log_id(topic, "entry.id_in_use", trp_durable_entry_of(entry));
         }
         return TROUPE_OK;
     }
@@ -74,6 +74,7 @@ troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_
     const trp_ids_record_t due = trp_ids_when_due(id);
     const trp_ids_record_t *plain = trp_ids_find(topic, &id);
     if (trp_ids_find(topic, &due) != NULL || (plain != NULL && plain->content == 0)) {
+        append_log_id(topic, "entry.due_twice", trp_durable_entry_of(&entry));
         return TROUPE_OK;
     }
     return append_to_log(topic, trp_durable_entry_of(&entry), &due, now_ms, true);

@@ -9,7 +9,6 @@
 #define TROUPE_DURABLE_OWNER_CURSOR_STATE_H
 
 #include "base/multimap.h"
-#include "durable/owner/park.h"
 #include "durable/owner/window.h"
 
 #define TRP_CURSOR_LOADED_SIZE_MAX ((size_t)4 * 1024 * 1024) /* The copies of entries. */
@@ -24,16 +23,40 @@ typedef struct trp_cursor_waiter {
     uint64_t until_ns;
     uint32_t pulls_len; /* The open pulls of its NATS client. */
     bool is_pull;
+    bool renews;      /* The worker has chosen no timeout. */
     bool is_by_speed; /* These three are as in a FETCH. */
     bool is_watched;
     bool is_on_guest;
 } trp_cursor_waiter_t;
 
+#define TRP_CURSOR_PAGES_MAX 32u
+
+/* A page of parked entries' cells that is being read. */
+typedef struct trp_cursor_page {
+    uint64_t key;   /* 0: the page has retries. */
+    uint64_t first; /* The first number of the key's queue, or the first due time. */
+    uint32_t len;
+} trp_cursor_page_t;
+
+/* The state of park/park.h. */
+typedef struct trp_cursor_parking {
+    bool is_allowed; /* The workers have chosen no window. */
+    /* The window was found full at this time, with this `high`; 0: not yet. */
+    uint64_t full_ns;
+    uint64_t full_high;
+    trp_cursor_page_t reads[TRP_CURSOR_PAGES_MAX];
+    uint32_t reads_len;     /* The pages that are still to come, */
+    uint32_t returning_len; /* and the places of the window that are kept for them. */
+    uint32_t due_len;       /* The retries that were due in the last page. */
+    uint64_t stored_id;     /* These two are in the consumer's cell of that purpose. */
+    uint64_t stored_skipped;
+} trp_cursor_parking_t;
+
 typedef struct trp_cursor {
     trp_node_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
-    trp_park_t parking;
+    trp_cursor_parking_t parking;
     trp_buf_t recent; /* These two are the stored records, until the topic starts. */
     trp_buf_t archive;
     uint64_t save_ns;         /* When the new leases must be stored; 0: there are none. */

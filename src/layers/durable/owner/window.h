@@ -23,7 +23,7 @@
 #define TROUPE_DURABLE_OWNER_WINDOW_H
 
 #include "durable/owner/log.h"
-#include "durable/owner/parked.h"
+#include "durable/owner/park/parked.h"
 
 /* Why a delivery has failed. The values are stored. */
 typedef enum trp_window_cause {
@@ -64,7 +64,8 @@ typedef struct trp_window_slot {
     bool is_archived; /* The archive has its present record. */
     bool is_alone;    /* It was the only entry of its batch. */
     bool is_blocked;  /* An earlier slot has its key, or may have it. */
-    bool is_acked; /* An earlier worker has finished it, but its key waits for the present one. */
+    bool is_acked;   /* An earlier worker has finished it, but its key waits for the present one. */
+    bool is_renewed; /* Its worker renews it, and its timeout has had no grace time since. */
     bool is_on_guest;           /* The worker can outlive the cluster. */
     trp_durable_entry_t *entry; /* A copy, in one allocation; NULL: it is only in the store. */
     char *error; /* The worker's text for the failure of this try, or NULL. It is not stored. */

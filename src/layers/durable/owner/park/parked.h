@@ -10,12 +10,12 @@
  *
  * Thread rule: as log.h. */
 
-#ifndef TROUPE_DURABLE_OWNER_PARKED_H
-#define TROUPE_DURABLE_OWNER_PARKED_H
+#ifndef TROUPE_DURABLE_OWNER_PARK_PARKED_H
+#define TROUPE_DURABLE_OWNER_PARK_PARKED_H
 
 #include "base/list.h"
 #include "base/number.h"
-#include "durable/owner/seq_set.h"
+#include "durable/owner/park/seq_set.h"
 
 /* The parked entries that wait for one key. None lies outside `first` to `last`. */
 typedef struct trp_parked_queue {
@@ -64,8 +64,6 @@ bool trp_parked_blocks(const trp_parked_t *parked, uint64_t seq, uint64_t key);
 /* An entry with that key has finished, so the key's queue may go on. */
 void trp_parked_wake(trp_parked_t *parked, uint64_t key);
 
-/* Drops the retry of an entry that an earlier try has finished after all. */
-void trp_parked_finish_retry(trp_parked_t *parked, uint64_t seq);
 /* Drops the entries up to `expired`, and returns how many there were. */
 uint64_t trp_parked_skip(trp_parked_t *parked, uint64_t expired);
 

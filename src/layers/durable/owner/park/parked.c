@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "durable/owner/parked.h"
+#include "durable/owner/park/parked.h"
 
 #include "base/memory.h"
 
@@ -119,14 +119,6 @@ static void parked_free_keys(trp_parked_t *parked)
     }
     trp_map_fini(&parked->retry_of_key);
     parked->retry_of_key = kept;
-}
-
-void trp_parked_finish_retry(trp_parked_t *parked, uint64_t seq)
-{
-    if (trp_seq_set_remove(&parked->retries, seq)) {
-        parked->has_dropped = true;
-        parked_free_keys(parked);
-    }
 }
 
 static void parked_cut_queues(trp_parked_t *parked, uint64_t expired)
