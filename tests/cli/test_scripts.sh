@@ -66,11 +66,11 @@ fake apt-get 'echo "E: no mirror"; exit 100'
 run 1 env PATH="$WORK/fakes:$PATH" bash "$WORK/bootstrap" --build
 has ERR "E: no mirror"
 fake apt-get "echo Unpacking; echo pmstatus:a:50.0:b; touch '$WORK/fakes/installed'"
-fake cmake 'echo "cmake version 3.25.1"'
+fake cmake 'echo "cmake version 4.4.0"'
 run 0 env PATH="$WORK/fakes:$PATH" bash "$WORK/bootstrap" --build
 [[ $OUT =~ ^"Installing missing packages (1): done after "[0-9]+" s"$ ]] || fail "bootstrap prints: $OUT"
 for step in --preset --build; do
-    fake cmake 'echo "cmake version 3.25.1"' "[ \$1 != $step ] || { echo 'CMake Error: the cause'; seq 100; exit 1; }"
+    fake cmake 'echo "cmake version 4.4.0"' "[ \$1 != $step ] || { echo 'CMake Error: the cause'; seq 100; exit 1; }"
     run 1 env PATH="$WORK/fakes:$PATH" TROUPE_BUILD_DIR="$WORK" "$SCRIPTS/demo"
     has ERR "CMake Error: the cause"
 done
@@ -88,7 +88,7 @@ done
 
 # ---- if packages cannot be installed, CMake decides what is built
 fake pkg-config '[ $2 != libpq ]'
-fake cmake 'echo "-- Troupe leaves out $PART (needs more)"' '[ $1 != --build ]'
+fake cmake '[ $1 != --version ] || exec echo 4.4.0' 'echo "-- Troupe leaves out $PART (needs more)"' '[ $1 != --build ]'
 for script in demo test; do
     run 1 env PATH="$WORK/fakes:$PATH" PART="an engine" TROUPE_BUILD_DIR="$WORK/a build" "$SCRIPTS/$script"
     has OUT "Troupe leaves out an engine (needs more)"

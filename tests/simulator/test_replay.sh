@@ -35,13 +35,14 @@ for wrong in --seed=x --count=0 --jobs=1 --scale=2 --strict=x --plans=/nonexiste
     [ "$status" = 2 ] || { echo "FAILED: $wrong ends with $status" && exit 1; }
 done
 
-# A first seed that restarts behind a partition founds a second cluster. That is excused, unless the run is strict. The
+# An only seed that restarts behind a partition founds a second cluster. That is excused, unless the run is strict. The
 # report keeps only the faults that matter.
 readonly faults='partition@8000+30000:0/12=0 crash@9000+1000:0/=0'
-"$program" --plan "$setup $faults" | grep '^1 seeds with any excuse, 1 of them'
-report=$("$program" --strict second-cluster --plan "$setup pause@900+100:2/=0 $faults") && exit 1
+readonly one_seed=${setup/seeds=3/seeds=1}
+"$program" --plan "$one_seed $faults" | grep '^1 seeds with any excuse, 1 of them'
+report=$("$program" --strict second-cluster --plan "$one_seed pause@900+100:2/=0 $faults") && exit 1
 grep 'FAILED second-cluster' <<<"$report"
-grep -E "3 to 2 faults: scripts/sim --plan '$setup partition@[^ ]+ crash@[^ ]+'" <<<"$report"
+grep -E "3 to 2 faults: scripts/sim --plan '$one_seed partition@[^ ]+ crash@[^ ]+'" <<<"$report"
 
 # The table tells a check from an excuse. Seed 13 has a flood, which needs a calm cluster that runs for a while.
 report=$("$program" --plan "${setup/seed=1/seed=13} drift@9000+1:0/=1")
