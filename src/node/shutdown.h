@@ -16,8 +16,8 @@ troupe_err_t trp_node_shut_down(trp_node_t *node, uint32_t timeout_ms);
 /* Lets a guest without servers finish the mail that it holds, and then go down. On the system dispatcher. */
 void trp_node_lose_servers(trp_node_t *node, trp_dispatcher_t *d);
 
-/* The first step of a stop or a leave. A job may need all of its node, so nothing ends before the jobs have. Only a timeout that
- * the program has chosen bounds this wait. ECANCELED: a stop takes over from the leave. */
+/* The first step of a stop or a leave. A job may need all of its node, so nothing ends before the jobs have. Only a
+ * timeout that the program has chosen bounds this wait. ECANCELED: a stop takes over from the leave. */
 troupe_err_t trp_node_finish_jobs(trp_node_t *node, uint32_t timeout_ms);
 
 #endif

@@ -53,7 +53,8 @@ static void check_in_order(uint64_t first, uint64_t last)
     }
 }
 
-/* Entry 1 waits for its retry, 1,500 wait behind it for their key, 1,500 more for their own retries, and 100 are done. */
+/* Entry 1 waits for its retry, 1,500 wait behind it for their key, 1,500 more for their own retries, and 100 are
+ * done. */
 static void begin_with_parked_entries(void)
 {
     work_begin(defaults);

@@ -9,7 +9,8 @@
 #include "entity/mail/send.h"
 
 #define JOBS_TICK_NS TRP_NS_PER_S
-/* A renewal gives the rest of a batch back, so the first one must come after the worker has stopped beginning entries. */
+/* A renewal gives the rest of a batch back, so the first one must come after the worker has stopped beginning
+ * entries. */
 #define JOBS_RENEW_NS (TRP_DURABLE_ACK_TIMEOUT_MS / 3 * TRP_NS_PER_MS)
 #define JOBS_CONFIRM_NS (10 * TRP_NS_PER_S) /* A stop waits so long for a topic that is away. */
 #define JOBS_WARN_NS                                                                               \

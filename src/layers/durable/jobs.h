@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The jobs that this node's workers are running. A handler may block its thread or its dispatcher, so an alarm of the system
- * dispatcher renews the jobs and warns of long ones. The same alarm notices a pause of the process, and a stop waits for
- * the jobs.
+/* The jobs that this node's workers are running. A handler may block its thread or its dispatcher, so an alarm of the
+ * system dispatcher renews the jobs and warns of long ones. The same alarm notices a pause of the process, and a stop
+ * waits for the jobs.
  *
  * Thread rule: a trp_job_t belongs to its worker. The functions of trp_jobs_t are for any thread. */
 
@@ -58,12 +58,12 @@ void trp_jobs_init(trp_jobs_t *jobs, uint64_t down_ns);
 /* After the dispatchers have ended. */
 void trp_jobs_fini(trp_jobs_t *jobs);
 
-/* The number of jobs that a stop must wait for. A handler that stops its own node cannot end before the stop has, so the job of
- * the calling thread no longer counts. */
+/* The number of jobs that a stop must wait for. A handler that stops its own node cannot end before the stop has, so
+ * the job of the calling thread no longer counts. */
 size_t trp_jobs_count(trp_jobs_t *jobs);
 
-/* Whether the process has been paused since `since_ns` for so long that other workers may have got its entries. Both times
- * are by trp_clock_boot. A woken worker can run before the alarm does, so a missing tick counts too. */
+/* Whether the process has been paused since `since_ns` for so long that other workers may have got its entries. Both
+ * times are by trp_clock_boot. A woken worker can run before the alarm does, so a missing tick counts too. */
 static inline bool trp_jobs_have_paused(const trp_jobs_t *jobs, uint64_t since_ns, uint64_t now_ns)
 {
     return now_ns >= atomic_load(&jobs->tick_ns) + jobs->down_ns ||

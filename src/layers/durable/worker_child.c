@@ -256,7 +256,8 @@ static troupe_err_t worker_start(troupe_actor_t *self, void *state, const void *
     return worker_fetch(self, state);
 }
 
-/* Only a job that has begun may take any time. A batch that waits in the parent's mailbox, or that the parent has ignored, times out. */
+/* Only a job that has begun may take any time. A batch that waits in the parent's mailbox, or that the parent has
+ * ignored, times out. */
 static troupe_err_t worker_check_unread(troupe_actor_t *self, trp_worker_t *worker)
 {
     const uint64_t until_ns = worker->asked_ns + trp_clock_from_ms(worker_batch_timeout_ms(worker));

@@ -64,8 +64,8 @@ troupe_err_t trp_durable_append(trp_durable_topic_t *topic, const trp_durable_ne
     return trp_ids_add(topic, id, TRP_IDS_DELAYED | topic->queue.serial);
 }
 
-/* Equal entries that were published hours apart for the same time are duplicates too. Stores of 0.9 have such an entry's
- * record under its plain id. */
+/* Equal entries that were published hours apart for the same time are duplicates too. Stores of 0.9 have such an
+ * entry's record under its plain id. */
 troupe_err_t trp_durable_append_due(trp_durable_topic_t *topic, trp_durable_new_entry_t entry,
                                     uint64_t now_ms)
 {

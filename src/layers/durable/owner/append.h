@@ -24,7 +24,8 @@ typedef struct trp_durable_next {
     uint64_t serial;
 } trp_durable_next_t;
 
-/* Finds the receipt that the entry has got, for a batch that is sent again. `next` is as before the entry, and is advanced. */
+/* Finds the receipt that the entry has got, for a batch that is sent again. `next` is as before the entry, and is
+ * advanced. */
 trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic,
                                                 const trp_durable_new_entry_t *entry,
                                                 trp_durable_next_t *next);

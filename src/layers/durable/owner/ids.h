@@ -1,11 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The ids of a topic's entries of the last hour. An id is a *record* of two hashes of the id, a hash of the entry's content,
- * the entry's number and the time. The records that one callback adds form a *block*, which is one cell.
+/* The ids of a topic's entries of the last hour. An id is a *record* of two hashes of the id, a hash of the entry's
+ * content, the entry's number and the time. The records that one callback adds form a *block*, which is one cell.
  *
- * Memory has the newest blocks. If there are too many ids, the oldest block is *spilled*: each record becomes a cell of a shard
- * that no entity loads. For the following hour, a *lookup* must read a request's ids before the request is handled.
+ * Memory has the newest blocks. If there are too many ids, the oldest block is *spilled*: each record becomes a cell of
+ * a shard that no entity loads. For the following hour, a *lookup* must read a request's ids before the request is
+ * handled.
  *
  * Thread rule: as log.h. */
 

@@ -11,9 +11,9 @@
  * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
  * merged even if the first is newer.
  *
- * A slot that is held, delayed or doomed, or has lost a node, also has a *record*. The records are the `type` of the first cell, so each
- * write of the position also replaces or clears them. If they outgrow WINDOW_RECENT_SIZE_MAX, they move to a
- * third cell, the *archive*, and later saves hold only the records that have changed since.
+ * A slot that is held, delayed or doomed, or has lost a node, also has a *record*. The records are the `type` of the
+ * first cell, so each write of the position also replaces or clears them. If they outgrow WINDOW_RECENT_SIZE_MAX, they
+ * move to a third cell, the *archive*, and later saves hold only the records that have changed since.
  *
  * The `type` of the second cell has `start_seq` and the settings that a NATS client has stated, unless all are absent.
  *
@@ -159,7 +159,8 @@ void trp_window_fini(trp_window_t *window);
 
 /* Stores the options that a request has given. */
 void trp_window_take_options(trp_window_t *window, const trp_durable_options_t *given);
-/* The same for a worker. An option that it has not given returns to its default, except the window, on which order depends. */
+/* The same for a worker. An option that it has not given returns to its default, except the window, on which order
+ * depends. */
 void trp_window_take_worker_options(trp_window_t *window, const trp_durable_options_t *given);
 
 void trp_window_count_failure(trp_window_slot_t *slot, trp_window_cause_t cause);

@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Moves waiting entries out of a full window, and back. The entry stays in the log, and its slot becomes a cell of the topic,
- * whose name sorts it:
+/* Moves waiting entries out of a full window, and back. The entry stays in the log, and its slot becomes a cell of the
+ * topic, whose name sorts it:
  *
  *     w | the consumer's id 8 | r | due time 8 | number 8        a retry
  *     w | the consumer's id 8 | k | key's hash 8 | number 8      an entry that waits for its key
  *
- * The slot leaves or returns in the transaction that writes or deletes its cell. A load reads all cells once, and keeps only
- * their index (parked.h). A seek gives the consumer a new id, and a sweep deletes the cells that no index has.
+ * The slot leaves or returns in the transaction that writes or deletes its cell. A load reads all cells once, and keeps
+ * only their index (parked.h). A seek gives the consumer a new id, and a sweep deletes the cells that no index has.
  *
  * Thread rule: as log.h. */
 
@@ -20,8 +20,8 @@
 /* Takes a cell of either kind at the load. EBODY, ENOMEM. */
 troupe_err_t trp_park_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
 
-/* Call it after the waiting workers were served. Parks entries if one of them has got nothing, and starts to read those that
- * can return. `wake_ns` is lowered to the next time at which either may be due. */
+/* Call it after the waiting workers were served. Parks entries if one of them has got nothing, and starts to read those
+ * that can return. `wake_ns` is lowered to the next time at which either may be due. */
 troupe_err_t trp_park_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor, bool has_idle_worker,
                             uint64_t *wake_ns);
 /* Call it with each save of the window. */

@@ -98,8 +98,8 @@ void trp_parked_wake(trp_parked_t *parked, uint64_t key)
     }
 }
 
-/* Frees the keys whose retries were dropped. A walk cannot remove from its map, so it makes a new one. Without memory for that,
- * the marked entries stay. */
+/* Frees the keys whose retries were dropped. A walk cannot remove from its map, so it makes a new one. Without memory
+ * for that, the marked entries stay. */
 static void parked_free_keys(trp_parked_t *parked)
 {
     trp_map_t kept = {0};

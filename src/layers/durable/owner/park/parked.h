@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The index of a consumer's *parked* entries, which have left the window to wait for a retry or for their key. Their slots are
- * cells in the store (park.h). Memory has a bit for each entry, and a record for each key.
+/* The index of a consumer's *parked* entries, which have left the window to wait for a retry or for their key. Their
+ * slots are cells in the store (park.h). Memory has a bit for each entry, and a record for each key.
  *
  * The unfinished entries of one key lie in this order, and any part may be empty:
  *

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A set of entry numbers that knows its lowest. Neighbours share a word of 64 bits, so a million consecutive numbers take
- * half a megabyte. Zeroed memory is an empty set.
+/* A set of entry numbers that knows its lowest. Neighbours share a word of 64 bits, so a million consecutive numbers
+ * take half a megabyte. Zeroed memory is an empty set.
  *
  * Thread rule: a set belongs to its thread. */
 
