@@ -112,6 +112,22 @@ static void the_rest_of_a_long_jobs_batch_goes_to_other_workers_and_nothing_runs
     }
 }
 
+static void a_slow_job_without_a_key_runs_once_although_the_server_restarts(void)
+{
+    for (worker_kind_t kind = 0; kind < WORKER_KINDS; kind++) {
+        work_begin((troupe_consumer_options_t){.batch_len = 2});
+        work_add((job_t){.ms = 25000}, 1);
+        work_add((job_t){0}, 1);
+        start(GUEST, kind);
+        start(OTHER_GUEST, THREAD);
+        stage_sleep(1000);
+        work_restart_server(true);
+        stage_sleep(MINUTE_MS);
+        CHECK(work.tries[1] == 1 && work_consumer().lag == 0);
+        stage_end();
+    }
+}
+
 static void a_chosen_timeout_still_takes_the_job_away(void)
 {
     work_begin((troupe_consumer_options_t){.ack_timeout_ms = 30000});
@@ -383,6 +399,7 @@ static void a_job_that_kills_its_process_ends_after_five_losses_whatever_its_oth
 static const check_case_t cases[] = {
     CHECK_CASE(a_long_job_runs_once_and_is_logged_ever_more_rarely),
     CHECK_CASE(the_rest_of_a_long_jobs_batch_goes_to_other_workers_and_nothing_runs_twice),
+    CHECK_CASE(a_slow_job_without_a_key_runs_once_although_the_server_restarts),
     CHECK_CASE(a_chosen_timeout_still_takes_the_job_away),
     CHECK_CASE(a_batch_that_a_held_actor_has_not_begun_goes_to_another_worker),
     CHECK_CASE(a_default_stop_waits_for_a_long_job_and_takes_no_other),

@@ -86,6 +86,26 @@ static void jobs_that_wait_for_a_retry_hold_up_no_others(void)
     stage_end();
 }
 
+static void retries_that_fail_slowly_leave_half_of_the_time_to_new_jobs(void)
+{
+    static const struct {
+        uint32_t len;
+        uint32_t ms;
+    } backlogs[] = {{200, 2000}, {3000, 200}};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(backlogs); i++) {
+        const uint32_t pass_ms = backlogs[i].len * backlogs[i].ms / 8;
+        work_begin(defaults);
+        work_add((job_t){.ms = backlogs[i].ms, .end = JOB_FAILS}, backlogs[i].len);
+        work_add((job_t){0}, 100);
+        work_start_threads(GUEST, 8);
+        stage_sleep(2 * pass_ms + 10000);
+        CHECK_EQ_U64(work.done, 100);
+        CHECK_GE_U64(work.begun, 3 * backlogs[i].len / 2);
+        CHECK_EQ_U64(work_consumer().lag, backlogs[i].len);
+        stage_end();
+    }
+}
+
 static void a_busy_key_holds_up_no_other_and_stays_in_order(void)
 {
     work_begin(defaults);
@@ -246,6 +266,7 @@ static void keys_stay_in_order_through_random_failures_restarts_and_outages(void
 
 static const check_case_t cases[] = {
     CHECK_CASE(jobs_that_wait_for_a_retry_hold_up_no_others),
+    CHECK_CASE(retries_that_fail_slowly_leave_half_of_the_time_to_new_jobs),
     CHECK_CASE(a_busy_key_holds_up_no_other_and_stays_in_order),
     CHECK_CASE(quick_jobs_with_keys_are_not_parked),
     CHECK_CASE(a_chosen_window_still_counts_the_jobs_that_wait),

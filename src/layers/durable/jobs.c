@@ -9,6 +9,7 @@
 #include "entity/mail/send.h"
 
 #define JOBS_TICK_NS TRP_NS_PER_S
+#define JOBS_SLOW_NS (500 * TRP_NS_PER_MS)
 /* A renewal gives the rest of a batch back, so the first one must come after the worker has stopped beginning
  * entries. */
 #define JOBS_RENEW_NS (TRP_DURABLE_ACK_TIMEOUT_MS / 3 * TRP_NS_PER_MS)
@@ -22,15 +23,32 @@ static_assert(TRP_DURABLE_BATCH_PART > 3, "see JOBS_RENEW_NS");
 
 /* ---- the alarm ------------------------------------------------------------------------------- */
 
-/* A copy of a job, for use outside the mutex. */
+/* A message to a job's topic, for use outside the mutex. */
 typedef struct jobs_due {
     trp_job_worker_t worker;
-    trp_durable_renew_t renew;
-    uint64_t warning_s; /* The job's age if a warning is due, or else 0. */
+    trp_durable_frame_t frame; /* It lacks the consumer. */
+    uint64_t warning_s;        /* The job's age if a warning is due, or else 0. */
 } jobs_due_t;
 
+/* A slow job becomes a lease, so that the topic's next owner leaves it to its worker. Returns whether that is due. */
+static bool jobs_take_lease(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
+{
+    const uint64_t begun_ns = atomic_load(&job->begun_ns);
+    const uint64_t seq = atomic_load(&job->seq);
+    if (begun_ns == 0 || now < begun_ns + JOBS_SLOW_NS || seq == TROUPE_DURABLE_END ||
+        (seq == job->leased_seq && job->leased_ns > begun_ns)) {
+        return false;
+    }
+    job->leased_ns = now;
+    job->leased_seq = seq;
+    *ret_due =
+        (jobs_due_t){.worker = job->worker,
+                     .frame = {.op = TRP_DURABLE_PROGRESS, .progress = {job->worker.id, seq}}};
+    return true;
+}
+
 /* Returns whether the job is to be renewed now. */
-static bool jobs_take_due(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
+static bool jobs_take_renewal(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
 {
     const uint64_t begun_ns = atomic_load(&job->begun_ns);
     if (!job->is_renewed || begun_ns == 0 ||
@@ -42,7 +60,8 @@ static bool jobs_take_due(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
     if (atomic_load(&job->begun_ns) != begun_ns) {
         return false; /* The numbers may belong to the next batch. */
     }
-    *ret_due = (jobs_due_t){.worker = job->worker, .renew = renew};
+    *ret_due =
+        (jobs_due_t){.worker = job->worker, .frame = {.op = TRP_DURABLE_RENEW, .renew = renew}};
     job->renewed_ns = now;
     const uint64_t warned_age_ns = trp_max(job->warned_ns, begun_ns) - begun_ns;
     if (now - begun_ns >= trp_max(JOBS_WARN_NS, 2 * warned_age_ns)) {
@@ -52,12 +71,11 @@ static bool jobs_take_due(trp_job_t *job, uint64_t now, jobs_due_t *ret_due)
     return true;
 }
 
-static void jobs_renew(trp_dispatcher_t *d, const jobs_due_t *due)
+static void jobs_send(trp_dispatcher_t *d, const jobs_due_t *due)
 {
     const trp_job_worker_t *worker = &due->worker;
-    const trp_durable_frame_t frame = {.op = TRP_DURABLE_RENEW,
-                                       .consumer = trp_view_from_string(worker->consumer),
-                                       .renew = due->renew};
+    trp_durable_frame_t frame = due->frame;
+    frame.consumer = trp_view_from_string(worker->consumer);
     const troupe_entity_t topic = troupe_entity(worker->kind, worker->topic);
     uint8_t bytes[TROUPE_DURABLE_NAME_SIZE_MAX + 5 * TRP_VARINT_SIZE_MAX];
     trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
@@ -65,7 +83,7 @@ static void jobs_renew(trp_dispatcher_t *d, const jobs_due_t *due)
     trp_entity_notify(d, &topic, worker->type, trp_buf_view(&out));
 
     char names[2][TRP_LOG_TEXT_SIZE_MAX / 4];
-    const uint64_t seq = due->renew.running_seq;
+    const uint64_t seq = frame.renew.running_seq;
     TRP_LOG(
         due->warning_s != 0 ? d->runtime->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
         "consumer.long_job", "topic=%s consumer=%s seq=%llu seconds=%llu advice=%s",
@@ -84,7 +102,8 @@ static bool jobs_renew_all(trp_dispatcher_t *d, trp_jobs_t *jobs)
     pthread_mutex_lock(&jobs->mutex);
     TRP_LIST_FOREACH (link, &jobs->workers) {
         jobs_due_t due;
-        if (jobs_take_due(JOB_OF(link), d->now, &due)) {
+        if (jobs_take_renewal(JOB_OF(link), d->now, &due) ||
+            jobs_take_lease(JOB_OF(link), d->now, &due)) {
             (void)!trp_buf_append(&list, &due, sizeof(due)); /* A job can miss two renewals. */
         }
     }
@@ -92,7 +111,7 @@ static bool jobs_renew_all(trp_dispatcher_t *d, trp_jobs_t *jobs)
     jobs->is_ticking = has_workers;
     pthread_mutex_unlock(&jobs->mutex);
     for (size_t i = 0; i < list.size / sizeof(jobs_due_t); i++) {
-        jobs_renew(d, &((const jobs_due_t *)(const void *)list.data)[i]);
+        jobs_send(d, &((const jobs_due_t *)(const void *)list.data)[i]);
     }
     trp_buf_fini(&list);
     return has_workers;
@@ -194,7 +213,7 @@ void trp_job_destroy(trp_job_t **job_p)
 
 void trp_job_begin(trp_job_t *job, uint64_t serial, uint64_t timeout_ms)
 {
-    atomic_store(&job->begun_ns, 0); /* See jobs_take_due. */
+    atomic_store(&job->begun_ns, 0); /* See jobs_take_renewal. */
     atomic_store(&job->serial, serial);
     trp_job_set_entry(job, TROUPE_DURABLE_END);
     trp_job_extend(job, timeout_ms);

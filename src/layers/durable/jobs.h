@@ -50,7 +50,9 @@ typedef struct trp_job {
     _Atomic uint64_t until_ns; /* A stop waits until then. */
     _Atomic uint64_t serial;   /* Of the FETCH that has brought the batch. */
     _Atomic uint64_t seq;      /* The running entry; TROUPE_DURABLE_END: not known. */
-    uint64_t renewed_ns;       /* Only the alarm uses these two. */
+    uint64_t renewed_ns;       /* Only the alarm uses the rest. */
+    uint64_t leased_ns;
+    uint64_t leased_seq;
     uint64_t warned_ns;
 } trp_job_t;
 

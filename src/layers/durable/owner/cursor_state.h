@@ -41,6 +41,7 @@ typedef struct trp_cursor_page {
 /* The state of park/park.h. */
 typedef struct trp_cursor_parking {
     bool is_allowed; /* The workers have chosen no window. */
+    bool is_crowded; /* It was the turn of a new entry, but the window had none. */
     /* The window was found full at this time, with this `high`; 0: not yet. */
     uint64_t full_ns;
     uint64_t full_high;
@@ -59,12 +60,13 @@ typedef struct trp_cursor {
     trp_cursor_parking_t parking;
     trp_buf_t recent; /* These two are the stored records, until the topic starts. */
     trp_buf_t archive;
-    uint64_t save_ns;         /* When the new leases must be stored; 0: there are none. */
-    uint64_t loaded_epoch;    /* The epoch of the owner that last stored the window. */
-    uint64_t claims_until_ns; /* Unclaimed entries go back then. */
-    uint64_t backlog_end;     /* The last entry that has waited behind a batch of one. */
-    uint64_t missed_logged;   /* The part of the window's `missed` that the log has had. */
-    uint64_t finished;        /* The window's position when the cursor was last served. */
+    uint64_t save_ns;                /* When the new leases must be stored; 0: there are none. */
+    uint64_t loaded_epoch;           /* The epoch of the owner that last stored the window. */
+    uint64_t claims_until_ns;        /* Unclaimed entries go back then. */
+    uint64_t retries_yield_until_ns; /* New entries go first until then. */
+    uint64_t backlog_end;            /* The last entry that has waited behind a batch of one. */
+    uint64_t missed_logged;          /* The part of the window's `missed` that the log has had. */
+    uint64_t finished;               /* The window's position when the cursor was last served. */
     /* The hash of the key that the log has named as filling the window; 0: none. */
     uint64_t logged_key;
     bool has_leases;     /* At the last review. So some jobs may be slow. */

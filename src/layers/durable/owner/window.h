@@ -145,6 +145,12 @@ static inline bool trp_window_is_held(const trp_window_slot_t *slot)
     return slot->state == TRP_WINDOW_IN_BATCH || trp_window_is_leased(slot);
 }
 
+/* An entry that was only lost with its worker's node keeps its place in the order. */
+static inline bool trp_window_is_retry(const trp_window_slot_t *slot)
+{
+    return slot->failures > 0 && slot->cause != TRP_WINDOW_NODE_LOST;
+}
+
 static inline bool trp_window_is_due(const trp_window_slot_t *slot, uint64_t now)
 {
     return !trp_window_is_held(slot) && slot->due_ns <= now && !slot->is_blocked;
