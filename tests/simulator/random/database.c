@@ -277,8 +277,12 @@ static void database_resume(troupe_node_t *node)
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         troupe_node_t *other = troupe_sim_node(record.sim, i);
         troupe_store_info_t info = {.size = sizeof(info)};
-        if (other != NULL && (record.hosts[i].is_paused ||
-                              (troupe_store_info(other, &info) == TROUPE_OK && info.losses > 0))) {
+        const life_t *life = record.hosts[i].life;
+        const bool is_stopping = other == NULL && life != NULL && !life->has_failed &&
+                                 life->was_up && life->state != TROUPE_NODE_STOPPED;
+        if (is_stopping || (other != NULL &&
+                            (record.hosts[i].is_paused ||
+                             (troupe_store_info(other, &info) == TROUPE_OK && info.losses > 0)))) {
             return;
         }
     }
