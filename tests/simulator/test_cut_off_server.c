@@ -66,11 +66,27 @@ static void the_first_seed_founds_nothing_after_a_reboot(void)
     stage_end();
 }
 
+/* The third seed may hold a lease for its entities that the newest seed's last process has renewed. */
+static void a_seed_that_has_just_started_waits_before_it_agrees_to_a_new_cluster(void)
+{
+    has_store = false;
+    begin();
+    REQUIRE_OK(troupe_sim_crash(stage.sim, 1));
+    REQUIRE_OK(troupe_sim_crash(stage.sim, 2));
+    REQUIRE_OK(troupe_sim_start(stage.sim, 1));
+    stage_sleep(8000);
+    REQUIRE_OK(troupe_sim_start(stage.sim, 2));
+    CHECK_ERR(troupe_node_wait_up(stage_node(1), 4900), TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_node_wait_up(stage_node(1), 3000));
+    stage_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(it_is_not_ready_while_it_hears_nobody),
     CHECK_CASE(all_are_ready_again_after_a_blackout),
     CHECK_CASE(it_goes_down_as_soon_as_the_store_proves_its_downing),
     CHECK_CASE(the_first_seed_founds_nothing_after_a_reboot),
+    CHECK_CASE(a_seed_that_has_just_started_waits_before_it_agrees_to_a_new_cluster),
 };
 
 CHECK_MAIN("simulator.cut_off_server", cases)

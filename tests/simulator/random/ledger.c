@@ -131,7 +131,8 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
         return database_may_lose(); /* The database does not know of the other owner. */
     }
     if (account_is_durable(account) && life->began_ms < record.restored_ms &&
-        plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, 1u << life->host)) {
+        (plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, 1u << life->host) ||
+         plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, 1u << life->host))) {
         return EXCUSE_RESTORE; /* It can undo the takeover of a node that was cut off since the backup. */
     }
     if (needs_store && !account_is_durable(account) && life->began_ms < record.restored_ms &&

@@ -597,6 +597,7 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     host_t *host = &record.hosts[life->host];
     const bool has_lost = strcmp(reason, "split") == 0 || strcmp(reason, "downed") == 0;
     life->has_yielded = strcmp(reason, "yielded") == 0;
+    life->is_removed = !life->is_guest;
     if (life->was_up) {
         life->has_lost_split = strcmp(reason, "split") == 0;
         host->remembered = life;

@@ -68,6 +68,7 @@ typedef struct life {
     bool is_given_up;      /* Some member has seen it down. */
     bool is_voted_out;     /* The winning side of a split has downed it. */
     bool has_lost_split;   /* It has stopped by its own decision. */
+    bool is_removed;       /* A server has logged the end of its membership. Its state follows. */
     bool has_yielded;      /* It has given way to another cluster. */
     bool has_told_of_wait; /* It has logged why it finds no cluster. */
     uint64_t up_ms;

@@ -112,7 +112,7 @@ static bool is_reason(const char *text, troupe_drop_t reason)
  * left, a state that comes too late, and an entity that has lost its lease. */
 static bool tracking_reason_holds(const life_t *life, uint32_t stream, const char *reason)
 {
-    if (life->has_ended) {
+    if (life->has_ended || life->is_removed) {
         return true;
     }
     if (is_reason(reason, TROUPE_DROP_NO_ACTOR)) {
