@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "simulator/random/database.h"
+#include "base/number.h"
 
 #include <string.h>
 
@@ -19,6 +20,8 @@ static bool is_available[RECORD_LIVES_MAX];
 static uint64_t unwitnessed_ms
     [RECORD_LIVES_MAX]; /* When no member could last have shown it that it has a copy. */
 static bool has_given_up[RECORD_LIVES_MAX];
+/* When each fault was last active. A start that waits for a slow store can make a fault outlast its plan. */
+static uint64_t active_ms[TRP_PLAN_FAULTS_MAX];
 static troupe_store_t *before_restore;
 static troupe_store_t *ended_copies[PLAN_NODES_MAX];
 
@@ -142,7 +145,8 @@ bool database_was_hindered(const life_t *life, uint64_t since_ms)
 {
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
-        const uint64_t end_ms = (uint64_t)fault->at_ms + fault->duration_ms + DATABASE_LEASE_MS;
+        const uint64_t end_ms =
+            trp_max((uint64_t)fault->at_ms + fault->duration_ms, active_ms[i]) + DATABASE_LEASE_MS;
         const bool is_own = fault->kind == TRP_FAULT_PAUSE ||
                             fault->kind == TRP_FAULT_STORE_DELAY ||
                             fault->kind == TRP_FAULT_STORE_OUTAGE;
@@ -190,6 +194,9 @@ void database_keep(const trp_plan_player_t *player)
 {
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
+        if (player->is_active[i]) {
+            active_ms[i] = record_now();
+        }
         if (!player->is_active[i] || record_now() < (uint64_t)fault->at_ms + fault->duration_ms) {
             continue;
         }

@@ -585,6 +585,8 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     if (strcmp(line->event, "node.back") == 0) {
         life->away_until_ms = record_now() + RECORD_RECOVERY_MS;
     }
+    life->is_removed |= !life->is_guest && strcmp(line->event, "cluster.event") == 0 &&
+                        strcmp(line->fields[0].value, "self_removed") == 0;
     life->has_lost_servers |= strcmp(line->event, "node.servers_lost") == 0;
     life->has_joined |= strcmp(line->event, "cluster.event") == 0;
     life->doubts_store |= strcmp(line->event, "cluster.waiting") == 0 &&
@@ -597,7 +599,6 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     host_t *host = &record.hosts[life->host];
     const bool has_lost = strcmp(reason, "split") == 0 || strcmp(reason, "downed") == 0;
     life->has_yielded = strcmp(reason, "yielded") == 0;
-    life->is_removed = !life->is_guest;
     if (life->was_up) {
         life->has_lost_split = strcmp(reason, "split") == 0;
         host->remembered = life;
