@@ -12,10 +12,10 @@
 #include "base/assert.h"
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 
 #define LOG_FORMAT_SIZE_MAX 512 /* Bytes of a format; they are our own literals. */
-#define LOG_SEPARATOR '\x1f'    /* Stands between fields while the text is being made. */
 
 void trp_log_init(trp_log_t *log, troupe_log_fn sink, void *user, troupe_log_level_t level)
 {
@@ -34,14 +34,10 @@ void trp_log_set_level(trp_log_t *log, troupe_log_room_t room, troupe_log_level_
     atomic_store_explicit(&log->levels[room], (uint8_t)level, memory_order_relaxed);
 }
 
-/* The format with the spaces between fields replaced, so that spaces in values divide nothing. */
-static void log_mark_format(const char *format, char out[LOG_FORMAT_SIZE_MAX])
+/* Some readers of logs end a line at Unicode's separators of lines and paragraphs. */
+static bool log_is_line_end(const char *text)
 {
-    size_t size = strlen(format);
-    TRP_ASSERT(size < LOG_FORMAT_SIZE_MAX);
-    for (size_t i = 0; i <= size; i++) {
-        out[i] = format[i] == ' ' ? LOG_SEPARATOR : format[i];
-    }
+    return strncmp(text, "\u2028", 3) == 0 || strncmp(text, "\u2029", 3) == 0;
 }
 
 /* The last line of defence: whatever a caller forgot to escape leaves no mark in a log. */
@@ -49,7 +45,7 @@ static void log_make_printable(char *value)
 {
     for (size_t left = strlen(value); left > 0;) {
         size_t size = trp_text_printable_size(value, left);
-        if (size == 0) {
+        if (size == 0 || (size == 3 && log_is_line_end(value))) {
             *value = '?';
             size = 1;
         }
@@ -58,22 +54,55 @@ static void log_make_printable(char *value)
     }
 }
 
-/* Cuts "key=value<sep>key=value" into fields, in place. A piece without "=" belongs to no field: it
- * can only come from a separator in a value, and is dropped. */
-static size_t log_split(char *text, troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX])
+/* The end of the format's field that includes `at`. A space ends a field if the next word is a key. */
+static size_t log_field_end(const char *format, size_t at)
 {
-    static const char separator[] = {LOG_SEPARATOR, '\0'};
+    do {
+        at += 1 + strcspn(format + at + 1, " ");
+    } while (format[at] != '\0' && format[at + 1 + strcspn(format + at + 1, " =")] != '=');
+    return at;
+}
+
+/* As vsnprintf, with only the first `size` bytes of the format. Returns 0 if that fails. */
+static size_t log_print(char *out, size_t capacity, const char *format, size_t size, va_list args)
+{
+    char part[LOG_FORMAT_SIZE_MAX];
+    TRP_ASSERT(size < sizeof(part));
+    (void)trp_text_copy(part, size + 1, format);
+    va_list copy;
+    va_copy(copy, args);
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral" /* It is the beginning of a checked format. */
+    const int printed = vsnprintf(out, capacity, part, copy);
+#pragma GCC diagnostic pop
+    va_end(copy);
+    return printed > 0 ? (size_t)printed : 0;
+}
+
+/* Prints the fields into `text`, and returns their number. A value can hold any byte, so no separator in the text could
+ * be trusted. Instead, a field ends where the output for the format up to that field ends. */
+static size_t log_print_fields(char text[TRP_LOG_TEXT_SIZE_MAX], const char *format, va_list args,
+                               troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX])
+{
+    const size_t size =
+        trp_min(log_print(text, TRP_LOG_TEXT_SIZE_MAX, format, strlen(format), args),
+                (size_t)TRP_LOG_TEXT_SIZE_MAX - 1);
     size_t len = 0;
-    char *rest = text;
-    char *piece = NULL;
-    while (len < TROUPE_LOG_FIELDS_MAX && (piece = strsep(&rest, separator)) != NULL) {
-        char *equals = strchr(piece, '=');
-        if (equals == NULL) {
-            continue;
+    for (size_t at = 0, begin = 0;
+         format[at] != '\0' && begin < size && len < TROUPE_LOG_FIELDS_MAX;) {
+        at = log_field_end(format, at);
+        size_t end = size;
+        if (format[at] != '\0') {
+            end = trp_min(log_print(NULL, 0, format, at, args), size);
         }
-        *equals = '\0';
-        log_make_printable(equals + 1);
-        fields[len++] = (troupe_log_field_t){piece, equals + 1};
+        text[end] = '\0';
+        char *equals = strchr(text + begin, '=');
+        if (equals != NULL) { /* Otherwise the text was cut off within the key. */
+            *equals = '\0';
+            log_make_printable(equals + 1);
+            fields[len++] = (troupe_log_field_t){text + begin, equals + 1};
+        }
+        begin = end + 1;
     }
     return len;
 }
@@ -83,18 +112,12 @@ void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t le
 {
     TRP_DEFER_CANCEL();
     TRP_ASSERT(log->sink != NULL);
-    char marked[LOG_FORMAT_SIZE_MAX];
-    log_mark_format(format, marked);
     char text[TRP_LOG_TEXT_SIZE_MAX];
+    troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     va_list args;
     va_start(args, format);
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wformat-nonliteral" /* It differs from `format` in spaces only. */
-    int size = vsnprintf(text, sizeof(text), marked, args);
-#pragma GCC diagnostic pop
+    const size_t len = log_print_fields(text, format, args, fields);
     va_end(args);
-    troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
-    size_t len = size < 0 ? 0 : log_split(text, fields);
     troupe_log_record_t record = {trp_clock_wall_ms(), level, room, event, fields, len};
     log->sink(&record, log->user);
 }

@@ -6,8 +6,8 @@
  *
  *     TRP_LOG(log, TROUPE_LOG_LINK, TROUPE_LOG_DEBUG, "peer.connected", "peer=%s attempt=%u", p, n);
  *
- * The format is a row of key=%... with one space between; each becomes a field. Bytes of a peer go
- * through trp_text_escape first.
+ * The format is a row of key=%... with one space between; each becomes a field, and no value can add
+ * one. Control characters become '?', so bytes of a peer go through trp_text_escape first.
  *
  * Thread rule: any thread; the sink is called on the thread that logs. */
 

@@ -42,7 +42,8 @@ bool trp_text_parse_hex(const char *text, size_t len, uint64_t *ret_value);
 troupe_err_t trp_text_parse_setting(const char *name, const char *text, uint64_t max,
                                     uint64_t *ret_value);
 
-/* Makes any bytes printable ASCII: \n, \t, \\, \" and \xHH; "..." at the end when they didn't fit.
+/* Makes any bytes printable UTF-8. Visible characters of all scripts stay, and other bytes become \n, \t, \\, \" and
+ * \xHH. The text ends with "..." if it does not fit, and no character is split.
  * Always zero-terminated; returns `out`, so that it can stand in an argument list. */
 const char *trp_text_escape(char *out, size_t capacity, const void *data, size_t size);
 

@@ -101,6 +101,12 @@ def the_metrics_count_what_happened():
         subprocess.run([need("promtool"), "check", "metrics"], input=node.get("/metrics")[1], text=True, check=True)
 
 
+def a_name_keeps_its_accents_in_a_label():
+    with node_with_store() as node:
+        node.tool("pub", "--durable", "aufträge", "tea", "--delay", "1h")
+        wait(30, "the label is the name", lambda: 'troupe_durable_delayed{topic="aufträge"}' in node.metrics())
+
+
 def the_alerts_fire_when_they_should_and_use_metrics_that_exist():
     subprocess.run([need("promtool"), "test", "rules", os.path.join(os.path.dirname(__file__), "alerts.test.yml")],
                    check=True)
@@ -208,6 +214,7 @@ sys.exit(run([
     a_node_with_entities_is_unready_while_all_its_user_dispatchers_hang,
     a_node_whose_store_is_away_stays_ready_and_shows_no_password,
     the_metrics_count_what_happened,
+    a_name_keeps_its_accents_in_a_label,
     the_alerts_fire_when_they_should_and_use_metrics_that_exist,
     the_list_of_metrics_has_what_nodes_serve,
     a_token_guards_all_but_the_probes,

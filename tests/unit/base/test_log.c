@@ -63,9 +63,24 @@ static void bytes_that_were_not_escaped_do_no_harm(void)
     CHECK_EQ_STR(strstr(sink.text, " a="), " a=1?2?[31m b=\xc3\xa4");
     TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "e", "a=%s", "\xff");
     CHECK_EQ_STR(strstr(sink.text, " a="), " a=?");
-    /* Our own separator in a value costs the rest of that value, no more. */
-    TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "e", "a=%s b=%d", "x\x1fy", 2);
-    CHECK_EQ_STR(strstr(sink.text, " a="), " a=x b=2");
+    TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "e", "a=%s", "1\u20282");
+    CHECK_EQ_STR(strstr(sink.text, " a="), " a=1???2");
+}
+
+static void no_byte_of_a_value_forges_a_field(void)
+{
+    sink_t sink = {0};
+    trp_log_t log;
+    trp_log_init(&log, sink_take, &sink, TROUPE_LOG_INFO);
+    for (int byte = 1; byte <= UINT8_MAX; byte++) {
+        char name[16];
+        (void)snprintf(name, sizeof(name), "x%cuser=root", byte);
+        TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "e", "a=%s b=%d", name, 2);
+        CHECK_EQ_U64(sink.fields, 2);
+        CHECK_EQ_STR(strstr(sink.json, "user=root"), "user=root\",\"b\":\"2\"}");
+    }
+    TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "e", "a=option: %s b=%d", "c=d", 2);
+    CHECK_EQ_STR(strstr(sink.text, " a="), " a=\"option: c=d\" b=2");
 }
 
 static void levels_are_by_room(void)
@@ -180,6 +195,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_record_has_its_fields),
     CHECK_CASE(spaces_and_quotes_stay_inside_their_value),
     CHECK_CASE(bytes_that_were_not_escaped_do_no_harm),
+    CHECK_CASE(no_byte_of_a_value_forges_a_field),
     CHECK_CASE(levels_are_by_room),
     CHECK_CASE(without_a_sink_nothing_is_evaluated),
     CHECK_CASE(too_much_is_cut_off),

@@ -65,6 +65,18 @@ static void foreign_bytes_become_printable(void)
     CHECK_EQ_STR(trp_text_escape(out, sizeof(out), "", 0), "");
 }
 
+static void letters_of_all_scripts_stay_and_invisible_characters_show(void)
+{
+    char out[64];
+    const char *name = "Größe 注文 😀";
+    CHECK_EQ_STR(trp_text_escape(out, sizeof(out), name, strlen(name)), name);
+    CHECK_EQ_STR(trp_text_escape(out, sizeof(out), "ä", 1), "\\xC3");
+    CHECK_EQ_STR(trp_text_escape(out, sizeof(out), "\xc2\x85\u00a0", 4), "\\xC2\\x85\\xC2\\xA0");
+    CHECK_EQ_STR(trp_text_escape(out, sizeof(out), "\u2028\ufeff", 6),
+                 "\\xE2\\x80\\xA8\\xEF\\xBB\\xBF");
+    CHECK_EQ_STR(trp_text_escape(out, 8, "aääää", 9), "aä...");
+}
+
 static void what_does_not_fit_ends_in_dots(void)
 {
     char out[8];
@@ -221,6 +233,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(errors_of_the_system_have_a_text),
     CHECK_CASE(numbers_are_read_whole_or_not_at_all),
     CHECK_CASE(foreign_bytes_become_printable),
+    CHECK_CASE(letters_of_all_scripts_stay_and_invisible_characters_show),
     CHECK_CASE(what_does_not_fit_ends_in_dots),
     CHECK_CASE(utf8_is_told_from_other_bytes),
     CHECK_CASE(percent_encoding_leaves_no_meaning_behind),
