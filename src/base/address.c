@@ -5,6 +5,7 @@
 
 #include "base/address.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <netdb.h>
 #include <string.h>
@@ -34,6 +35,19 @@ bool trp_address_split(const char *text, char *ret_host, size_t capacity, uint16
     ret_host[size] = '\0';
     *ret_port = (uint16_t)port;
     return true;
+}
+
+bool trp_address_is_loopback(const char *host)
+{
+    struct in_addr v4;
+    if (inet_pton(AF_INET, host, &v4) == 1) {
+        return (ntohl(v4.s_addr) >> 24) == 127;
+    }
+    struct in6_addr v6;
+    if (inet_pton(AF_INET6, host, &v6) == 1) {
+        return IN6_IS_ADDR_LOOPBACK(&v6);
+    }
+    return strcmp(host, "localhost") == 0;
 }
 
 bool trp_address_is_name(const char *host)

@@ -22,6 +22,9 @@ bool trp_address_has_brackets(const char *text);
 /* Whether the host is a name of letters, digits, '-', '.' and '_'. */
 bool trp_address_is_name(const char *host);
 
+/* Whether the host is `localhost`, or a loopback address without brackets. */
+bool trp_address_is_loopback(const char *host);
+
 /* Writes host:port, with brackets around a host that contains a colon. */
 void trp_address_format(char *out, size_t capacity, const char *host, uint16_t port);
 

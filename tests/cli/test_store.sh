@@ -28,7 +28,21 @@ run 0 cmp "$WORK/corrupt.db" <(seq 1000)
 run 2 "$TROUPE" node --check "--store.url=mysql${SERVER#postgresql}"
 has ERR "unknown scheme"
 
+# ---- a server beyond loopback. Its name is not valid, so nothing can be looked up.
+readonly REMOTE="postgresql://ann:$PASSWORD@db..invalid/shop"
+refused 2 "$REMOTE" "add sslmode=verify-full"
+run 2 "$TROUPE" node --check "--store.url=$REMOTE" --security.insecure=true
+has ERR "add sslmode=verify-full"
+run 0 "$TROUPE" node --check "--store.url=$REMOTE?sslmode=verify-full"
+run 0 env PGSSLMODE=prefer "$TROUPE" node --check "--store.url=$REMOTE"
+run 2 env PGHOST=db..invalid "$TROUPE" node --check --store.url=postgresql:///shop
+run 0 env PGHOST=db..invalid "$TROUPE" store schema
+printf '%s\n' '[open]' host=db..invalid '[safe]' host=db..invalid sslmode=verify-full >"$WORK/services"
+run 2 env "PGSERVICEFILE=$WORK/services" "$TROUPE" node --check --store.url=service=open
+run 0 env "PGSERVICEFILE=$WORK/services" "$TROUPE" node --check --store.url=service=safe
+
 # ---- a file that a node holds
+umask 022
 "$TROUPE_BUILD_DIR/tests/troupe-orders" "--store.url=$WORK/shop.db" "--admin.socket=$WORK/shop.sock" 2>"$WORK/shop.log" &
 SHOP=$!
 NODES+=("$SHOP")
@@ -71,11 +85,18 @@ run 0 "$TROUPE" entities shop.orders 7 --show "${AT[@]}"
 lacks OUT "shop."
 run 1 "$TROUPE" entities troupe.topics news --delete --yes --timeout 20000 "${AT[@]}"
 has ERR "durable topics"
+run 0 stat -c %a "$WORK"/shop.db{,-wal,-shm}
+[ "$OUT" = $'600\n600\n600' ] || fail "the store's files have the modes $OUT"
 kill -TERM "$SHOP"
 ended 0 "$SHOP"
+run 0 find "$WORK" -name 'shop.db*' -perm /077
+lacks OUT shop.db
+run 1 grep store.open_to_all "$WORK/shop.log"
 
-# ---- a node without the program's kinds
+# ---- a node without the program's kinds, on a file that all can read
+chmod 644 "$WORK/shop.db"
 start_node shop "--store.url=$WORK/shop.db"
+wait_line "$WORK/shop.log" "store.open_to_all file=.*/shop.db mode=0644 .*chmod 600"
 run 0 "$TROUPE" entities shop.orders --keys "${AT[@]}"
 has OUT 71
 run 1 "$TROUPE" entities shop.odrers --keys "${AT[@]}"

@@ -34,15 +34,7 @@ troupe_err_t trp_node_address_parse(const char *text, trp_node_address_t *ret_ad
 bool trp_node_address_is_loopback(const trp_node_address_t *address)
 {
     TRP_ASSERT(address != NULL);
-    struct in_addr v4;
-    if (inet_pton(AF_INET, address->host, &v4) == 1) {
-        return (ntohl(v4.s_addr) >> 24) == 127;
-    }
-    struct in6_addr v6;
-    if (inet_pton(AF_INET6, address->host, &v6) == 1) {
-        return IN6_IS_ADDR_LOOPBACK(&v6);
-    }
-    return strcmp(address->host, "localhost") == 0;
+    return trp_address_is_loopback(address->host);
 }
 
 bool trp_node_address_is_wildcard(const trp_node_address_t *address)

@@ -87,7 +87,7 @@ static troupe_store_t *create_at(uint16_t first, uint16_t second)
 static troupe_store_t *create_with(const char *parameters)
 {
     char url[URL_SIZE];
-    trp_text_format(url, sizeof(url), "%s?%s", server_url, parameters);
+    trp_text_format(url, sizeof(url), "%s?sslmode=prefer&%s", server_url, parameters);
     return create(url);
 }
 

@@ -236,11 +236,16 @@ troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url)
     for (const PQconninfoOption *at = options; at != NULL && at->keyword != NULL; at++) {
         is_valid = is_valid && (at->val == NULL || pg_option_is_clear(at));
     }
-    char *copy = options != NULL && is_valid ? trp_strdup(url) : NULL;
+    troupe_err_t err = TROUPE_EINVAL;
+    if (is_valid) {
+        err = options != NULL ? trp_pg_check_sslmode(options) : TROUPE_ENOMEM;
+    }
     PQfreemem(message);
     PQconninfoFree(options);
+    TROUPE_TRY(err);
+    char *copy = trp_strdup(url);
     if (copy == NULL) {
-        return is_valid ? TROUPE_ENOMEM : TROUPE_EINVAL;
+        return TROUPE_ENOMEM;
     }
     trp_free(pg->url);
     pg->url = copy;

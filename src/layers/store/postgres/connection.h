@@ -72,7 +72,7 @@ typedef void (*trp_pg_rows_fn)(void *context, const PGresult *result);
 troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url);
 void trp_pg_fini(trp_pg_t *pg);
 
-/* Replaces the URL for later connections. EINVAL, ENOMEM. */
+/* Replaces the URL for later connections. EINVAL; the errors of trp_pg_check_sslmode. */
 troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url);
 
 /* A commit has taken that long. Later statements may take twice as long. */

@@ -5,6 +5,7 @@
 
 #include <netdb.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -149,21 +150,72 @@ static void start_look_up(trp_pg_server_t *server)
     freeaddrinfo(found);
 }
 
+/* Merges the URL with the service file and the environment, into the two arguments of start_list. The caller frees
+ * both. If that fails, there is nothing to free, and `ret_failed` gets a connection whose message says why. */
+static bool start_merge(const PQconninfoOption *url, PQconninfoOption *merged[2],
+                        PGconn **ret_failed)
+{
+    const char *const no_host[TRP_PG_HOST_OPTIONS_LEN] = {0};
+    merged[0] = merged[1] = NULL;
+    for (size_t i = 0; i < 2; i++) {
+        PGconn *probe = start_call(url, i == 0 ? NULL : no_host, true);
+        merged[i] = PQconninfo(probe);
+        if (trp_pg_option(merged[i], "target_session_attrs")[0] == '\0') {
+            PQconninfoFree(merged[0]);
+            PQconninfoFree(merged[1]);
+            *ret_failed = probe;
+            return false;
+        }
+        PQfinish(probe);
+    }
+    return true;
+}
+
+/* No name is looked up, because its address can change. */
+static bool start_is_local(const trp_pg_server_t *server)
+{
+    const char *host = server->options[TRP_PG_HOSTADDR];
+    if (host[0] == '\0') {
+        host = server->options[TRP_PG_HOST];
+    }
+    return host[0] == '\0' || host[0] == '/' || host[0] == '@' || trp_address_is_loopback(host);
+}
+
+troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url)
+{
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): libpq reads the environment too. */
+    if (trp_pg_option(url, "sslmode")[0] != '\0' || getenv("PGSSLMODE") != NULL) {
+        return TROUPE_OK;
+    }
+    PQconninfoOption *merged[2];
+    PGconn *failed = NULL;
+    if (!start_merge(url, merged,
+                     &failed)) { /* A connection fails in the same way, and gives the reason. */
+        const troupe_err_t err = failed != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+        PQfinish(failed);
+        return err;
+    }
+    /* libpq does not tell its default from a `prefer` in a service file. */
+    const bool is_chosen = strcmp(trp_pg_option(merged[0], "sslmode"), "prefer") != 0;
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0, len = 1; !is_chosen && err == TROUPE_OK && i < len; i++) {
+        trp_pg_server_t server = {.host = i};
+        len = start_list(merged[0], merged[1], &server);
+        err = start_is_local(&server) ? TROUPE_OK : TROUPE_EPERM;
+    }
+    PQconninfoFree(merged[0]);
+    PQconninfoFree(merged[1]);
+    return err;
+}
+
 static PGconn *start_connect(trp_pg_start_t *start, const PQconninfoOption *url)
 {
     trp_pg_server_t *server = &start->server;
     if (!server->is_exact) {
-        const char *const no_host[TRP_PG_HOST_OPTIONS_LEN] = {0};
-        PQconninfoOption *merged[2] = {0};
-        for (size_t i = 0; i < TRP_ARRAY_LEN(merged); i++) {
-            PGconn *probe = start_call(url, i == 0 ? NULL : no_host, true);
-            merged[i] = PQconninfo(probe);
-            if (trp_pg_option(merged[i], "target_session_attrs")[0] == '\0') {
-                PQconninfoFree(merged[0]);
-                PQconninfoFree(merged[1]);
-                return probe; /* Its message says why the merge has failed. */
-            }
-            PQfinish(probe);
+        PQconninfoOption *merged[2];
+        PGconn *failed = NULL;
+        if (!start_merge(url, merged, &failed)) {
+            return failed;
         }
         atomic_store(&start->hosts_len, start_list(merged[0], merged[1], server));
         PQconninfoFree(merged[0]);

@@ -15,6 +15,8 @@
 
 #include <libpq-fe.h>
 
+#include <troupe/error.h>
+
 #include "base/address.h"
 
 #define TRP_PG_HOST_SIZE 256u
@@ -44,6 +46,11 @@ size_t trp_pg_start_hosts_len(const trp_pg_start_t *start);
 PGconn *trp_pg_start_take(trp_pg_start_t *start, trp_pg_server_t *ret_server);
 /* Does not wait for the thread. NULL is allowed. */
 void trp_pg_start_destroy(trp_pg_start_t **start_p);
+
+/* libpq's default, `prefer`, gives the password to whoever answers at the address. So this returns EPERM if a host is
+ * beyond loopback, and neither the URL, its service nor the environment chooses an sslmode. ENOMEM. It touches no
+ * network, but may read the service file. */
+troupe_err_t trp_pg_check_sslmode(const PQconninfoOption *url);
 
 /* An option's value, or "". `options` may be NULL. */
 const char *trp_pg_option(const PQconninfoOption *options, const char *keyword);

@@ -20,6 +20,7 @@
 #define FILE_SHARED_SIZE 510
 #define FILE_NODE_AT (FILE_SHARED_AT + FILE_SHARED_SIZE)
 #define FILE_SHM_IN_USE_AT 128
+#define FILE_MODE 0600
 #define FILE_READS_MAX 3u
 #define FILE_GROWTH_SIZE (UINT64_C(128) * 1024)
 
@@ -39,9 +40,19 @@ static void file_close(int *fd)
     }
 }
 
+/* An existing file is not opened, because closing it would end the locks of other connections in this process. */
+void trp_sqlite_file_create(const char *path)
+{
+    const int fd =
+        access(path, F_OK) != 0 ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, FILE_MODE) : -1;
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+}
+
 int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path)
 {
-    file->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    file->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
     return file->fd < 0 ? errno : file_lock(file->fd, F_WRLCK, FILE_NODE_AT, 1);
 }
 
@@ -109,7 +120,7 @@ static bool file_reserve(trp_sqlite_file_t *file, const char *path, uint64_t siz
     }
     char name[PATH_MAX];
     trp_text_format(name, sizeof(name), "%s-reserve", path);
-    file->reserve_fd = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+    file->reserve_fd = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     if (file->reserve_fd < 0) {
         return errno != ENOSPC && errno != EDQUOT;
     }

@@ -26,6 +26,9 @@ typedef struct trp_sqlite_file {
 
 #define TRP_SQLITE_FILE_INIT ((trp_sqlite_file_t){.fd = -1, .shm_fd = -1, .reserve_fd = -1})
 
+/* Creates a missing file for its owner alone, because SQLite would let all users read it. The WAL and its index take
+ * that mode. A failure is left for SQLite to report. */
+void trp_sqlite_file_create(const char *path);
 /* Keeps other nodes out. EAGAIN: one has the file. */
 int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path);
 /* The same for a file that is only read. */

@@ -316,6 +316,7 @@ static troupe_err_t sqlite_inspect(sqlite_store_t *self, trp_engine_meta_t *meta
 {
     const int flags =
         SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE;
+    trp_sqlite_file_create(self->path);
     const int code = sqlite3_open_v2(self->path, &self->db, flags, NULL);
     troupe_err_t err = sqlite_check(self, code);
     if (err != TROUPE_OK) {
