@@ -23,6 +23,15 @@ for path in "$WORK/text.db" "$WORK/missing/a.db" "$WORK"; do
     refused "store.url: " "--store.url=$path"
 done
 
+run 0 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop \
+    -keyout "$WORK/shop.key" -out "$WORK/shop.pem"
+endpoint=('--endpoint.address=*:7100' "--endpoint.certificate_file=$WORK/shop.pem" "--endpoint.key_file=$WORK/shop.key")
+run 2 "$TROUPE" node --check "${endpoint[@]}"
+has ERR "would offer all services to anybody; list them in endpoint.services"
+for remedy in --endpoint.services=shop.search "--endpoint.ca_file=$WORK/shop.pem" --security.insecure=true; do
+    run 0 "$TROUPE" node --check "${endpoint[@]}" "$remedy"
+done
+
 run 0 "$TROUPE" keygen --out "$WORK/key"
 key=--security.secret_key_file=$WORK/key
 refused "trusts no key" "$key" --node.bind=127.0.0.1:7002 --cluster.seeds=127.0.0.1:7001

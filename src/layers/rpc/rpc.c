@@ -233,6 +233,7 @@ troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rp
     rpc->clients = options->clients;
     rpc->client_len = options->client_len;
     rpc->dispatch_timeout_ms = options->dispatch_timeout_ms;
+    rpc->is_insecure = options->is_insecure;
     rpc->slow_ns = trp_clock_from_ms(options->slow_ms);
     rpc->sweep.fn = sweep_on_alarm;
     trp_announce_init(&rpc->announce);

@@ -26,6 +26,7 @@ typedef struct trp_rpc_options {
     size_t client_len;
     uint32_t dispatch_timeout_ms; /* The default for proxies. */
     uint32_t slow_ms;             /* A call that takes so long is logged. */
+    bool is_insecure;             /* An endpoint may offer all services to anybody. */
 } trp_rpc_options_t;
 
 /* Registers hooks with the runtime and the link, before either starts. EEXIST: a type name is taken; ENOMEM. */

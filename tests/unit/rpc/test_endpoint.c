@@ -546,6 +546,42 @@ static void a_configuration_is_enough(void)
     CHECK_ERR(troupe_node_create(&options, &client), TROUPE_ECONFIG);
 }
 
+static troupe_err_t greet_nobody(void *context TRP_UNUSED, const troupe_guest_t *guest TRP_UNUSED,
+                                 troupe_text_t *ret_principal TRP_UNUSED)
+{
+    return TROUPE_EAUTH;
+}
+
+/* No machine has this address, so nothing listens beyond loopback even if the options pass. */
+#define ELSEWHERE "192.0.2.77:7100"
+#define OPEN(...) troupe_endpoint_open(booth.node, TROUPE_WITH(endpoint, __VA_ARGS__), NULL)
+
+static void beyond_loopback_an_endpoint_needs_a_list_or_a_login(void)
+{
+    const troupe_endpoint_service_t listed = {.service = &calc_desk_service};
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
+    booth_t booth;
+    booth_open_node(&booth, &options);
+    CHECK_ERR(OPEN(.listener.address = ELSEWHERE), TROUPE_EPERM);
+    CHECK_ERR(OPEN(.listener.address = "proxy:" ELSEWHERE), TROUPE_EPERM);
+    CHECK_ERR(OPEN(.listener.address = "[2001:db8::77]:7100"), TROUPE_EPERM);
+    CHECK_ERR(OPEN(.listener.address = ELSEWHERE, .listener.tls = &tls), TROUPE_EPERM);
+    tls.verify = TROUPE_TLS_VERIFY_OPTIONAL;
+    CHECK_ERR(OPEN(.listener.address = ELSEWHERE, .listener.tls = &tls), TROUPE_EPERM);
+    tls.verify = TROUPE_TLS_VERIFY_REQUIRED;
+    CHECK(OPEN(.listener.address = ELSEWHERE, .listener.tls = &tls) != TROUPE_EPERM);
+    CHECK(OPEN(.listener.address = ELSEWHERE, .greet = greet_nobody) != TROUPE_EPERM);
+    CHECK(OPEN(.listener.address = ELSEWHERE, .services = &listed, .service_len = 1) !=
+          TROUPE_EPERM);
+    CHECK_OK(OPEN(.listener.address = "localhost:0"));
+    booth_close(&booth);
+    options.insecure = true;
+    booth_open_node(&booth, &options);
+    CHECK(OPEN(.listener.address = ELSEWHERE) != TROUPE_EPERM);
+    booth_close(&booth);
+}
+
 static void misuse_is_refused(void)
 {
     troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
@@ -598,6 +634,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_idle_client_is_sent_away_and_comes_back),
     CHECK_CASE(a_client_says_who_it_is),
     CHECK_CASE(a_configuration_is_enough),
+    CHECK_CASE(beyond_loopback_an_endpoint_needs_a_list_or_a_login),
     CHECK_CASE(misuse_is_refused),
 };
 

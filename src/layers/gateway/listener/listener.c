@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/counter.h"
@@ -36,6 +37,18 @@ static bool options_have_proxy_protocol(const troupe_listener_options_t *options
 static const char *options_bind_address(const troupe_listener_options_t *options)
 {
     return options->address + (options_have_proxy_protocol(options) ? strlen(PROXY_PREFIX) : 0);
+}
+
+bool trp_gateway_listener_is_public(const troupe_listener_options_t *options)
+{
+    trp_sockaddr_t endpoint;
+    char host[TROUPE_CLIENT_ADDRESS_SIZE];
+    uint16_t port = 0;
+    return options->address != NULL &&
+           trp_sockaddr_parse(options_bind_address(options), &endpoint) == TROUPE_OK &&
+           !trp_sockaddr_is_unix(&endpoint) &&
+           trp_address_split(options_bind_address(options), host, sizeof(host), &port) &&
+           !trp_address_is_loopback(host);
 }
 
 static const char *stream_validate(const troupe_listener_options_t *options)

@@ -35,6 +35,9 @@ typedef struct trp_peek {
     uint32_t connections_max; /* Above this many, peeking stops in favour of an even spread. */
 } trp_peek_t;
 
+/* Whether the address is valid, and is neither on loopback nor a Unix socket. Any thread. */
+bool trp_gateway_listener_is_public(const troupe_listener_options_t *options);
+
 /* Like troupe_node_listen. `peek` applies to unencrypted streams. `tls_greeting` is sent in the clear before each
  * TLS handshake. It must outlive the listener, and have at most 1,024 bytes so that one write sends it. Either may
  * be NULL. Any thread but a dispatcher's. */

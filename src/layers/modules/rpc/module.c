@@ -350,15 +350,21 @@ static troupe_err_t rpc_check_options(trp_settings_t *settings, char *ret_proble
         return trp_option_problem(ret_problem, TROUPE_ECONFIG, "endpoint.proxy_protocol",
                                   "needs gateway.trusted_proxies");
     }
-    if (node->endpoint_address == NULL ||
-        trp_node_address_parse(node->endpoint_address, &address) != TROUPE_OK ||
-        trp_node_address_is_loopback(&address) || has_certificate || node->insecure) {
-        return trp_clients_read(&node->service_addresses, &settings->arena,
-                                &settings->of_modules.clients, ret_problem);
+    const bool is_public = node->endpoint_address != NULL && !node->insecure &&
+                           trp_node_address_parse(node->endpoint_address, &address) == TROUPE_OK &&
+                           !trp_node_address_is_loopback(&address);
+    if (is_public && !has_certificate) {
+        return trp_option_problem(ret_problem, TROUPE_EPERM, "endpoint.address",
+                                  "would listen beyond loopback without TLS; set "
+                                  "endpoint.certificate_file, or security.insecure: true");
     }
-    return trp_option_problem(ret_problem, TROUPE_EPERM, "endpoint.address",
-                              "would listen beyond loopback without TLS; set "
-                              "endpoint.certificate_file, or security.insecure: true");
+    if (is_public && node->endpoint_services.len == 0 && node->endpoint_ca_file == NULL) {
+        return trp_option_problem(ret_problem, TROUPE_EPERM, "endpoint.address",
+                                  "would offer all services to anybody; list them in "
+                                  "endpoint.services, or set endpoint.ca_file");
+    }
+    return trp_clients_read(&node->service_addresses, &settings->arena,
+                            &settings->of_modules.clients, ret_problem);
 }
 
 static void rpc_warn(const trp_settings_t *settings, const trp_problems_t *warnings)
@@ -414,10 +420,10 @@ static troupe_err_t rpc_create(trp_node_t *node)
 {
     const trp_clients_t *clients = &node->settings.of_modules.clients;
     const troupe_node_options_t *own = &node->settings.values.node;
-    const trp_rpc_options_t options = {node->base.runtime,  node->link,
-                                       &node->log,          clients->items,
-                                       clients->len,        own->service_dispatch_timeout_ms,
-                                       own->service_slow_ms};
+    const trp_rpc_options_t options = {node->base.runtime,   node->link,
+                                       &node->log,           clients->items,
+                                       clients->len,         own->service_dispatch_timeout_ms,
+                                       own->service_slow_ms, own->insecure};
     return trp_rpc_create(&options, &node->modules.rpc);
 }
 
