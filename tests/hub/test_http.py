@@ -116,14 +116,20 @@ def too_much_of_a_head_is_431(gate):
 
 
 def only_pages_of_the_same_host_are_let_in(gate):
-    for origin in ("http://a.example:81", "https://A.example:81"):
-        answers(gate, 101, upgrade("/echo", {"Host": "a.example:81", "Origin": origin}))
-    for origin in ("http://a.example", "http://a.example:810", "http://ba.example:81", "null", "", "a.example:81",
-                   "http://evil/://a.example:81"):
+    answers(gate, 101, upgrade("/echo", {"Host": "a.example:81", "Origin": "https://A.example:81"}))
+    for origin in ("https://a.example", "https://a.example:810", "https://ba.example:81", "null", "", "a.example:81",
+                   "https://evil/://a.example:81"):
         answers(gate, 403, upgrade("/", {"Host": "a.example:81", "Origin": origin}), gate.address)
-    for host, origin, status in (("a.example:443", "https://a.example", 101), ("a.example", "http://a.example:80", 101),
-                                 ("[::1]", "https://[::1]:443", 101), ("a.example:443", "http://a.example", 403)):
+    for host, origin, status in (("a.example:443", "https://a.example", 101), ("10.0.0.1", "http://10.0.0.1:80", 101),
+                                 ("[::1]", "https://[::1]:443", 101), ("10.0.0.1:443", "http://10.0.0.1", 403)):
         answers(gate, status, upgrade("/echo", {"Host": host, "Origin": origin}), gate.address)
+
+
+def a_page_without_tls_needs_an_address_because_anybody_can_point_a_name_here(gate):
+    for host in ("127.0.0.1:81", "localhost:81", "LOCALHOST", "[::1]:81"):
+        answers(gate, 101, upgrade("/echo", {"Host": host, "Origin": f"http://{host}"}))
+    for host in ("a.example:81", "a.example", "127.0.0.1.example", "localhost.example:81"):
+        answers(gate, 403, upgrade("/", {"Host": host, "Origin": f"http://{host}"}), gate.address)
 
 
 def routes_go_by_path_and_query(gate):
@@ -233,6 +239,8 @@ def origins_are_those_of_the_list():
     with Hubgate(origins="https://a.example:443/") as gate:
         answers(gate, 101, upgrade("/echo", {"Origin": "https://a.example"}))
         answers(gate, 403, upgrade("/echo", {"Origin": "http://a.example:443"}))
+    with Hubgate(origins="http://a.example") as gate:
+        answers(gate, 101, upgrade("/echo", {"Host": "a.example", "Origin": "http://a.example"}))
     with Hubgate(origins="*") as gate:
         answers(gate, 101, upgrade("/echo", {"Origin": "null"}))
 
@@ -321,6 +329,7 @@ SHARED = [
     another_version_or_method_is_told_which_to_take,
     a_head_that_a_proxy_may_read_otherwise_is_400,
     only_pages_of_the_same_host_are_let_in,
+    a_page_without_tls_needs_an_address_because_anybody_can_point_a_name_here,
     routes_go_by_path_and_query,
     the_first_subprotocol_of_the_client_that_is_known_is_taken,
     a_guard_sees_the_request,

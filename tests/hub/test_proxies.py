@@ -103,7 +103,7 @@ def proxy(folder, ports, kind, is_tcp, check_flags=""):
 
 def clients_are_told_apart(kind, is_tcp, **papers):
     secure = {"is_encrypted": bool(papers)}
-    forged = {"X-Forwarded-For": "192.0.2.66", "Host": "a.example:81", "Origin": "http://a.example:81"}
+    forged = {"X-Forwarded-For": "192.0.2.66", "Host": "a.example:81", "Origin": "https://a.example:81"}
     with node(proxy_protocol=int(is_tcp), per_address=1, banned="127.0.0.9", **papers) as gate:
         with proxy(gate.folder, [gate.address[1]] * 2, kind, is_tcp, " inter 50ms") as front, \
                 Client(front, source="127.0.0.2", **secure).open("/", forged) as ann:

@@ -258,3 +258,17 @@ troupe_text_t troupe_http_query(const troupe_http_request_t *request, const char
     return request != NULL ? trp_http_parameter(request, troupe_text_from(name))
                            : troupe_text_from(NULL);
 }
+
+bool trp_http_is_address(troupe_text_t authority)
+{
+    if (authority.size == 0 || authority.data[0] == '[') {
+        return true;
+    }
+    const troupe_text_t host = trp_http_take(&authority, ':');
+    size_t at = 0;
+    while (at < host.size &&
+           (host.data[at] == '.' || (host.data[at] >= '0' && host.data[at] <= '9'))) {
+        at++;
+    }
+    return at == host.size || trp_http_is(host, "localhost");
+}

@@ -74,6 +74,10 @@ bool trp_http_next(trp_http_items_t *items, troupe_text_t *ret_item);
 /* Whether a header of that name lists the word. */
 bool trp_http_lists(const trp_http_head_t *head, const char *name, const char *word);
 
+/* Whether "host" or "host:port" names an IP address or `localhost`. A foreign page can point any other name at a private
+ * address, and then reach what is there (DNS rebinding). */
+bool trp_http_is_address(troupe_text_t authority);
+
 /* How many headers have that name. */
 uint32_t trp_http_count(const trp_http_head_t *head, const char *name);
 

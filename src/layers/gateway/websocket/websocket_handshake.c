@@ -239,7 +239,10 @@ static bool origin_is_allowed(const char *origins, const trp_http_head_t *reques
         return strcmp(origins, "*") == 0 ||
                list_find(origins, origin, origin_is_listed_as).size > 0;
     }
-    return origin_has_authority(origin, troupe_http_header(request, "Host"));
+    /* Without TLS, nothing proves that a name belongs to this server. */
+    const troupe_text_t host = troupe_http_header(request, "Host");
+    return origin_has_authority(origin, host) &&
+           (trp_http_is(trp_http_take(&origin, '/'), "https:") || trp_http_is_address(host));
 }
 
 static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options,
@@ -288,7 +291,7 @@ static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
         return refusal(426, "Sec-WebSocket-Version is not 13");
     }
     if (!origin_is_allowed(options->origins, request)) {
-        return refusal(403, "the page's origin is not among those that are allowed");
+        return refusal(403, "the page's origin is not among the listener's allowed origins");
     }
     return (trp_ws_verdict_t){
         .status = TRP_HTTP_SWITCHING, .route = route, .terms = terms_choose(options, request)};
