@@ -49,6 +49,26 @@ def test_only_the_right_credentials_are_admitted():
     assert "r00t" not in node.log()
 
 
+def test_one_user_leaves_names_for_the_program_and_for_other_users():
+    users = scratch_file(USERS)
+    first = Node("--pubsub.names_max=1024", users_file=users, seed=True)
+    second = Node("--pubsub.names_max=1024", users_file=users, seed=first)
+    leaking = [Client(node, auth_token="r00t") for node in (first, second, first, second)]
+    for number, client in enumerate(leaking):
+        # Each takes two names, on both nodes.
+        refusals = client.flush("".join(f"SUB leak.{number}.{i} queue-{number}-{i} {i}\r\n" for i in range(600)))
+        assert 0 < len(refusals) and all("too many subscriptions" in each for each in refusals), refusals
+    for number, node in enumerate((first, second)):
+        worker = Client(node, auth_token="w0rk")
+        equal(worker.flush("".join(f"SUB work.{number}-{i} {i}\r\n" for i in range(20))), [])
+        node.tool("pub", f"work.{number}-7", "tea")
+        equal(worker.read().body, "tea")
+    for client in leaking:
+        client.close()
+    until(lambda: first.metric("nats_subscriptions") == 20)
+    equal(Client(first, auth_token="r00t").flush("SUB again 1\r\n"), [])
+
+
 def test_a_client_may_close_while_its_password_is_checked():
     node = Node(users_file=scratch_file(USERS))
     worker, ann = Client(node, auth_token="w0rk", name="till 7"), Client(node, connects=False)

@@ -127,6 +127,50 @@ static void subscribe_unindex(trp_nats_client_t *client, const subscription_t *s
     }
 }
 
+/* ---- limits ---------------------------------------------------------------------------------- */
+
+/* Without a users file, all clients count as one user. */
+static troupe_err_t subscribe_find_user_count(trp_nats_client_t *client)
+{
+    trp_nats_t *nats = client->nats;
+    const char *name = client->user != NULL ? client->user->name : "";
+    const uint64_t key = trp_hash_bytes(name, strlen(name), nats->seed) | 1;
+    pthread_mutex_lock(&nats->mutex);
+    void *count = trp_map_get(&nats->user_counts, key);
+    if (count == NULL) {
+        count = trp_calloc(1, sizeof(*client->user_count));
+        if (count != NULL && trp_map_put(&nats->user_counts, key, (uintptr_t)count) != TROUPE_OK) {
+            trp_free(count);
+            count = NULL;
+        }
+    }
+    pthread_mutex_unlock(&nats->mutex);
+    client->user_count = count;
+    return count != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+/* A subscription takes up to two names on every node. A user may have only as many subscriptions as this node has names
+ * left. So names remain for the program and for other users, however many connections and nodes the user has. */
+static troupe_err_t subscribe_check_limits(trp_nats_client_t *client)
+{
+    if (client->user_count == NULL) {
+        TROUPE_TRY(subscribe_find_user_count(client));
+    }
+    trp_intern_t *names = &trp_pubsub_shard_of(client->self->dispatcher)->pubsub->names;
+    const uint32_t own = atomic_load_explicit(client->user_count, memory_order_relaxed);
+    const bool has_room = client->subscription_len < SUBSCRIBE_LEN_MAX &&
+                          own <= names->len_max - trp_intern_len(names);
+    return has_room ? TROUPE_OK : TROUPE_EFULL;
+}
+
+/* Relaxed: a count orders nothing. */
+static void subscribe_count(trp_nats_client_t *client, int more)
+{
+    client->subscription_len += (uint32_t)more;
+    atomic_fetch_add_explicit(client->user_count, (uint32_t)more, memory_order_relaxed);
+    trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, more);
+}
+
 /* ---- subscribing ----------------------------------------------------------------------------- */
 
 static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscription_t *subscription,
@@ -184,8 +228,7 @@ static void subscribe_remove(trp_nats_client_t *client, subscription_t *subscrip
     subscribe_unindex(client, subscription);
     subscribe_end_wait(client, subscription);
     TRP_ASSERT(client->subscription_len > 0);
-    client->subscription_len--;
-    trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -1);
+    subscribe_count(client, -1);
 }
 
 static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t *op,
@@ -207,8 +250,7 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     added->sid = trp_view_make(added->bytes, op->sid.size);
     added->subject = trp_view_make(subject, op->message.subject.size);
     added->group = trp_view_make(group, prefix.size + op->queue.size);
-    client->subscription_len++;
-    trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, 1);
+    subscribe_count(client, 1);
     troupe_err_t err = trp_map_put(&client->subscriptions, added->id, (uintptr_t)added);
     if (err == TROUPE_OK) {
         err = trp_map_put(&client->subscriptions, subscribe_sid_key(client, op->sid),
@@ -262,9 +304,10 @@ void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
     } else if (!subscribe_is_allowed(client, op->message.subject, op->queue)) {
         trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIBE, op->message.subject);
     } else if (same == NULL || same->is_ending) {
-        err = client->subscription_len < SUBSCRIBE_LEN_MAX
-                  ? subscribe_add(client, op, kind == TRP_NATS_SUBJECT_PATTERN)
-                  : TROUPE_EFULL;
+        err = subscribe_check_limits(client);
+        if (err == TROUPE_OK) {
+            err = subscribe_add(client, op, kind == TRP_NATS_SUBJECT_PATTERN);
+        }
     }
     if (err != TROUPE_OK && trp_nats_subject_is_malformed(op->message.subject)) {
         trp_nats_refuse(client, TRP_NATS_ERROR_SUBJECT, TRP_NATS_TEXT(""));
@@ -355,7 +398,9 @@ void trp_nats_subscriptions_fini(trp_nats_client_t *client)
     }
     trp_map_fini(&client->subscriptions);
     trp_map_fini(&client->by_prefix);
-    trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -(int)client->subscription_len);
+    if (client->subscription_len > 0) {
+        subscribe_count(client, -(int)client->subscription_len);
+    }
 }
 
 /* ---- delivering: a function that returns TROUPE_DROP_LEN has sent the message ---------------- */
