@@ -156,6 +156,8 @@ troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
                         options->action != NULL ? action : "");
     memcpy(exposed->pattern, pattern, strlen(pattern) + 1);
     trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
+    /* The program only passes these messages on, so its code need not name their types. */
+    atomic_store(&hub->runtime->types.takes_linked, true);
     const troupe_spawn_options_t spawn = TRP_SPAWN_WITH(exposed);
     TROUPE_TRY(troupe_node_spawn(hub->runtime->node, &topic_behavior, &spawn, NULL));
     (void)trp_latch_wait(&exposed->subscribed, trp_clock_now() + trp_clock_from_ms(TOPIC_READY_MS));
