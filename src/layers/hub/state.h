@@ -76,6 +76,9 @@ typedef struct trp_hub_shard {
     trp_table_t target_sets;
     trp_list_t logins; /* connection/logins.h */
     uint32_t changes_len;
+    uint64_t rechecks;   /* These three: recheck.h. */
+    uint64_t recheck_ns; /* The next one begins no sooner. */
+    trp_alarm_t recheck_alarm;
     const troupe_actor_t *shard_actor_cell; /* NULL: it has not begun, or has ended. */
     trp_parking_t senders;                  /* broadcast/publish.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];

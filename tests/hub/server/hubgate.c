@@ -22,6 +22,7 @@
  *     send_size_max, socket_buffer_size
  *     actions_max, commands_max, intake_max, wait_ms, action_ms, broadcast_ms
  *     error_prefix, token_parameter, keeps_session=1, admits_on_failure=1
+ *     redis                      the address of a Redis backplane
  *     history_len, history_ms    16, and for any time
  *
  * Both listeners serve /healthz, /index.html, /large.bin (1 MiB) and a file whose path needs encoding.
@@ -79,6 +80,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include <troupe/redis.h>
 
 #include "actions.h"
 #include "broadcasts.h"
@@ -140,6 +143,14 @@ static void hubgate_open_hub(hubgate_t *gate)
                    gate->settings.has_proxy_protocol ? "proxy:" : "", gate->settings.port);
     options.address = address;
     actions_install(&gate->settings.hub, &gate->context);
+#ifndef TRP_WITHOUT_REDIS
+    if (gate->settings.redis != NULL) {
+        must(troupe_redis_create(
+                 TROUPE_WITH(redis, .address = gate->settings.redis, .channel = "hubgate"),
+                 &gate->settings.hub.backplane),
+             "a backplane");
+    }
+#endif
     must(troupe_hub_open(gate->node, &gate->settings.hub, &gate->context.hub), "a hub");
     must(troupe_hub_listen(gate->context.hub, &options, &gate->hub_listener), "its listener");
 }

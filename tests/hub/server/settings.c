@@ -70,6 +70,7 @@ static troupe_err_t settings_set(settings_t *settings, const char *key, const ch
         {"wait_ms", .number = &hub->limits.wait_ms},
         {"action_ms", .number = &hub->limits.action_ms},
         {"broadcast_ms", .number = &hub->limits.broadcast_ms},
+        {"redis", .text = &settings->redis},
         {"error_prefix", .text = &hub->error_prefix},
         {"token_parameter", .text = &hub->token_parameter},
         {"keeps_session", .flag = &hub->keeps_session},

@@ -22,6 +22,7 @@ typedef struct settings {
     troupe_tls_identity_t identities[2];
     bool has_proxy_protocol;
     const char *banned;
+    const char *redis;
     troupe_hub_options_t hub;
     uint32_t history_len;
     uint32_t history_ms;

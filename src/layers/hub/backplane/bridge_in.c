@@ -37,6 +37,9 @@ static void host_queue(trp_bridge_t *bridge, const trp_hub_cast_t *cast)
     if (err == TROUPE_OK) {
         err = trp_bridge_queue_put(&bridge->queue, trp_buf_view(&packed));
     }
+    if (err != TROUPE_OK && trp_hub_is_order(cast)) {
+        atomic_store(&bridge->owes_recheck, true);
+    }
     if (err == TROUPE_ESTOPPED) {
         trp_bridge_queue_drop(&bridge->queue, TROUPE_BACKPLANE_DROP_STOPPED);
     } else if (err == TROUPE_EFULL) {

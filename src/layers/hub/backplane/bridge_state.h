@@ -40,9 +40,10 @@ typedef struct trp_bridge {
     /* Twice the number of connects and disconnects, plus one while connected. From this one word, the inbound actor
      * derives all the events that it has not reported yet. */
     _Atomic uint64_t phase;
-    _Atomic bool is_woken;    /* A wake-up of the inbound actor is pending. */
-    _Atomic bool owes_notice; /* A gap notice to the other nodes is due. */
-    _Atomic uint64_t outages; /* From here on as in troupe_backplane_info_t. */
+    _Atomic bool is_woken;     /* A wake-up of the inbound actor is pending. */
+    _Atomic bool owes_notice;  /* A gap notice to the other nodes is due. */
+    _Atomic bool owes_recheck; /* This node may have missed an order: hub/recheck.h. */
+    _Atomic uint64_t outages;  /* From here on as in troupe_backplane_info_t. */
     _Atomic uint64_t gaps;
     _Atomic uint64_t published;
     _Atomic uint64_t lost;

@@ -12,6 +12,7 @@
 #include "hub/backplane/bridge_out.h"
 #include "hub/broadcast/publish.h"
 #include "hub/broadcast/receipt.h"
+#include "hub/recheck.h"
 
 /* A gap makes clients reload their state, which adds load to a node that is already dropping. So each tick allows
  * one gap and one notice, except at the end of an outage. */
@@ -57,6 +58,15 @@ static void inbound_actor_tell_changes(inbound_actor_t *inbound_actor)
     }
 }
 
+static void inbound_actor_recheck(const inbound_actor_t *inbound_actor)
+{
+    trp_bridge_t *bridge = inbound_actor->bridge;
+    if (atomic_exchange(&bridge->owes_recheck, false) &&
+        trp_hub_recheck_order(inbound_actor->self, inbound_actor->hub) != TROUPE_OK) {
+        atomic_store(&bridge->owes_recheck, true);
+    }
+}
+
 static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
 {
     const trp_hub_cast_t gap = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
@@ -66,6 +76,11 @@ static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
         trp_hub_publish(inbound_actor->self, inbound_actor->hub, &gap) != TROUPE_OK) {
         return;
     }
+    /* Of its own drops, this node knows whether an order was among them. */
+    if (inbound_actor->gap != TROUPE_BACKPLANE_GAP_DROPPED) {
+        atomic_store(&inbound_actor->bridge->owes_recheck, true);
+    }
+    inbound_actor_recheck(inbound_actor);
     atomic_fetch_add(&inbound_actor->bridge->gaps, 1);
     inbound_actor_tell(inbound_actor, TROUPE_BACKPLANE_GAP, inbound_actor->gap);
     inbound_actor->gap = 0;
@@ -85,7 +100,11 @@ static troupe_err_t inbound_actor_publish(inbound_actor_t *inbound_actor,
         inbound_actor->gap |= TROUPE_BACKPLANE_GAP_REMOTE;
         return TROUPE_OK;
     }
-    return trp_hub_publish(inbound_actor->self, inbound_actor->hub, &cast);
+    const troupe_err_t err = trp_hub_publish(inbound_actor->self, inbound_actor->hub, &cast);
+    if (err != TROUPE_OK && trp_hub_is_order(&cast)) {
+        atomic_store(&inbound_actor->bridge->owes_recheck, true);
+    }
+    return err;
 }
 
 /* False: there is no more to be done now. */
@@ -144,6 +163,7 @@ static void inbound_actor_on_tick(inbound_actor_t *inbound_actor)
     inbound_actor->has_told_gap = false;
     inbound_actor->fenced = inbound_actor->delivered; /* A fence or its receipt may be lost. */
     trp_bridge_send_notice(inbound_actor->bridge);
+    inbound_actor_recheck(inbound_actor);
 }
 
 static troupe_err_t inbound_actor_init(troupe_actor_t *self, void *state, const void *args)

@@ -80,6 +80,7 @@ typedef struct trp_hub_connection {
     trp_list_t waiting;            /* connection_actor.c */
     uint32_t requests_len;
     uint32_t commands_len;
+    uint64_t rechecks; /* The shard's count when the last login began. */
     size_t waiting_size;
     uint64_t timer_ns;     /* When its timer fires, if that is set. */
     uint64_t pong_end;     /* The output offset at which the last pong ends. */
