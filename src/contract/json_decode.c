@@ -34,6 +34,7 @@ typedef struct decoder {
     bool is_for_people;      /* See trp_layout_read_json. */
     bool has_unknown;        /* The problem names an unknown member or value of an enum. */
     bool has_unknown_choice; /* It is the latter, which gets the path of its field. */
+    const char *extra;       /* See trp_layout_read_request. */
 } decoder_t;
 
 static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message);
@@ -421,7 +422,9 @@ static void decode_unknown(decoder_t *decoder, const troupe_layout_t *layout, tr
 {
     const char *names[TROUPE_LAYOUT_FIELDS_MAX];
     char shown[DECODE_SHOWN_SIZE];
-    if (decoder->problem == NULL || decoder->has_unknown) {
+    const bool is_extra = decoder->depth == 1 && decoder->extra != NULL &&
+                          troupe_text_equal(name, troupe_text_from(decoder->extra));
+    if (decoder->problem == NULL || decoder->has_unknown || is_extra) {
         return;
     }
     for (uint32_t i = 0; i < layout->field_len; i++) {
@@ -511,26 +514,45 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
     return is_good;
 }
 
-troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json,
-                                  bool is_for_people, troupe_memory_t *memory, void *ret_message,
-                                  troupe_problem_t *problem)
+/* The caller has set the decoder's memory, problem and options. */
+static troupe_err_t decode_whole(decoder_t *decoder, const troupe_layout_t *layout, trp_view_t json,
+                                 void *ret_message)
 {
+    troupe_problem_t *problem = decoder->problem;
     trp_problem_clear(problem);
     if (layout == NULL || (json.data == NULL && json.size > 0) || ret_message == NULL) {
         return TROUPE_EINVAL;
     }
     const char *from = json.size > 0 ? (const char *)json.data : "";
-    decoder_t decoder = {
-        {from, from + json.size}, memory, 0, TROUPE_EBODY, problem, is_for_people, false, false};
+    decoder->json = (trp_json_reader_t){from, from + json.size};
+    decoder->err = TROUPE_EBODY;
     bool is_good = trp_text_is_utf8(from, json.size) || trp_problem_set(problem, "not UTF-8");
-    is_good = is_good && decode_message(&decoder, layout, ret_message);
-    if (is_good && (trp_json_peek(&decoder.json) != '\0' || decoder.json.at < decoder.json.end)) {
-        is_good = trp_problem_set(problem, trp_json_is_at_comment(decoder.json)
+    is_good = is_good && decode_message(decoder, layout, ret_message);
+    if (is_good &&
+        (trp_json_peek(&decoder->json) != '\0' || decoder->json.at < decoder->json.end)) {
+        is_good = trp_problem_set(problem, trp_json_is_at_comment(decoder->json)
                                                ? DECODE_COMMENT_TEXT
                                                : "more text follows the message");
     }
     trp_problem_end(problem);
-    return is_good ? TROUPE_OK : decoder.err;
+    return is_good ? TROUPE_OK : decoder->err;
+}
+
+troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json,
+                                  bool is_for_people, troupe_memory_t *memory, void *ret_message,
+                                  troupe_problem_t *problem)
+{
+    decoder_t decoder = {.memory = memory, .problem = problem, .is_for_people = is_for_people};
+    return decode_whole(&decoder, layout, json, ret_message);
+}
+
+troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t json,
+                                     const char *extra, troupe_memory_t *memory, void *ret_message,
+                                     troupe_problem_t *problem)
+{
+    decoder_t decoder = {.memory = memory, .problem = problem, .extra = extra};
+    TROUPE_TRY(decode_whole(&decoder, layout, json, ret_message));
+    return decoder.has_unknown ? TROUPE_EBODY : TROUPE_OK;
 }
 
 troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char *text, size_t size,

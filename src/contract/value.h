@@ -197,6 +197,13 @@ troupe_err_t trp_layout_read_json(const troupe_layout_t *layout, trp_view_t json
                                   bool is_for_people, troupe_memory_t *memory, void *ret_message,
                                   troupe_problem_t *problem);
 
+/* As troupe_layout_unpack_json, but a member or an enum's value that the contract lacks is EBODY, because a misspelt field
+ * would keep its default. Unless `extra` is NULL, the outermost object may also have a member of that name. `problem`
+ * must not be NULL. */
+troupe_err_t trp_layout_read_request(const troupe_layout_t *layout, trp_view_t json,
+                                     const char *extra, troupe_memory_t *memory, void *ret_message,
+                                     troupe_problem_t *problem);
+
 /* As troupe_layout_pack_json, but replaces the content of a buffer that grows. */
 troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message,
                                    trp_buf_t *out);

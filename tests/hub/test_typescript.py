@@ -73,7 +73,7 @@ hub.subscribe("a.x.b.y", (data) => is<Kinds.Tree>(data));
 hub.subscribe(`$\\`\\\\*.${word}`, () => {});
 hub.subscribe("moved", ({ x }) => x);
 """
-# The hub would skip these unknown fields, or stay silent. Only tsc can tell.
+# The hub would refuse these only when they run, or stay silent.
 MISTAKES = [
     'hub.request("mirror.echo:note", { x: 1, z: 1 })', 'hub.request("mirror.echo:nothing", { z: 1 })',
     'hub.request("mirror.echo:where", { z: 1 })', 'hub.request("mirror.keyed:touch")',

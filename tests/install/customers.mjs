@@ -48,7 +48,7 @@ async function buy(user, { call, close }) {
         for (let number = 1; !isOver; number++) {
             const count = 1 + (number % 3);
             for (let lines = 1; lines <= 2; lines++) {
-                expect((await call("add", { sku: "sencha", count, note: "a gift" })).lines.length, lines);
+                expect((await call("add", { sku: "sencha", count })).lines.length, lines);
                 await sleep(200);
             }
             if (number % 5 === 0) {

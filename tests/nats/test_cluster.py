@@ -280,7 +280,9 @@ def test_a_client_calls_a_service(a, b):
         equal([each[3:] for each in (call("repeat", note), client.read(), client.read())],
               [("", note)] * 2 + [("", "")])
         equal((call("shout", note).headers, shouts.read().body), ("", "hi"))
-        equal((call("shout", '{"words":"ho","newer":1}').headers, shouts.read().body), ("", "ho"))
+        misspelt = call("shout", '{"words":"ho","dryRun":true}').headers
+        assert "Code: 400" in misspelt and "dryRun" in misspelt, misspelt
+        equal((call("shout", '{"words":"hey"}').headers, shouts.read().body), ("", "hey"))
         equal(json.loads(call("knock").body), {"hours": 3})
         for method, body, wanted in [("knock", "", "Error: desk.closed"), ("audit", "", "Code: 403"),
                                      ("knok", "", "did you mean knock"), ("repeat", '{"word":1}', "Code: 400")]:
@@ -329,22 +331,24 @@ def test_a_deploy_keeps_sessions_and_passes_on_new_members(*_):
     def serve(version):
         return Node(program=[f"{PROGRAMS}/troupe-nats-cart-{version}"], seed=edge, listens=False)
 
-    def add(client):
-        reply = client.request("troupe.call.cart.basket.add", '{"count":1,"gift":true}')
+    def add(client, **more):
+        reply = client.request("troupe.call.cart.basket.add", json.dumps({"count": 1, **more}))
         return json.loads(reply.body or "{}")
 
     def has_new_session():
-        clients.append(client := Client(edge))
-        return add(client).get("gift")
+        if basket := add(client := Client(edge), gift=True):  # It is refused until the edge knows the new version.
+            clients.append(client)
+        return basket.get("gift")
 
     edge, clients = Node(seed=True), []
     serve("old")
     until(lambda: add(Client(edge)))
+    equal(add(Client(edge), gift=True), {})
     early = [Client(edge) for _ in range(12)]
     equal({add(client)["count"] for client in early}, {1})
     new = serve("new")
     until(has_new_session)
-    equal({add(client)["count"] for client in early + clients}, {2})
+    equal({add(client, gift=True)["count"] for client in early + clients}, {2})
     new.stop()
     equal({add(client)["count"] for client in early}, {3})
 

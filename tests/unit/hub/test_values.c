@@ -139,7 +139,7 @@ static troupe_err_t routes_build(void *user)
     (void)user;
     troupe_err_t err = trp_hub_routes_init(&routes, TRP_ARRAY_LEN(actions));
     for (size_t i = 0; err == TROUPE_OK && i < TRP_ARRAY_LEN(actions); i++) {
-        err = trp_hub_routes_add(&routes, &handler, &actions[i]);
+        err = trp_hub_routes_add(&routes, &handler, &actions[i], NULL);
     }
     if (err == TROUPE_OK) {
         CHECK_EQ_PTR(trp_hub_routes_find(&routes, T("h:c"))->action, &actions[2]);

@@ -158,16 +158,33 @@ static void a_client_reaches_only_what_is_exposed(void)
 static void the_current_user_is_the_principal(void)
 {
     static const char line[] = "{\"text\":\"\",\"desk\":\"d7\"}";
+    static const char own[] = "{\"text\":\"\"}";
     scene_open(TROUPE_INSTANCE_KEY);
     CHECK_OK(EXPOSE(.name = "my", .methods = METHODS, .user_is_key = true));
     CHECK_OK(EXPOSE(.name = "any", .methods = METHODS, .key_member = "desk", .is_anonymous = true));
-    CHECK_EQ_STR(ask(scene.ann, "my:echo", line), "{\"text\":\"ann at ann\"}");
+    CHECK_EQ_STR(ask(scene.ann, "my:echo", own), "{\"text\":\"ann at ann\"}");
     CHECK_EQ_STR(ask(scene.ann, "any:echo", line), "{\"text\":\"ann at d7\"}");
     CHECK_EQ_STR(ask(scene.ann, "any:ping", NULL), "troupe:error:invalid-request");
     CHECK_OK(troupe_hub_probe_send(scene.ann, "auth:ben"));
-    CHECK_EQ_STR(ask(scene.ann, "my:echo", line), "{\"text\":\"ben at ben\"}");
+    CHECK_EQ_STR(ask(scene.ann, "my:echo", own), "{\"text\":\"ben at ben\"}");
     CHECK_OK(troupe_hub_probe_send(scene.ann, "logout"));
     CHECK_EQ_STR(ask(scene.ann, "any:echo", line), "{\"text\":\" at d7\"}");
+    scene_close();
+}
+
+static void a_field_that_the_contract_lacks_is_refused(void)
+{
+    static const char invalid[] = "troupe:error:invalid-request";
+    scene_open(TROUPE_INSTANCE_KEY);
+    CHECK_OK(EXPOSE(.name = "my", .methods = METHODS, .user_is_key = true));
+    CHECK_OK(EXPOSE(.name = "any", .methods = METHODS, .key_member = "desk"));
+    CHECK_EQ_STR(ask(scene.ann, "my:add", "{\"a\":1,\"b\":0,\"dryRun\":true}"), invalid);
+    CHECK_EQ_STR(ask(scene.ann, "my:add", "{\"a\":1,\"b\":0,\"desk\":\"d7\"}"), invalid);
+    CHECK_EQ_STR(ask(scene.ann, "any:add", "{\"desk\":\"ann\",\"a\":1,\"b\":0,\"c\":0}"), invalid);
+    CHECK_EQ_STR(ask(scene.ann, "my:add", one), "{\"value\":1}"); /* None of those has run. */
+    /* This method has no request. The servant lacks it, so a call that is let through fails there. */
+    CHECK_EQ_STR(ask(scene.ann, "my:ping", "{\"dryRun\":true}"), invalid);
+    CHECK_EQ_STR(ask(scene.ann, "any:ping", "{\"desk\":\"d7\"}"), "troupe:error:request-failed");
     scene_close();
 }
 
@@ -321,6 +338,7 @@ static void a_missing_service_rejects_no_login(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_client_reaches_only_what_is_exposed),
     CHECK_CASE(the_current_user_is_the_principal),
+    CHECK_CASE(a_field_that_the_contract_lacks_is_refused),
     CHECK_CASE(users_never_share_the_one_instance_of_an_unkeyed_service),
     CHECK_CASE(anonymous_connections_share_no_session),
     CHECK_CASE(a_call_ends_when_its_client_cancels_or_leaves),

@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
+#include "contract/value.h"
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"
 #include "trace/trace.h"
@@ -184,7 +185,8 @@ static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory
     }
     troupe_err_t err = troupe_memory_take(memory, layout->size, &message);
     if (err == TROUPE_OK) {
-        err = troupe_layout_unpack_json(layout, data.data, data.size, memory, message, problem);
+        err = trp_layout_read_request(layout, trp_view_make(data.data, data.size),
+                                      call->route->key_member, memory, message, problem);
     }
     if (err != TROUPE_OK) {
         TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_DEBUG, "request.invalid",

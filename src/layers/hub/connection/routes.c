@@ -32,7 +32,7 @@ static bool routes_matches(const void *slot, const void *name)
 }
 
 troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handler_t *handler,
-                                const troupe_hub_action_t *action)
+                                const troupe_hub_action_t *action, const char *key_member)
 {
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1];
     const size_t size = handler->name != NULL ? trp_text_format(name, sizeof(name), "%s:%s",
@@ -47,7 +47,7 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
     }
     trp_hub_route_t *route =
         trp_hash_table_add(routes, &routes_kind, trp_hash_bytes(name, size, 0));
-    *route = (trp_hub_route_t){kept, size, handler, action};
+    *route = (trp_hub_route_t){kept, size, handler, action, key_member};
     return TROUPE_OK;
 }
 

@@ -18,6 +18,7 @@ typedef struct trp_hub_route {
     size_t name_size;
     const troupe_hub_handler_t *handler;
     const troupe_hub_action_t *action;
+    const char *key_member; /* A member of the data that the layout need not have, or NULL. */
 } trp_hub_route_t;
 
 typedef trp_hash_table_t trp_hub_routes_t;
@@ -32,9 +33,9 @@ typedef struct trp_hub_more_routes {
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len);
 void trp_hub_routes_fini(trp_hub_routes_t *routes);
 
-/* Borrows the handler and the action. If the handler has no name, the key is the action's name. EEXIST; ENOMEM. */
+/* Borrows its arguments. If the handler has no name, the key is the action's name. EEXIST; ENOMEM. */
 troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handler_t *handler,
-                                const troupe_hub_action_t *action);
+                                const troupe_hub_action_t *action, const char *key_member);
 
 /* NULL: there is none. */
 const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troupe_text_t name);
