@@ -220,6 +220,7 @@ def webchat(troupe: str, program: str) -> None:
             ada.call("@join", {"group": "lobby", "last": 10})
             ada.call("chat:say", {"room": "stage", "text": "Hello?"}, "chat:error:not-in-room")
             ada.call("chat:say", {"room": "lobby", "text": 7}, "troupe:error:invalid-request")
+            ada.call("chat:say", {"room": "lobby", "text": " \t"}, "chat:error:blank")
             ada.call("chat:say", {"room": "lobby", "text": "Good evening."})
             ada.hear("Good evening.")
             with contextlib.closing(Page(two, "ben")) as ben:

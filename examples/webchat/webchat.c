@@ -8,6 +8,7 @@
  *     $ webchat --node.bind=127.0.0.1:7001
  *     $ webchat --node.bind=127.0.0.1:7002 --cluster.seeds=127.0.0.1:7001 --webchat.listen=127.0.0.1:8002 */
 
+#include <ctype.h>
 #include <time.h>
 
 #include <troupe/troupe.h>
@@ -48,17 +49,33 @@ static bool may_join(troupe_actor_t *self, troupe_text_t group, void *context)
     return false;
 }
 
-/* The hub has seen to it that there is a session, and that the body is what the contract says. */
+static bool is_blank(troupe_text_t text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        if (!isspace((unsigned char)text.data[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The hub has seen to it that there is a session, and that the body is what the contract says.
+ * The answer says only that the broadcast was sent. One node keeps the room's history, and if that
+ * node has just died, nobody gets the broadcast. So the page waits until its message comes back. */
 static troupe_err_t on_say(troupe_hub_request_t *request)
 {
     const chat_say_t *say = request->message;
     if (!troupe_hub_is_member(request->self, say->room)) {
         return troupe_hub_reject(request, "chat:error:not-in-room", troupe_hub_no_data());
     }
+    if (is_blank(say->text)) {
+        return troupe_hub_reject(request, "chat:error:blank", troupe_hub_no_data());
+    }
     const chat_said_t said = {
         .user = request->session->user,
         .text = say->text,
         .at_s = time(NULL),
+        .id = say->id,
     };
     const troupe_hub_broadcast_t broadcast = {
         .to = {.kind = TROUPE_HUB_GROUP, .id = say->room},

@@ -18,7 +18,7 @@ from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from browser import chromium  # noqa: E402
-from fleet import FULL, TOOL, free_ports, run  # noqa: E402
+from fleet import FULL, TOOL, free_ports, run, wait  # noqa: E402
 from forwarder import Forwarder  # noqa: E402
 from gate import PATIENCE  # noqa: E402
 from hubgate import Client, Hubgate  # noqa: E402
@@ -161,15 +161,16 @@ def the_client_follows_the_network_events_of_the_browser() -> None:
 
 @contextlib.contextmanager
 def example(program, *flags):
-    """It must get ready, and stop in order."""
+    """It must get ready, and stop in order, unless the test has ended it and waited for it."""
     with tempfile.TemporaryDirectory() as folder, \
             subprocess.Popen([program, *flags, f"--admin.socket={folder}/admin", "--log.level=warn"],
                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         try:
             subprocess.run([TOOL, "ready", "--wait", "30s", "--socket", f"{folder}/admin"], check=True)
             yield process
-            process.terminate()
-            check(process.wait(2 * PATIENCE), 0, "its exit code")
+            if process.returncode is None:
+                process.terminate()
+                check(process.wait(2 * PATIENCE), 0, "its exit code")
         finally:
             process.kill()
 
@@ -230,6 +231,85 @@ def the_chat_has_rooms_presence_and_history_across_two_nodes():
         page.expect("#members li", "Ada")
         page.expect("#log li")
         check(page.errors(), [], "the console")
+
+
+def expect_log(page, *lines):
+    """Each line is a message's text, and a pattern for the remark beside it."""
+    def is_shown():
+        shown[:] = page.call("""() => [...document.querySelectorAll("#log li:has(p)")]
+            .map((line) => [line.querySelector("p").textContent, line.querySelector("small").textContent])""")
+        return len(shown) == len(lines) and all(
+            any(text == got and re.fullmatch(pattern, remark) for got, remark in shown) for text, pattern in lines)
+
+    shown = []
+    try:
+        wait(60, f"the chat shows {lines}", is_shown)
+    except AssertionError as error:
+        raise AssertionError(f"{error}, but {shown}") from None
+
+
+@contextlib.contextmanager
+def chat_whose_history_is_elsewhere():
+    """Ada's page is on the server with the lower address, which outlives the other. That one keeps the lobby's history."""
+    here, there, low, high = free_ports(4)
+    with webchat(there, high, high) as keeper, guest(there, "Ben") as ben:
+        say(ben, "Hello.")
+        with webchat(here, low, high):
+            visit(here, 520)
+            browser().enter("#name", "Ada")
+            expect_log(browser(), ("Hello.", "while you were away"))
+            yield keeper, here
+
+
+def a_message_arrives_once_although_the_keeper_of_its_room_has_died():
+    page = browser()
+    with chat_whose_history_is_elsewhere() as (keeper, port), guest(port, "Chloe") as chloe:
+        keeper.kill()
+        keeper.wait()
+        page.enter("#text", "One.")
+        page.enter("#text", "Two.")
+        expect_log(page, ("Hello.", ".*"), ("One.", ""), ("Two.", ""))
+        hear(chloe, "Two.")
+        for _ in range(2):
+            chloe.call("chat:say", {"room": "lobby", "text": "Twice.", "id": "7"})
+        say(chloe, "Last.")
+        expect_log(page, ("Hello.", ".*"), ("One.", ""), ("Two.", ""), ("Twice.", ""), ("Last.", ""))
+
+
+def the_sender_is_told_of_a_message_that_never_comes_back():
+    page = browser()
+    with chat_whose_history_is_elsewhere() as (keeper, port):
+        page.call("() => { const wait = setTimeout; setTimeout = (run, ms) => wait(run, ms === 3000 ? 50 : ms); }")
+        keeper.kill()
+        keeper.wait()
+        page.enter("#text", "Lost.")
+        expect_log(page, ("Hello.", ".*"), ("Lost.", "may not have arrived: the room does not answer"))
+        page.visit(f"http://127.0.0.1:{port}/")
+        page.enter("#text", "Later.")
+        expect_log(page, ("Later.", ""))
+
+
+def the_chat_outlasts_a_reload_and_a_reconnect_and_posts_no_blanks():
+    page = browser()
+    port, seed = free_ports(2)
+    with webchat(port, seed, seed), Forwarder(port) as network:
+        visit(network.port, 520)
+        page.enter("#name", "Ada")
+        page.click("[value=stage]")
+        page.expect("#members li", "Ada")
+        page.enter("#text", "   ")
+        page.enter("#text", "Before.")
+        expect_log(page, ("Before.", ""))
+        page.visit(f"http://127.0.0.1:{network.port}/")
+        page.expect("#members li, #room, dialog[open]", "Ada", "stage")
+        expect_log(page, ("Before.", ""))
+        network.is_refusing = True
+        network.cut()
+        wait(30, "the page has noticed", lambda: page.texts("#state") != ["connected"])
+        page.enter("#text", "Meanwhile.")
+        expect_log(page, ("Before.", ""), ("Meanwhile.", "sending"))
+        network.is_refusing = False
+        expect_log(page, ("Before.", ""), ("Meanwhile.", ""))
 
 
 def the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late():
@@ -302,6 +382,9 @@ CASES = [
     the_client_works_as_it_does_in_node,
     the_client_follows_the_network_events_of_the_browser,
     the_chat_has_rooms_presence_and_history_across_two_nodes,
+    a_message_arrives_once_although_the_keeper_of_its_room_has_died,
+    the_sender_is_told_of_a_message_that_never_comes_back,
+    the_chat_outlasts_a_reload_and_a_reconnect_and_posts_no_blanks,
     the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late,
     the_chat_of_the_guide_serves_its_page,
 ]

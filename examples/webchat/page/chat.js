@@ -4,14 +4,18 @@
 // What the chat does. Reconnecting, logging in again and catching up are the client's affair.
 
 import { HubClient } from "./troupe/index.js";
-import { $, showMembers, showNote, showRoom, showSaid, showState } from "./view.js";
+import { $, showMembers, showNote, showRoom, showSaid, showState, showUnconfirmed } from "./view.js";
+
+const TRIES = 5;
+const ECHO_MS = 3000; // After this time without its echo, a message is sent again.
 
 const name = () => $("#name").value.trim();
 const hub = new HubClient({ url: "/hub", token: name, backoffMaxMs: 5000 });
 
-let room = "lobby";
+let room = sessionStorage.room ?? "lobby";
 let needsJoin = true;
 let members = new Map(); // Users by connection.
+const unconfirmed = new Map(); // This page's messages that have not come back yet, by id.
 
 function complain(error) {
     if (error.kind !== "aborted") {
@@ -47,7 +51,6 @@ function joinRoom() {
     members.clear();
     if (needsJoin && hub.state === "connected") {
         needsJoin = false;
-        showRoom(room);
         hub.join(room, { last: 50 }).then(listMembers, onJoinFailure).catch(complain);
     }
 }
@@ -58,23 +61,54 @@ function onJoinFailure(error) {
 }
 
 function changeRoom({ target }) {
-    if (target.value) {
+    if (target.value && target.value !== room) {
         hub.leave(room).catch(complain);
-        room = target.value;
+        room = sessionStorage.room = target.value;
         needsJoin = true;
         showRoom(room);
+        unconfirmed.forEach(({ text }) => showNote(`"${text}" may not have arrived: you have left its room.`));
+        unconfirmed.clear();
         joinRoom();
     }
 }
 
+function onSaid(said, { replay }) {
+    const isOwn = said.user === name();
+    if (isOwn) {
+        unconfirmed.delete(said.id);
+    }
+    showSaid(said, replay && !isOwn ? "while you were away" : "");
+}
+
+// A message has arrived when it comes back from the room. A copy does no harm, because each id is shown once.
+async function deliver(message) {
+    const mine = { ...message, user: name() };
+    let isSent = false;
+    let reason = "the room does not answer";
+    unconfirmed.set(message.id, message);
+    showUnconfirmed(mine, "sending");
+    try {
+        for (let i = 0; i < TRIES && unconfirmed.has(message.id); i++) {
+            await hub.request("chat:say", message, { retriesOnClose: TRIES });
+            isSent = true;
+            await new Promise((resolve) => setTimeout(resolve, ECHO_MS));
+        }
+    } catch (error) {
+        isSent ||= error.sent && !error.code;
+        reason = error.message;
+    }
+    if (unconfirmed.delete(message.id)) {
+        showUnconfirmed(mine, `${isSent ? "may not have arrived" : "was not sent"}: ${reason}`, "failed");
+    }
+}
+
 function say(event) {
-    const text = $("#text").value;
+    const text = $("#text").value.trim();
     event.preventDefault();
     $("#text").value = "";
-    hub.request("chat:say", { room, text }).catch((error) => {
-        const fate = error.sent ? "may not have arrived" : "was not sent";
-        showNote(`"${text}" ${fate}: ${error.message}`);
-    });
+    if (text) {
+        deliver({ room, text, id: crypto.getRandomValues(new BigUint64Array(1))[0].toString(36) });
+    }
 }
 
 function enter() {
@@ -82,9 +116,10 @@ function enter() {
         $("dialog").showModal();
         return;
     }
+    sessionStorage.name = name();
     $("#whoami").textContent = `${name()} at ${location.host}`;
     $("#text").focus();
-    hub.subscribe("chat:said", showSaid); // Connects.
+    hub.subscribe("chat:said", onSaid); // Connects.
 }
 
 hub.on("state", showState);
@@ -99,4 +134,11 @@ $("dialog").onclose = enter;
 $("nav").onclick = changeRoom;
 $("#say").onsubmit = say;
 $("#plug").onclick = () => (hub.state === "closed" ? hub.connect().catch(complain) : hub.close());
-$("dialog").showModal();
+window.onbeforeunload = (event) => {
+    if (unconfirmed.size > 0) {
+        event.preventDefault();
+    }
+};
+$("#name").value = sessionStorage.name ?? "";
+showRoom(room);
+enter();

@@ -24,16 +24,37 @@ function append(line) {
     }
 }
 
-export function showSaid({ user, text, at_s }, { replay }) {
+function find({ user, id }) {
+    return id ? [...$("#log").children].find(({ dataset }) => dataset.id === id && dataset.user === user) : undefined;
+}
+
+function makeLine({ user, text, id, at_s = Date.now() / 1000 }, remark) {
     const line = $("#said").content.firstElementChild.cloneNode(true);
     const letters = [...user];
     const hue = letters.reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 360, 0);
     line.style.setProperty("--hue", hue);
+    Object.assign(line.dataset, { user, id });
     $(".avatar", line).textContent = letters[0].toUpperCase();
     $("b", line).textContent = user;
     $("time", line).textContent = CLOCK.format(at_s * 1000);
-    $("small", line).textContent = replay ? "while you were away" : "";
+    $("small", line).textContent = remark;
     $("p", line).textContent = text;
+    return line;
+}
+
+// An own message moves to its place in the room's order. A second copy of a message is left out.
+export function showSaid(said, remark) {
+    const earlier = find(said);
+    if (!earlier || earlier.classList.contains("unconfirmed")) {
+        earlier?.remove();
+        append(makeLine(said, remark));
+    }
+}
+
+export function showUnconfirmed(message, remark, state = "sending") {
+    const line = makeLine(message, remark);
+    line.classList.add("unconfirmed", state);
+    find(message)?.remove();
     append(line);
 }
 
