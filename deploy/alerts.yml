@@ -141,6 +141,11 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "Consumer {{ $labels.consumer }} of {{ $labels.topic }} stays far behind."}
+      - alert: TroupeJobsWithoutWorker
+        expr: troupe_durable_jobs_without_worker > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "Jobs of the durable topic {{ $labels.topic }} wait, and have no worker."}
       - alert: TroupeDeadLetters
         expr: troupe_durable_dead_letters > 0
         labels: {severity: warning}

@@ -16,9 +16,12 @@ const TIMEOUT_MS = 5000;
 const HISTORY = 300; // Points of a chart.
 const SPAN_MIN_S = 30; // Of a chart's time axis.
 const ROWS = 10;
-const FINDINGS = 5;
+const LINES_OF_RULE = 3; // A rule's further findings are folded away.
+const NAME_LEN_MAX = 24; // A longer text may wrap in its cell.
+const COLUMNS_OF_PHONE = 3; // On a phone, a table with more shows each row as a block.
 const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "unlinked", "down",
-    "unavailable", "full", "stopped", "failed", "away"]);
+    "unavailable", "failing", "full", "stopped", "failed", "away", "guest lost", "gone", "no worker"]);
+const HEALTHY = "All members are up. No slow subscriber, no current drops, no failing actor, and no job without a worker.";
 
 const exact = new Intl.NumberFormat("en");
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
@@ -33,6 +36,31 @@ function element(tag, className, ...children) {
     made.className = className;
     made.append(...children);
     return made;
+}
+
+/** A line or a row without its figures, by which the next update recognizes it. @param {Element} line */
+const shape = (line) => [line.className, ...[...line.childNodes].map((part) => part.textContent)].join(" ")
+    .replace(/(?<=\s)\d[\d,]*(?=[.,]?(\s|$))/g, "");
+
+/**
+ * As replaceChildren, but a selection survives: a selected child keeps its figures for as long as it is still due.
+ * @param {Element} parent @param {Element[]} fresh
+ */
+function refill(parent, fresh) {
+    const selection = getSelection();
+    const old = new Set(parent.children);
+    const selected = [...old].filter((child) => selection?.type === "Range" && selection.containsNode(child, true));
+    const children = fresh.map((made, i) => {
+        const kept = selected.find((child) => old.has(child) && shape(child) === shape(made)) ??
+            [parent.children[i]].find((child) => old.has(child) && child.isEqualNode(made));
+        return kept && old.delete(kept) ? kept : made;
+    });
+    old.forEach((child) => child.remove());
+    children.forEach((child, i) => {
+        if (parent.children[i] !== child) {
+            parent.insertBefore(child, parent.children[i] ?? null);
+        }
+    });
 }
 
 /** A guest's port changes, so its address says little. @param {Member} member */
@@ -57,19 +85,29 @@ function gather(members, list, order) {
 // ---- tables
 
 /** @param {string} id @param {Row[]} rows @param {Column[]} columns */
-function showTable(id, rows, columns) {
+function showTable(id, rows, columns, empty = "None") {
     if (rows.length === 0) {
-        byId(id).replaceChildren(element("p", "none", "None"));
+        refill(byId(id), [element("p", "none", empty)]);
         return;
     }
     const aligns = columns.map(([, value]) => (rows.some((row) => typeof value(row) === "number") ? "number" : ""));
     const head = element("tr", "", ...columns.map(([title], i) => element("th", aligns[i], title)));
     const body = rows.map((row) => element("tr", "", ...columns.map(([title, value], i) => {
         const shown = value(row) ?? "";
-        const isBad = title === "State" && BAD_STATES.has(String(shown));
-        return element("td", isBad ? "bad" : aligns[i], typeof shown === "number" ? exact.format(shown) : shown);
+        const text = typeof shown === "number" ? exact.format(shown) : shown;
+        const cell = element("td", aligns[i], text);
+        cell.classList.toggle("bad", title === "State" && BAD_STATES.has(text));
+        cell.classList.toggle("long", text.length > NAME_LEN_MAX);
+        cell.dataset.title = title;
+        return cell;
     })));
-    byId(id).replaceChildren(element("table", "", element("thead", "", head), element("tbody", "", ...body)));
+    if (!byId(id).querySelector("table")) {
+        byId(id).replaceChildren(element("table", columns.length > COLUMNS_OF_PHONE ? "many" : "",
+            element("thead", ""), element("tbody", "")));
+    }
+    const [thead, tbody] = byId(id).children[0].children;
+    refill(thead, [head]);
+    refill(tbody, body);
 }
 
 /** @param {string} title @param {string} key @returns {Column} */
@@ -141,16 +179,20 @@ function showEntities(members) {
 /** Each consumer has its topic's dead letters beside it. @param {Member[]} members */
 function showConsumers(members) {
     const dead = new Map(gather(members, "durable_topics", "dead_letters").map((row) => [row.topic, row]));
-    const rows = gather(members, "consumers", "lag").slice(0, 10 * ROWS)
-        .map((row) => ({ dead_letters: dead.get(row.topic)?.dead_letters ?? 0, ...row }));
-    const shown = new Set(gather(members, "consumers", "lag").map((row) => row.topic));
-    const all = [...rows, ...[...dead.values()].filter((row) => row.dead_letters > 0 && !shown.has(row.topic))
-        .map((row) => ({ consumer: "", lag: 0, ...row }))];
-    showTable("consumers", all, [
-        column("Topic", "topic"), column("Consumer", "consumer"), column("Node", "node"), column("Lag", "lag"),
-        column("Dead letters of the topic", "dead_letters"),
-    ]);
-    byId("consumers-panel").hidden = all.length === 0;
+    /** @type {Row[]} */
+    const listed = [...gather(members, "consumers", "lag"), ...gather(members, "unconsumed", "entries")
+        .map((row) => ({ ...row, lag: row.entries, state: row.state || "no consumer" }))];
+    const topics = new Set(listed.map((row) => row.topic));
+    const rows = [
+        ...listed.slice(0, 10 * ROWS).map((row) => ({ ...row, dead_letters: dead.get(row.topic)?.dead_letters ?? 0 })),
+        ...[...dead.values()].filter((row) => row.dead_letters > 0 && !topics.has(row.topic)),
+    ];
+    const lacksStore = gather(members, "store", "errors").some(({ state }) => state === "gone" || state === "unavailable");
+    showTable("consumers", rows, [
+        column("Topic", "topic"), column("Consumer", "consumer"), column("State", "state"), column("Lag", "lag"),
+        column("Dead letters of the topic", "dead_letters"), column("Node", "node"),
+    ], "Not known without the store");
+    byId("consumers-panel").hidden = rows.length === 0 && !lacksStore;
 }
 
 /** @param {Member[]} members */
@@ -196,7 +238,7 @@ function showTables(members) {
     showMembers(members);
     showTable("mailboxes", gather(members, "mailboxes", "mail").slice(0, ROWS),
         [actor, node, column("State", "state"), column("Mail", "mail"), column("Wait ms", "wait_ms"),
-            column("Topics", "topics"), behavior]);
+            column("Mail from", "sources"), column("Subscriptions", "topics"), behavior]);
     const handlers = gather(members, "handlers", "age_ms").slice(0, ROWS);
     showTable("handlers", handlers, [actor, node, column("Request", "request"), column("Age ms", "age_ms"),
         column("Mail", "mail"), column("Waits for", "awaits"), column("Reference", "ref")]);
@@ -236,32 +278,42 @@ function showTables(members) {
 
 /**
  * findings.json, which `troupe top` reads too. It lists causes before effects. A rule takes the rows of its `list` that
- * have its `state`, no state of `unless`, and at least `min` in `field`. Rows with the same value in `unique` count
- * once. In `text`, {key} or {key|fallback} stands for a value of the row. A rule with `advice` names nothing that is
- * wrong, so its line comes last, and does not replace the line of a healthy cluster.
+ * have one of its `states`, none of `unless`, and at least `min` in `field`, with the largest first. A value of `unique`
+ * gets only one line, from the first rule that takes it. In `text`, {key} or {key|fallback} stands for a value of the
+ * row. A rule with `advice` names nothing that is wrong now, so its line comes last, and does not replace the line of a
+ * healthy cluster.
  * @type {Row[]}
  */
 let rules = [];
 
-/** @param {Member[]} members @param {boolean} isAdvice @returns {string[]} */
-function diagnose(members, isAdvice) {
-    const chosen = rules.filter(({ advice }) => Boolean(advice) === isAdvice);
-    const findings = chosen.flatMap(({ list, state, unless, field, min, unique, text }) => gather(members, list, field)
-        .filter((row) => (state ?? row.state) === row.state && !unless?.includes(row.state))
-        .filter((row) => !field || row[field] >= min)
-        .filter((row, i, rows) => !unique || rows.findIndex((other) => other[unique] === row[unique]) === i)
-        .map((row) => String(text).replace(/\{(\w+)\|?([^}]*)\}/g,
-            (_, key, fallback) => (typeof row[key] === "number" ? exact.format(row[key]) : row[key] || fallback))));
-    const rest = findings.splice(FINDINGS).length;
-    return rest > 0 ? [...findings, `And ${rest} more.`] : findings;
+/** @typedef {{text: string, kind: "good" | "bad" | "none", isFolded?: boolean}} Line */
+
+/** @param {Member[]} members @returns {Line[]} */
+function diagnose(members) {
+    const named = new Set();
+    /** @type {Line[]} */
+    const lines = rules.flatMap(({ list, states, unless, field, min, unique, text, advice }) => gather(members, list, field)
+        .filter((row) => (states?.includes(row.state) ?? true) && !unless?.includes(row.state))
+        .filter((row) => (row[field] ?? 0) >= (min ?? 0))
+        .filter((row) => !unique || (!named.has(row[unique]) && named.add(row[unique])))
+        .map((row, i) => ({
+            text: String(text).replace(/\{(\w+)\|?([^}]*)\}/g,
+                (_, key, fallback) => (typeof row[key] === "number" ? exact.format(row[key]) : row[key] || fallback)),
+            kind: advice ? "none" : "bad",
+            isFolded: i >= LINES_OF_RULE,
+        })));
+    return lines.some(({ kind }) => kind === "bad") ? lines : [{ text: HEALTHY, kind: "good" }, ...lines];
 }
 
-/** @param {string[]} findings @param {string[]} advice */
-function showFindings(findings, advice = []) {
-    byId("findings").replaceChildren(...(findings.length > 0
-        ? findings.map((text) => element("li", "bad", text))
-        : [element("li", "good", "All members are up. No slow subscriber, no current drops, and no recent failure.")]));
-    byId("findings").append(...advice.map((text) => element("li", "none", text)));
+/** @param {Line[]} lines */
+function showFindings(lines) {
+    /** @param {Line} line */
+    const item = ({ kind, text }) => element("li", kind, text);
+    const folded = lines.filter((line) => line.isFolded);
+    refill(byId("findings"), lines.filter((line) => !line.isFolded).map(item));
+    refill(byId("folded"), folded.map(item));
+    byId("more-count").textContent = `And ${folded.length} more of the same kinds`;
+    byId("more").hidden = folded.length === 0;
 }
 
 // ---- charts
@@ -308,12 +360,12 @@ const addBacklog = chart("backlog", [["messages", "--accent"]]);
 function show({ cluster, members }) {
     const reports = sum(members, () => 1);
     document.title = `Troupe: ${cluster}`;
-    byId("cluster").textContent = cluster;
-    byId("summary").textContent = `members: ${members.length}` +
+    refill(byId("cluster"), [element("span", "", cluster)]);
+    refill(byId("summary"), [element("span", "", `members: ${members.length}` +
         (reports < members.length ? ` (${members.length - reports} without a report)` : "") +
         ` · actors: ${exact.format(sum(members, (report) => report.actors))}` +
-        ` · subscriptions: ${exact.format(sum(members, (report) => report.subscriptions))}`;
-    showFindings(diagnose(members, false), diagnose(members, true));
+        ` · subscriptions: ${exact.format(sum(members, (report) => report.subscriptions))}`)]);
+    showFindings(diagnose(members));
     showTables(members);
     if (members.every(({ report }) => !report || report.interval_ms > 0)) {
         addTraffic(["taken", "handed_over", "dropped"].map((key) => sum(members, (report) => report[key].per_s)));
@@ -321,13 +373,28 @@ function show({ cluster, members }) {
     }
 }
 
+// ---- polling
+
+/** The node has answered with an error. */
+class Refusal extends Error {
+    /** @param {number} status @param {string} text */
+    constructor(status, text) {
+        super(text);
+        this.status = status;
+    }
+}
+
+/** With this header, a wrong token opens no dialog of the browser. @type {Record<string, string>} */
+const headers = { "X-Requested-With": "dashboard" };
+let shownAt = 0; // When the data on the page was loaded; 0: there is none.
+
 /** @param {string} file */
 async function load(file) {
     // The page's own URL may hold a password, which fetch refuses.
     const url = new URL(file, location.origin + location.pathname);
-    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const response = await fetch(url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (!response.ok) {
-        throw new Error((await response.text()).trim());
+        throw new Refusal(response.status, (await response.text()).trim());
     }
     return response.json();
 }
@@ -335,16 +402,40 @@ async function load(file) {
 async function refresh() {
     rules = rules.length > 0 ? rules : await load("findings.json");
     show(await load("cluster.json"));
+    shownAt = Date.now();
+}
+
+/** @param {Error} failure */
+const needsToken = (failure) => failure instanceof Refusal && failure.status === 401;
+
+/** @param {Error} failure */
+function explain(failure) {
+    const age = shownAt > 0 ? ` The data below is ${exact.format(Math.round((Date.now() - shownAt) / 1000))} s old.` : "";
+    if (needsToken(failure)) {
+        return `The node does not accept the token. Enter the current one.${age}`;
+    }
+    return failure instanceof Refusal ? `The node refuses: ${failure.message}.${age}` : `The node does not answer.${age}`;
 }
 
 async function poll() {
     const began = performance.now();
-    const failure = document.hidden ? null : await refresh().catch((/** @type {Error} */ error) => error);
-    if (failure) {
-        showFindings([`The node does not answer: ${failure.message}`]);
+    if (!document.hidden) {
+        const failure = await refresh().catch((/** @type {Error} */ error) => error);
+        if (failure) {
+            showFindings([{ text: explain(failure), kind: "bad" }]);
+        }
+        byId("login").hidden = !failure || !needsToken(failure);
+        document.querySelector("main")?.classList.toggle("stale", Boolean(failure));
     }
-    document.querySelector("main")?.classList.toggle("stale", Boolean(failure));
     setTimeout(poll, began + PERIOD_MS - performance.now());
 }
+
+byId("login").addEventListener("submit", (event) => {
+    const field = /** @type {HTMLInputElement} */ (byId("token"));
+    event.preventDefault();
+    // A header cannot hold every character, so the token goes as a password does.
+    headers.Authorization = `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`:${field.value.trim()}`)))}`;
+    field.value = "";
+});
 
 poll();

@@ -155,35 +155,51 @@ void trp_events_raise(trp_dispatcher_t *d, const troupe_event_t *event)
     }
 }
 
-void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, const char *subject,
-                             troupe_err_t error)
+static bool events_is_about(const trp_incident_t *incident, const trp_incident_subject_t *subject)
+{
+    return strcmp(incident->subject.label, subject->label) == 0 ||
+           (subject->place != 0 && incident->subject.place == subject->place);
+}
+
+void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind,
+                             const trp_incident_subject_t *subject, troupe_err_t error)
 {
     trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
-    trp_incident_t incident = {.error = error, .count = 1, .at_ns = trp_clock_now()};
+    trp_incident_t incident = {
+        .subject = *subject, .error = error, .count = 1, .at_ns = trp_clock_now()};
     trp_incident_t *latest = hub->incidents.latest[kind];
     size_t at = 0;
-    (void)trp_text_printable(incident.subject, sizeof(incident.subject), subject);
     pthread_mutex_lock(&hub->mutex);
-    while (at < TRP_INCIDENTS_LEN - 1 && strcmp(latest[at].subject, incident.subject) != 0) {
+    while (at < TRP_INCIDENTS_LEN - 1 && !events_is_about(&latest[at], subject)) {
         at++;
     }
-    incident.count += strcmp(latest[at].subject, incident.subject) == 0 ? latest[at].count : 0;
+    if (events_is_about(&latest[at], subject) &&
+        incident.at_ns < latest[at].at_ns + TRP_INCIDENT_NS) {
+        incident.count += latest[at].count;
+    }
     memmove(latest + 1, latest, at * sizeof(*latest));
     latest[0] = incident;
     hub->incidents.totals[kind]++;
     pthread_mutex_unlock(&hub->mutex);
 }
 
-void trp_events_end_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, const char *subject)
+void trp_events_end_incident(trp_runtime_t *runtime, trp_incident_kind_t kind,
+                             const trp_incident_subject_t *subject)
 {
     trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
     trp_incident_t *latest = hub->incidents.latest[kind];
-    char shown[sizeof(latest->subject)];
-    (void)trp_text_printable(shown, sizeof(shown), subject);
     pthread_mutex_lock(&hub->mutex);
     for (size_t i = 0; i < TRP_INCIDENTS_LEN; i++) {
-        latest[i].is_over |= strcmp(latest[i].subject, shown) == 0;
+        latest[i].is_over |= events_is_about(&latest[i], subject);
     }
+    pthread_mutex_unlock(&hub->mutex);
+}
+
+void trp_events_inherit_incidents(trp_runtime_t *runtime, const trp_incidents_t *incidents)
+{
+    trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
+    pthread_mutex_lock(&hub->mutex);
+    memcpy(hub->incidents.latest, incidents->latest, sizeof(incidents->latest));
     pthread_mutex_unlock(&hub->mutex);
 }
 
@@ -212,6 +228,17 @@ static const char *events_name(const troupe_actor_t *cell, const troupe_event_t 
     return trp_cell_entity_name(cell, out)[0] != '\0' ? out : event->text;
 }
 
+static void events_label(const troupe_actor_t *cell, const char *entity, char out[TRP_LABEL_SIZE])
+{
+    char path[TROUPE_PATH_SIZE_MAX];
+    if (entity[0] != '\0') {
+        (void)trp_label_of_name(out, trp_view_from_string(entity));
+    } else {
+        (void)trp_label_of_path(out,
+                                troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
+    }
+}
+
 void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error)
 {
     static const char *const names[] = {NULL, "actor.stopped", "actor.failed", "actor.restarted"};
@@ -228,7 +255,9 @@ void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, t
         if (trp_cell_is_stateful(cell) && error == TROUPE_ETIMEOUT) {
             events_count_incident(runtime, kind);
         } else {
-            trp_events_add_incident(runtime, kind, name, error);
+            trp_incident_subject_t subject = {0};
+            events_label(cell, entity, subject.label);
+            trp_events_add_incident(runtime, kind, &subject, error);
         }
         is_raised = trp_log_limit_pass(&trp_runtime_core(runtime)->events->incident_limits[kind],
                                        cell->dispatcher->now, TRP_LOG_LIMIT_NS, &(uint64_t){0});

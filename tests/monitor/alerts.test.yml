@@ -94,3 +94,15 @@ tests:
       - expr: count by (instance, alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples: [{labels: '{instance="bad",alertname="TroupeNodeRestarting"}', value: 1}]
+  # The workers of "mail" are away only for a deploy.
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_durable_jobs_without_worker{instance="bad",topic="orders",consumer="billing"}', values: 1x10}
+      - {series: 'troupe_durable_jobs_without_worker{instance="good",topic="orders",consumer="mail"}', values: _x7 900x3}
+      - {series: 'troupe_durable_jobs_without_worker{instance="good"}', values: 0x10}
+    alert_rule_test:
+      - alertname: TroupeJobsWithoutWorker
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, topic: orders, consumer: billing}
+            exp_annotations: {summary: "Jobs of the durable topic orders wait, and have no worker."}

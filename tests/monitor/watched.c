@@ -5,13 +5,18 @@
  * /user/shop these commands:
  *
  *     subscriber NAME TOPIC MICROSECONDS   starts /user/shop/NAME, which takes so long for each message
+ *                                          TOPIC may be several, with commas between them
+ *     ticker NAME TOPIC MILLISECONDS       starts /user/shop/NAME, which publishes at that interval
  *     publisher NAME TOPIC 0               starts /user/shop/NAME, which publishes as fast as it may
+ *     worker NAME TOPIC MICROSECONDS       starts a thread as a worker of that consumer, which takes so long for a job
+ *     rejecter NAME TOPIC 0                the same, but each job becomes a dead letter
  *     hoard - - COUNT                      starts so many actors that never stop
  *     block - - MICROSECONDS               holds its dispatcher, once `troupe tell` has had time to end
  *     unready - - 1                        makes the check fail; 0 lets it pass
  *
  * A subscriber fails on the body "bad", and answers requests. A deposit takes a microsecond for each cent. */
 
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,8 +30,9 @@
 typedef struct order {
     char verb[16];
     char name[64];
-    char topic[64];
+    char topic[256];
     unsigned long number;
+    troupe_node_t *node; /* For a worker. */
 } order_t;
 
 static _Atomic bool is_unready;
@@ -34,10 +40,13 @@ static _Atomic bool is_unready;
 static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const void *args)
 {
     order_t *order = memcpy(state, args, sizeof(*order));
-    troupe_topic_t topic;
-    troupe_err_t err = troupe_topic_open(troupe_actor_node(self), order->topic,
-                                         strlen(order->topic), NULL, &topic);
-    return err == TROUPE_OK ? troupe_subscribe(self, topic, NULL) : err;
+    char *rest = order->topic;
+    for (const char *name = NULL; (name = strsep(&rest, ",")) != NULL;) {
+        troupe_topic_t topic;
+        TROUPE_TRY(troupe_topic_open(troupe_actor_node(self), name, strlen(name), NULL, &topic));
+        TROUPE_TRY(troupe_subscribe(self, topic, NULL));
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
@@ -72,6 +81,56 @@ static troupe_err_t publisher_init(troupe_actor_t *self, void *state, const void
     return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
 }
 
+static troupe_err_t ticker_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    const order_t *order = state;
+    (void)message;
+    (void)!troupe_publish_name(self, order->topic, strlen(order->topic), TROUPE_TYPE_TEXT, "x", 1);
+    return TROUPE_OK;
+}
+
+static troupe_err_t ticker_init(troupe_actor_t *self, void *state, const void *args)
+{
+    const order_t *order = memcpy(state, args, sizeof(*order));
+    return troupe_timer_every(self, 1, order->number, TROUPE_TYPE_TEXT, "", 0);
+}
+
+static troupe_err_t worker_handle(const troupe_entry_t *entry, void *context)
+{
+    const order_t *order = context;
+    (void)entry;
+    (void)usleep((useconds_t)order->number);
+    return strcmp(order->verb, "rejecter") == 0 ? TROUPE_EFAILED : TROUPE_OK;
+}
+
+static void *worker_run(void *context)
+{
+    const order_t *order = context;
+    const troupe_consumer_options_t *options =
+        TROUPE_WITH(consumer, .topic = order->topic, .name = order->name, .tries_max = 1);
+    (void)!troupe_consumer_run(order->node, options, 3600000, worker_handle, context);
+    free(context);
+    return NULL;
+}
+
+static troupe_err_t worker_start(troupe_actor_t *self, const order_t *order)
+{
+    pthread_t thread;
+    order_t *copy = malloc(sizeof(*copy));
+    if (copy == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *copy = *order;
+    copy->node = troupe_actor_node(self);
+    if (pthread_create(&thread, NULL, worker_run, copy) != 0) {
+        free(copy);
+        return TROUPE_ESYSTEM;
+    }
+    (void)pthread_detach(thread);
+    return TROUPE_OK;
+}
+
 static troupe_err_t control_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
@@ -85,13 +144,18 @@ static troupe_err_t control_receive(troupe_actor_t *self, void *state,
                                                 .state_size = sizeof(order_t),
                                                 .init = publisher_init,
                                                 .receive = publisher_receive};
+    static const troupe_behavior_t ticker = {.size = sizeof(troupe_behavior_t),
+                                             .name = "ticker",
+                                             .state_size = sizeof(order_t),
+                                             .init = ticker_init,
+                                             .receive = ticker_receive};
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     order_t order;
-    char text[256];
+    char text[512];
     int end = 0;
     (void)state;
     (void)snprintf(text, sizeof(text), "%.*s", (int)message->size, (const char *)message->body);
-    if (sscanf(text, "%15s %63s %63s %n", order.verb, order.name, order.topic, &end) != 3) {
+    if (sscanf(text, "%15s %63s %255s %n", order.verb, order.name, order.topic, &end) != 3) {
         return TROUPE_EINVAL;
     }
     order.number = strtoul(text + end, NULL, 10);
@@ -106,13 +170,16 @@ static troupe_err_t control_receive(troupe_actor_t *self, void *state,
         for (unsigned long i = 0; i < order.number; i++) {
             (void)!troupe_spawn(self, &cart, NULL, &(troupe_ref_t){0});
         }
+    } else if (strcmp(order.verb, "worker") == 0 || strcmp(order.verb, "rejecter") == 0) {
+        return worker_start(self, &order);
     } else if (strcmp(order.verb, "unready") == 0) {
         is_unready = order.number != 0;
     } else {
         options.name = order.name;
         options.args = &order;
         options.args_size = sizeof(order);
-        return troupe_spawn(self, order.verb[0] == 's' ? &subscriber : &publisher, &options,
+        const troupe_behavior_t *sender = order.verb[0] == 't' ? &ticker : &publisher;
+        return troupe_spawn(self, order.verb[0] == 's' ? &subscriber : sender, &options,
                             &(troupe_ref_t){0});
     }
     return TROUPE_OK;

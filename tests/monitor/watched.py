@@ -26,7 +26,7 @@ class Watched(Node):
         super().__init__(folder, index, ports, **own | options)
 
     def launch(self, flags, log):
-        self.process = subprocess.Popen([PROGRAM, *flags], stdout=log, stderr=log)
+        self.process = subprocess.Popen([*self.prefix, PROGRAM, *flags], stdout=log, stderr=log)
 
     def get(self, path, method="GET", context=None, **headers):
         """The status and the body. The status is 0 if nobody listens."""
@@ -66,11 +66,15 @@ class Watched(Node):
         return "/user/shop" in self.tool("tree", check=False)
 
 
+def join(fleet):
+    fleet.start()
+    wait(30, "the cluster is whole", lambda: are_whole(fleet.nodes) and all(n.has_set_up() for n in fleet.nodes))
+
+
 @contextlib.contextmanager
 def cluster(count, **options):
     with Fleet(count, Watched, **options) as fleet:
-        fleet.start()
-        wait(30, "the cluster is whole", lambda: are_whole(fleet.nodes) and all(n.has_set_up() for n in fleet.nodes))
+        join(fleet)
         yield fleet
 
 

@@ -356,6 +356,79 @@ static void lag_stays_visible_without_mail_and_after_a_move(void)
     troupe_sim_destroy(&sim);
 }
 
+/* The report of the topic's node. */
+static const trp_durable_report_t *gauges(void)
+{
+    static trp_durable_report_t report;
+    trp_durable_report(troupe_sim_node(sim, find_owner()), &report);
+    return &report;
+}
+
+static void expect_workers_for(uint64_t duration_ms)
+{
+    for (uint64_t passed_ms = 0; passed_ms < duration_ms; passed_ms += 500) {
+        troupe_sim_sleep(sim, 500);
+        REQUIRE_EQ_U64(gauges()->unattended.sum, 0);
+    }
+}
+
+static void jobs_have_no_worker_from_the_end_of_the_last_until_the_next(void)
+{
+    troupe_node_t *node = begin(12);
+    publish(node, 1, 10);
+    CHECK(gauges()->unconsumed.sum == 10 && gauges()->unattended.sum == 0);
+    consume(node, 1, 3);
+    expect_workers_for(3000);
+    troupe_sim_sleep(sim, 3000);
+    CHECK(gauges()->unconsumed.len == 0 && gauges()->unattended.sum == 7);
+    publish(node, 11, 11);
+    CHECK_EQ_U64(gauges()->unattended.sum, 8);
+    seen = (seen_t){.bad_seq = 11}; /* The worker mostly waits for that entry's retries. */
+    spawn_worker(node);
+    expect_workers_for(120000);
+    CHECK_EQ_U64(gauges()->lag.sum, 1);
+    troupe_sim_destroy(&sim);
+}
+
+static void a_busy_worker_counts_until_its_node_is_found_dead(void)
+{
+    troupe_node_t *node = begin(13);
+    publish(node, 1, 10);
+    consumer.ack_timeout_ms = 600000;
+    spawn_hoarder(CLIENT);
+    expect_workers_for(300000);
+    CHECK_OK(troupe_sim_crash(sim, CLIENT));
+    troupe_sim_sleep(sim, 75000);
+    CHECK_EQ_U64(gauges()->unattended.sum, 10);
+    troupe_sim_destroy(&sim);
+}
+
+static void a_queue_without_a_consumer_stays_visible(void)
+{
+    troupe_node_t *node = begin(14);
+    publish(node, 1, 10);
+    CHECK_OK(troupe_durable_remove_finished(node, TOPIC, true, PATIENCE_MS));
+    troupe_sim_sleep(sim, 600000);
+    CHECK_EQ_U64(gauges()->unattended.sum, 10);
+    troupe_sim_destroy(&sim);
+}
+
+static void the_store_is_gone_with_its_last_member(void)
+{
+    troupe_node_t *node = begin(15);
+    publish(node, 1, 1);
+    for (uint32_t index = 0; index < CLIENT; index++) {
+        CHECK(!trp_durable_is_store_gone(node));
+        CHECK_OK(troupe_sim_stop(sim, index));
+        troupe_sim_sleep(sim, 3000);
+    }
+    CHECK(trp_durable_is_store_gone(node));
+    CHECK_OK(troupe_sim_start(sim, 0));
+    troupe_sim_sleep(sim, 5000);
+    CHECK(!trp_durable_is_store_gone(node));
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(an_id_makes_a_repeat_harmless_for_an_hour),
     CHECK_CASE(each_entry_of_a_batch_with_ids_gets_its_own_number),
@@ -368,6 +441,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(retention_and_purges_cover_dead_letters),
     CHECK_CASE(a_topic_is_purged_and_deleted_and_its_numbers_go_on),
     CHECK_CASE(lag_stays_visible_without_mail_and_after_a_move),
+    CHECK_CASE(jobs_have_no_worker_from_the_end_of_the_last_until_the_next),
+    CHECK_CASE(a_busy_worker_counts_until_its_node_is_found_dead),
+    CHECK_CASE(a_queue_without_a_consumer_stays_visible),
+    CHECK_CASE(the_store_is_gone_with_its_last_member),
 };
 
 CHECK_MAIN("simulator.consumers", cases)

@@ -414,7 +414,7 @@ static void a_timeout_is_counted_but_not_listed_as_an_incident(void)
     trp_events_copy_incidents(trp_node_runtime(troupe_sim_node(scene.sim, 0)), &incidents);
     CHECK_EQ_U64(incidents.totals[TRP_INCIDENT_ACTOR_FAILED], 2);
     CHECK_ERR(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][0].error, TROUPE_EPERM);
-    CHECK(strstr(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][0].subject, "/b") != NULL);
+    CHECK(strstr(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][0].subject.label, "/b") != NULL);
     CHECK_EQ_U64(incidents.latest[TRP_INCIDENT_ACTOR_FAILED][1].count, 0);
     scene_end();
 }

@@ -11,6 +11,7 @@ A cut is a rule of nft in one namespace: packets from and to some others are dro
 It needs root, or a system that lets users have namespaces in which they are root."""
 
 import contextlib
+import ctypes
 import os
 import shutil
 import subprocess
@@ -24,6 +25,11 @@ AS_ROOT = ["unshare", "--user", "--map-root-user"]
 
 def command(*words, **options):
     subprocess.run([str(word) for word in words], check=True, capture_output=True, **options)
+
+
+def switch_to(namespace):
+    if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), 0) != 0:
+        raise OSError(ctypes.get_errno(), "setns")
 
 
 class Network:
@@ -61,6 +67,16 @@ class Network:
     @staticmethod
     def host(index):
         return f"10.97.0.{index + 1}"
+
+    @contextlib.contextmanager
+    def inside(self, index):
+        """Until the end of the block, the calling thread's new sockets and processes are in that namespace."""
+        with open("/proc/thread-self/ns/net", "rb") as own, open(f"/run/netns/{self.names[index]}", "rb") as other:
+            switch_to(other)
+            try:
+                yield
+            finally:
+                switch_to(own)
 
     @contextlib.contextmanager
     def cut(self, index, others):

@@ -57,7 +57,19 @@ static const top_list_t top_lists[] = {
       {"MAIL", "mail", true},
       {"WAIT ms", "wait_ms", true},
       {"STATE", "state", false},
-      {"TOPICS", "topics", false}}},
+      {"MAIL FROM", "sources", false}}},
+    {"Consumers of durable topics",
+     "consumers",
+     "lag",
+     {{"NODE", "node", false},
+      {"LAG", "lag", true},
+      {"STATE", "state", false},
+      {"CONSUMER", "consumer", false},
+      {"TOPIC", "topic", false}}},
+    {"Durable topics without a consumer",
+     "unconsumed",
+     "entries",
+     {{"NODE", "node", false}, {"ENTRIES", "entries", true}, {"TOPIC", "topic", false}}},
     {"Oldest open handlers",
      "handlers",
      "age_ms",
@@ -84,7 +96,7 @@ static const top_list_t top_lists[] = {
     {"Busiest topics",
      "topics",
      "per_s",
-     {{"NODE", "node", false}, {"TOPIC", "topic", false}, {"DELIVERIES/s", "per_s", true}}},
+     {{"NODE", "node", false}, {"DELIVERIES/s", "per_s", true}, {"TOPIC", "topic", false}}},
     {"Busiest actors",
      "running",
      "busy_percent",
@@ -183,12 +195,9 @@ static void top_print_list(FILE *out, const cJSON *members, const top_list_t *li
     cJSON *rows = cJSON_CreateArray();
     size_t columns_len = 0;
     for (int i = 0; all->child != NULL && (list->order == NULL || i < TOP_ROWS); i++) {
-        cJSON *first = all->child;
-        for (cJSON *row = first; list->order != NULL && row != NULL; row = row->next) {
-            first = number(row, list->order) > number(first, list->order) ? row : first;
-        }
+        cJSON *first = findings_take_largest(all, list->order);
         top_flatten(first);
-        cJSON_AddItemToArray(rows, cJSON_DetachItemViaPointer(all, first));
+        cJSON_AddItemToArray(rows, first);
     }
     while (columns_len < TRP_ARRAY_LEN(list->columns) && list->columns[columns_len].title != NULL) {
         columns_len++;
@@ -204,14 +213,12 @@ static void top_print_list(FILE *out, const cJSON *members, const top_list_t *li
 static void top_print_findings(FILE *out, const cJSON *members)
 {
     cJSON *findings = findings_make(members, false);
-    const int len = cJSON_GetArraySize(findings);
-    for (int i = 0; i < len && i < TOP_ROWS; i++) {
-        fprintf(out, "! %s\n", cJSON_GetArrayItem(findings, i)->valuestring);
+    for (const cJSON *line = findings->child; line != NULL; line = line->next) {
+        fprintf(out, "! %s\n", line->valuestring);
     }
-    if (len > TOP_ROWS) {
-        fprintf(out, "! And %d more.\n", len - TOP_ROWS);
-    } else if (len == 0) {
-        fputs("All members are up. No slow subscriber, no current drops, and no recent failure.\n",
+    if (findings->child == NULL) {
+        fputs("All members are up. No slow subscriber, no current drops, no failing actor, and no "
+              "job without a worker.\n",
               out);
     }
     cJSON_Delete(findings);

@@ -60,38 +60,74 @@ cJSON *findings_gather(const cJSON *members, const char *list)
     return rows;
 }
 
-static bool findings_match(const cJSON *rule, const cJSON *row)
+static double findings_number(const cJSON *row, const char *key)
 {
-    const char *state = findings_text(row, "state");
-    const cJSON *min = cJSON_GetObjectItem(rule, "min");
-    const cJSON *excluded = NULL;
-    cJSON_ArrayForEach(excluded, cJSON_GetObjectItem(rule, "unless"))
-    {
-        if (strcmp(excluded->valuestring, state) == 0) {
-            return false;
-        }
-    }
-    return (!cJSON_HasObjectItem(rule, "state") ||
-            strcmp(findings_text(rule, "state"), state) == 0) &&
-           (min == NULL || cJSON_GetNumberValue(cJSON_GetObjectItem(
-                               row, findings_text(rule, "field"))) >= min->valuedouble);
+    const cJSON *item = cJSON_GetObjectItem(row, key);
+    return cJSON_IsNumber(item) ? item->valuedouble : 0;
 }
 
-static bool findings_is_repeated(const cJSON *rule, const cJSON *first, const cJSON *row)
+cJSON *findings_take_largest(cJSON *rows, const char *key)
 {
-    const char *key = findings_text(rule, "unique");
-    for (; key[0] != '\0' && first != row; first = first->next) {
-        if (findings_match(rule, first) &&
-            strcmp(findings_text(first, key), findings_text(row, key)) == 0) {
+    cJSON *largest = rows->child;
+    for (cJSON *row = largest; key != NULL && row != NULL; row = row->next) {
+        if (findings_number(row, key) > findings_number(largest, key)) {
+            largest = row;
+        }
+    }
+    return cJSON_DetachItemViaPointer(rows, largest);
+}
+
+static bool findings_has(const cJSON *texts, const char *text)
+{
+    const cJSON *item = NULL;
+    cJSON_ArrayForEach(item, texts)
+    {
+        if (strcmp(item->valuestring, text) == 0) {
             return true;
         }
     }
     return false;
 }
 
+static bool findings_match(const cJSON *rule, const cJSON *row)
+{
+    const char *state = findings_text(row, "state");
+    const cJSON *states = cJSON_GetObjectItem(rule, "states");
+    return (states == NULL || findings_has(states, state)) &&
+           !findings_has(cJSON_GetObjectItem(rule, "unless"), state) &&
+           findings_number(row, findings_text(rule, "field")) >= findings_number(rule, "min");
+}
+
+/* The rows that match the rule. The caller deletes the array. */
+static cJSON *findings_select(const cJSON *members, const cJSON *rule)
+{
+    cJSON *rows = findings_gather(members, findings_text(rule, "list"));
+    for (cJSON *row = rows->child, *next = NULL; row != NULL; row = next) {
+        next = row->next;
+        if (!findings_match(rule, row)) {
+            cJSON_Delete(cJSON_DetachItemViaPointer(rows, row));
+        }
+    }
+    return rows;
+}
+
+/* Whether the rule lets the row have a line. `named` has the values of `unique` that have one. */
+static bool findings_is_news(const cJSON *rule, const cJSON *row, cJSON *named)
+{
+    const char *key = findings_text(rule, "unique");
+    if (key[0] == '\0') {
+        return true;
+    }
+    if (findings_has(named, findings_text(row, key))) {
+        return false;
+    }
+    cJSON_AddItemToArray(named, cJSON_CreateString(findings_text(row, key)));
+    return true;
+}
+
 static cJSON *findings_fill(const char *text, const cJSON *row)
 {
-    char out[1024] = "";
+    char out[2048] = "";
     for (size_t size = 0; *text != '\0' && size + 1 < sizeof(out); text++) {
         char key[64];
         if (*text != '{') {
@@ -120,23 +156,22 @@ cJSON *findings_make(const cJSON *members, bool is_advice)
     }
     cJSON *rules = cJSON_ParseWithLength(file->data, file->size);
     cJSON *findings = cJSON_CreateArray();
+    cJSON *named = cJSON_CreateArray();
     const cJSON *rule = NULL;
-    const cJSON *row = NULL;
     cJSON_ArrayForEach(rule, rules)
     {
-        if (cJSON_IsTrue(cJSON_GetObjectItem(rule, "advice")) != is_advice) {
-            continue;
-        }
-        cJSON *rows = findings_gather(members, findings_text(rule, "list"));
-        cJSON_ArrayForEach(row, rows)
-        {
-            if (findings != NULL && findings_match(rule, row) &&
-                !findings_is_repeated(rule, rows->child, row)) {
+        const bool is_wanted = cJSON_IsTrue(cJSON_GetObjectItem(rule, "advice")) == is_advice;
+        const char *order = cJSON_GetStringValue(cJSON_GetObjectItem(rule, "field"));
+        cJSON *rows = findings_select(members, rule);
+        for (cJSON *row = NULL; (row = findings_take_largest(rows, order)) != NULL;) {
+            if (findings_is_news(rule, row, named) && is_wanted) {
                 cJSON_AddItemToArray(findings, findings_fill(findings_text(rule, "text"), row));
             }
+            cJSON_Delete(row);
         }
         cJSON_Delete(rows);
     }
+    cJSON_Delete(named);
     cJSON_Delete(rules);
     return findings;
 }

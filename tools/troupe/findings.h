@@ -11,7 +11,9 @@
 /* Copies the rows of one list of all reports, and gives each a "node". The list "members" has the members, with the
  * fields of their reports. The caller deletes the array. */
 cJSON *findings_gather(const cJSON *members, const char *list);
-/* An array of printable sentences, which the caller deletes. They say either what is wrong, or what is only advised. */
+/* Takes out the first row with the largest number in `key`, or the first of all if `key` is NULL. NULL: there is none. */
+cJSON *findings_take_largest(cJSON *rows, const char *key);
+/* An array of printable sentences, which the caller deletes. They say either what is wrong, or what is only worth knowing. */
 cJSON *findings_make(const cJSON *members, bool is_advice);
 
 #endif

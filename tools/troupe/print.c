@@ -15,7 +15,8 @@
 #include "base/text.h"
 
 #define PRINT_COLUMNS_MAX 20
-#define PRINT_CELL_MAX 100 /* Bytes of a cell in a table; more is cut off. */
+#define PRINT_CELL_MAX 100 /* Bytes of a cell in a table; more is cut out. */
+#define PRINT_CELL_TAIL 32 /* Of these, the bytes behind the cut. */
 
 /* The number of printable bytes at the start. */
 static size_t print_printable_run(const char *text, size_t size)
@@ -253,12 +254,18 @@ static char *print_table_cell(const cJSON *row, const print_column_t *column)
 {
     char *cell = print_cell(row, column->key);
     if (strlen(cell) > PRINT_CELL_MAX && !cJSON_HasObjectItem(row, "json")) {
-        size_t end = PRINT_CELL_MAX - 3;
+        /* The end stays, because long names often differ only there. */
+        size_t end = PRINT_CELL_MAX - 3 - PRINT_CELL_TAIL;
+        const char *tail = cell + strlen(cell) - PRINT_CELL_TAIL;
         /* It is longer than that. NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult) */
         while (end > 0 && ((unsigned char)cell[end] & 0xc0) == 0x80) {
             end -= 1; /* Not in the middle of a letter. */
         }
-        memcpy(cell + end, "...", sizeof("..."));
+        while (((unsigned char)*tail & 0xc0) == 0x80) {
+            tail += 1;
+        }
+        memset(cell + end, '.', 3);
+        memmove(cell + end + 3, tail, strlen(tail) + 1);
     }
     return cell;
 }

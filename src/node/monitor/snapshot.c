@@ -28,6 +28,9 @@ typedef struct snapshot_order {
     uint32_t running_len;
     uint64_t running[TRP_SNAPSHOT_TOP_LEN]; /* Ids. */
     uint64_t samples[TRP_SNAPSHOT_TOP_LEN];
+    /* The fullest mailboxes of the last snapshot with details, and its time. Only the dispatcher uses these. */
+    trp_mail_sources_t sources[TRP_SNAPSHOT_TOP_LEN];
+    uint64_t sources_ns;
 } snapshot_order_t;
 
 typedef struct snapshot_gather {
@@ -58,7 +61,7 @@ typedef struct snapshot_walk {
 static void copy_behavior_name(char out[TRP_SNAPSHOT_TEXT_SIZE], const troupe_behavior_t *behavior)
 {
     const bool has_name = behavior->name != NULL && behavior->name[0] != '\0';
-    (void)trp_text_printable(out, TRP_SNAPSHOT_TEXT_SIZE, has_name ? behavior->name : "unnamed");
+    (void)trp_label_of_name(out, trp_view_from_string(has_name ? behavior->name : "unnamed"));
 }
 
 static uint32_t walk_find_behavior(snapshot_walk_t *walk, const troupe_behavior_t *behavior)
@@ -129,43 +132,16 @@ static trp_snapshot_row_t *part_add_row(trp_snapshot_part_t *part, trp_snapshot_
     return row;
 }
 
-/* A topic's name may be any bytes. */
-static void copy_topic_name(char *out, size_t capacity, const trp_atom_t *name)
-{
-    char text[TRP_SNAPSHOT_TEXT_SIZE];
-    if (memchr(name->bytes, '\0', name->size) != NULL) {
-        (void)trp_text_escape(out, capacity, name->bytes, name->size);
-        return;
-    }
-    (void)trp_text_format(text, sizeof(text), "%.*s", (int)name->size, (const char *)name->bytes);
-    (void)trp_text_printable(out, capacity, text);
-}
-
-bool trp_snapshot_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell)
-{
-    const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(cell->dispatcher);
-    const trp_subscription_t *next =
-        shard != NULL ? trp_subscription_first(&shard->cache, cell->id) : NULL;
-    bool is_dropping = false;
-    for (size_t size = 0; next != NULL && size < sizeof(row->topics) / 2; next = next->actor_next) {
-        size += trp_text_copy(row->topics + size, sizeof(row->topics) - size, size > 0 ? ", " : "");
-        copy_topic_name(row->topics + size, sizeof(row->topics) - size, next->name);
-        size = strlen(row->topics);
-        is_dropping = is_dropping || next->is_slow_told;
-    }
-    return is_dropping;
-}
-
 static void row_set_actor(trp_snapshot_row_t *row, const troupe_actor_t *cell)
 {
     char path[TROUPE_PATH_SIZE_MAX];
     (void)trp_cell_entity_name(cell, row->entity);
-    (void)trp_text_printable(row->name, sizeof(row->name),
-                             troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
+    (void)trp_label_of_path(row->name,
+                            troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
     copy_behavior_name(row->behavior, cell->behavior);
     row->children = trp_cell_children(cell);
     const bool is_dropping =
-        trp_snapshot_set_topics(row, cell) || (cell->flags & TRP_CELL_FULL) != 0;
+        trp_mail_sources_write_all(cell, row->topics) || (cell->flags & TRP_CELL_FULL) != 0;
     if ((cell->flags & SNAPSHOT_WAITING) != 0) {
         row->state = "waiting";
     } else if (is_dropping) {
@@ -220,7 +196,7 @@ static void part_add_topics(trp_snapshot_part_t *part, trp_pubsub_shard_t *shard
         const bool is_exact = item->additions == item->weight;
         if (topic != NULL && (is_exact || item->additions >= SNAPSHOT_TOPIC_SAMPLES)) {
             trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_TOPICS, item->weight);
-            copy_topic_name(row->name, sizeof(row->name), topic->name);
+            (void)trp_label_of_name(row->name, trp_atom_view(topic->name));
         }
     }
     trp_fanout_reset_samples(shard);
@@ -237,21 +213,41 @@ static void part_add_blocking(trp_snapshot_part_t *part, const trp_dispatcher_t 
             trp_watchdog_held_ns(d->runtime, group->first + i, path) / TRP_NS_PER_MS;
         if (held_ms >= SNAPSHOT_WAIT_MS) {
             trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_BLOCKING, held_ms);
-            (void)trp_text_printable(row->name, sizeof(row->name), path);
+            (void)trp_label_of_path(row->name, path);
             (void)trp_watchdog_entity(d->runtime, group->first + i, row->entity);
         }
     }
 }
 
-static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t *order,
+/* The first list of a part. */
+static void part_add_mailboxes(trp_snapshot_part_t *part, const snapshot_top_t *fullest,
+                               snapshot_order_t *order, uint64_t now)
+{
+    trp_mail_sources_t sources[TRP_SNAPSHOT_TOP_LEN] = {0};
+    const bool is_recent = order->sources_ns != 0 &&
+                           now - order->sources_ns <= trp_clock_from_ms(TRP_SNAPSHOT_WATCHED_MS);
+    for (uint32_t i = 0; i < fullest->len; i++) {
+        const troupe_actor_t *cell = fullest->cells[i];
+        const trp_mail_sources_t *last = NULL;
+        for (uint32_t k = 0; k < TRP_SNAPSHOT_TOP_LEN; k++) {
+            if (order->sources[k].actor == cell->id) {
+                last = &order->sources[k];
+            }
+        }
+        sources[i] = trp_mail_sources_estimate(cell, last, is_recent);
+        part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, cell, fullest->values[i]);
+        part->rows[i].wait_ns = wait_sampler_add(order->sampler, cell);
+        trp_mail_sources_write(cell, &sources[i], part->rows[i].sources);
+    }
+    memcpy(order->sources, sources, sizeof(sources));
+    order->sources_ns = now;
+}
+
+static void part_add_details(const snapshot_walk_t *walk, snapshot_order_t *order,
                              trp_dispatcher_t *d)
 {
     trp_snapshot_part_t *part = walk->part;
-    for (uint32_t i = 0; i < walk->fullest.len; i++) {
-        part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest.cells[i],
-                       walk->fullest.values[i]);
-        part->rows[i].wait_ns = wait_sampler_add(order->sampler, walk->fullest.cells[i]);
-    }
+    part_add_mailboxes(part, &walk->fullest, order, d->now);
     part_add_handlers(part, &walk->oldest, d);
     for (uint32_t i = 0; i < order->running_len; i++) {
         const troupe_actor_t *cell = trp_cell_find(d, order->running[i]);
@@ -282,7 +278,7 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
 /* ---- on the dispatchers ---------------------------------------------------------------------- */
 
 /* NULL: no memory. */
-static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_t *order)
+static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, snapshot_order_t *order)
 {
     const size_t rows_max = order->has_details ? SNAPSHOT_ROWS_MAX : 0;
     trp_snapshot_part_t *part = trp_calloc(1, sizeof(*part) + rows_max * sizeof(part->rows[0]));
@@ -443,8 +439,8 @@ static uint32_t wait_sampler_find(trp_wait_sampler_t *sampler, const char *behav
     char name[sizeof(sampler->waits[0].behavior)];
     const uint32_t last = TRP_WAIT_BEHAVIORS_MAX - 1;
     uint32_t at = 0;
-    (void)trp_text_printable(name, sizeof(name),
-                             behavior != NULL && behavior[0] != '\0' ? behavior : "unnamed");
+    (void)trp_label_of_name(
+        name, trp_view_from_string(behavior != NULL && behavior[0] != '\0' ? behavior : "unnamed"));
     while (at < sampler->waits_len && at < last && strcmp(sampler->waits[at].behavior, name) != 0) {
         at++;
     }

@@ -15,6 +15,7 @@
 #include "actor/api/mailbox.h"
 #include "base/histogram.h"
 #include "base/json_writer.h"
+#include "node/monitor/mail_sources.h"
 #include "node/monitor/state.h"
 
 /* ---- wait sampler ---------------------------------------------------------------------------- */
@@ -28,7 +29,7 @@
 #define TRP_WAIT_BEHAVIORS_MAX 64u /* The last one is "other". */
 
 typedef struct trp_behavior_waits {
-    char behavior[160];
+    char behavior[TRP_LABEL_SIZE];
     trp_histogram_t times;
 } trp_behavior_waits_t;
 
@@ -50,7 +51,8 @@ typedef struct trp_wait_sampler {
 
 /* ---- snapshot -------------------------------------------------------------------------------- */
 
-#define TRP_SNAPSHOT_TEXT_SIZE 160 /* Longer names and paths are cut. */
+#define TRP_SNAPSHOT_TEXT_SIZE TRP_LABEL_SIZE
+#define TRP_SNAPSHOT_WATCHED_MS 5000u /* A snapshot after a longer break has no rates. */
 /* For each dispatcher. The last row is "other", and has the rest. */
 #define TRP_SNAPSHOT_BEHAVIORS_MAX 64u
 #define TRP_SNAPSHOT_TOP_LEN 10u
@@ -74,9 +76,10 @@ typedef struct trp_snapshot_row {
     char name[TRP_SNAPSHOT_TEXT_SIZE];
     char entity[TRP_HANDLER_TEXT_SIZE]; /* Its kind and key, or "". */
     char behavior[TRP_SNAPSHOT_TEXT_SIZE];
-    char topics[TRP_SNAPSHOT_TEXT_SIZE]; /* The first of its subscriptions. */
-    const char *state;                   /* Static: "waiting", "dropping", "slow" or "". */
-    uint32_t children;                   /* For a behavior: its actors. */
+    char topics[TRP_MAIL_TOPICS_SIZE];  /* Its subscriptions, */
+    char sources[TRP_MAIL_TOPICS_SIZE]; /* and those that have filled its mailbox. */
+    const char *state;                  /* Static: "waiting", "dropping", "slow" or "". */
+    uint32_t children;                  /* For a behavior: its actors. */
     uint64_t wait_ns;
     uint64_t mail_size; /* The part of a behavior's weight that is mail. */
 } trp_snapshot_row_t;
@@ -153,9 +156,6 @@ troupe_err_t trp_snapshot_init(trp_monitor_t *monitor);
 /* Renews the monitor's `parts` and `busy_ns`. With `running`, the parts have details, and name those actors. */
 void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
                        trp_snapshot_totals_t *ret_totals);
-
-/* Returns whether a subscription drops messages because the actor is too slow. On the actor's dispatcher. */
-bool trp_snapshot_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell);
 
 /* Adds the members that describe an open handler to the open object. */
 void trp_snapshot_write_handler(trp_json_t *json, const trp_handler_report_t *handler);

@@ -69,11 +69,12 @@ typedef struct trp_cursor {
     uint64_t finished;               /* The window's position when the cursor was last served. */
     /* The hash of the key that the log has named as filling the window; 0: none. */
     uint64_t logged_key;
-    bool has_leases;     /* At the last review. So some jobs may be slow. */
-    bool has_worker;     /* A worker has come since the load. Until then, no entries are loaded. */
-    uint64_t reading;    /* The first entry of the page that is being read; 0: none. */
-    uint64_t unreadable; /* An entry that the store did not return; 0: none. */
-    uint64_t reread_ns;  /* When that entry may be read again. */
+    bool has_leases;      /* At the last review. So some jobs may be slow. */
+    bool has_worker;      /* A worker has come since the load. Until then, no entries are loaded. */
+    uint64_t reading;     /* The first entry of the page that is being read; 0: none. */
+    uint64_t unreadable;  /* An entry that the store did not return; 0: none. */
+    uint64_t reread_ns;   /* When that entry may be read again. */
+    uint64_t attended_ns; /* When a worker last sent a request or was waiting. */
     trp_list_t waiters;
     uint32_t waiters_len;
     uint64_t pulls_len;  /* The sum over the waiters. */
@@ -113,6 +114,8 @@ uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_
                              bool is_pulled);
 /* Handles timeouts and dead letters, delivers to the waiting workers, and saves the window. */
 troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor);
+/* Tells the monitor how long the workers may now be silent. A busy worker may be so until its entry times out. */
+void trp_cursor_expect_workers(const trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Saves the window, at once if it has changed. */
 troupe_err_t trp_cursor_save(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* The number of unfinished entries. */
