@@ -39,8 +39,11 @@ typedef enum trp_stop_phase {
     TRP_PHASE_REFUSE_WORK, /* Must not wait. Its deadline is for work that has begun. */
     TRP_PHASE_END_SESSIONS,
     TRP_PHASE_FINISH_CALLS,
+    TRP_PHASE_CLAIM_SHARDS,
+    TRP_PHASE_FINISH_MAIL,
     TRP_PHASE_HAND_OVER,
-    TRP_PHASE_WAKE_THREADS, /* Must not wait. Also runs if the node never started. */
+    TRP_PHASE_WAKE_THREADS,   /* Must not wait. Also runs if the node never started. */
+    TRP_PHASE_SEND_LAST_MAIL, /* The program's actors have stopped. */
     TRP_PHASE_CLOSE,
     TRP_PHASES,
 } trp_stop_phase_t;

@@ -187,7 +187,8 @@ static void the_stop_reports_a_tell_that_no_entity_took_and_says_when(void)
     CHECK_ERR(troupe_node_stop(stage_node(GUEST), 10000), TROUPE_ETIMEOUT);
     CHECK_NOT_NULL(strstr(stage.warnings, "node.tells_lost count=1 "));
     const char *ago = strstr(stage.warnings, "last_seconds_ago=");
-    CHECK(ago != NULL && strtoul(strchr(ago, '=') + 1, NULL, 10) >= 60);
+    CHECK(ago != NULL &&
+          strtoul(strchr(ago, '=') + 1, NULL, 10) < 10); /* It has waited until the stop. */
     stage_end();
 }
 

@@ -147,6 +147,23 @@ size_t trp_kind_locate_previous(troupe_kind_t *kind, uint32_t shard, troupe_ref_
     return found;
 }
 
+bool trp_kind_is_over(troupe_kind_t *kind)
+{
+    trp_entities_t *entities = kind->entities;
+    if (!trp_kind_is_withdrawn(kind) || entities->self.is_guest || trp_kind_has_topics(kind)) {
+        return false;
+    }
+    size_t len = 0;
+    bool is_offered = false;
+    pthread_mutex_lock(&entities->mutex);
+    const trp_offer_t *offers = trp_kind_offers(kind, &len);
+    for (size_t i = 0; i < len && !is_offered; i++) {
+        is_offered = offers[i].counts && offers[i].node != entities->runtime->uid;
+    }
+    pthread_mutex_unlock(&entities->mutex);
+    return !is_offered;
+}
+
 troupe_kind_info_t trp_kind_describe(troupe_kind_t *kind)
 {
     troupe_kind_info_t info = {.name = kind->name,

@@ -213,6 +213,13 @@ static inline bool trp_entity_holds_up_move(const trp_entity_t *entity)
     return entity->extra != NULL && entity->extra->holds_up_move;
 }
 
+/* Whether the entity's timers must not fire, even if its shard is open. */
+static inline bool trp_entity_is_winding_down(const trp_entity_t *entity)
+{
+    return trp_entity_holds_up_move(entity) ||
+           atomic_load(&trp_entity_config(entity)->kind->entities->phase) == TRP_ENTITIES_DRAINING;
+}
+
 typedef struct trp_local {
     trp_entities_t *entities;
     trp_dispatcher_t *d;
@@ -226,6 +233,8 @@ typedef struct trp_local {
     /* envelope.c */
     trp_buf_t tags; /* By type id. */
     trp_map_t ids;  /* By tag. */
+
+    uint64_t tells; /* send.c: see trp_entities_work_t. */
 
     /* router.c */
     size_t waiting_len;
@@ -242,6 +251,8 @@ typedef struct trp_local {
     troupe_err_t aborted; /* The running entity fails with this when its callback returns. */
     uint64_t position;    /* The position of this dispatcher's last append. */
     uint64_t confirmed;   /* The confirmed position whose rejections were handled here. */
+    /* The highest unconfirmed position of the entities that have ended in the node's stop; 0: none. */
+    uint64_t last_position;
 
     /* timers.c */
     trp_map_t timer_failures;

@@ -48,6 +48,15 @@ static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t 
     return err;
 }
 
+/* An asker learns of a drop anyway. An entity's handler would lose its writes by passing the error on, so its tell is
+ * accepted, and fails the stop instead. */
+static TRP_NOINLINE bool send_is_too_late(const troupe_actor_t *self, uint64_t sender,
+                                          troupe_kind_t *kind)
+{
+    const bool may_write = trp_cell_is_stateful(self) && (self->flags & TRP_CELL_STOPPING) == 0;
+    return !trp_id_is_ask(sender) && !may_write && trp_kind_is_over(kind);
+}
+
 /* Inline bytes for a running entity of this dispatcher need no envelope. False: nothing was sent. */
 static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender,
                                             const troupe_entity_t *to, uint32_t shard,
@@ -98,6 +107,9 @@ static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sen
         send_directly(local, sender, to, trailer.shard, body)) {
         return TROUPE_OK;
     }
+    if (TRP_UNLIKELY(trp_kind_is_withdrawn(to->kind)) && send_is_too_late(self, sender, to->kind)) {
+        return TROUPE_ESTOPPED;
+    }
     trp_message_t *message =
         trp_envelope_make(local, is_deferred ? TRP_DEFERRED_WORDS : 0, bytes, to->key, &trailer);
     if (TRP_UNLIKELY(message == NULL)) {
@@ -114,6 +126,7 @@ static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sen
         trp_budget_spend(d, message->size);
     }
     if (is_deferred) {
+        local->tells += !trp_id_is_ask(sender);
         trp_transaction_send(local, message,
                              trp_dispatcher_ref(d, trp_ticket_make(d->index, 0, 0)));
     } else {
@@ -294,6 +307,10 @@ troupe_err_t trp_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
     trp_letter_spec_t letter;
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err = send_prepare(inbox, &to, body, &out, &letter);
+    if (err == TROUPE_OK && TRP_UNLIKELY(trp_kind_is_withdrawn(to.kind)) &&
+        trp_kind_is_over(to.kind)) {
+        err = TROUPE_ESTOPPED;
+    }
     /* The delegate would keep the tell only for a while. A durable topic's worker must not wait for its notices. */
     if (err == TROUPE_OK && trp_runtime_is_away(trp_inbox_runtime(inbox)) &&
         !trp_kind_has_topics(to.kind)) {

@@ -512,7 +512,7 @@ static void timers_fire(troupe_actor_t *self, void *context)
 static bool timers_may_fire(const trp_entity_t *entity)
 {
     return (entity->cell->flags & TRP_CELL_BLOCKED) == 0 &&
-           entity->shard->state == TRP_SHARD_OPEN && !trp_entity_holds_up_move(entity) &&
+           entity->shard->state == TRP_SHARD_OPEN && !trp_entity_is_winding_down(entity) &&
            trp_lease_holds(trp_local_of(entity->cell->dispatcher), entity->shard);
 }
 

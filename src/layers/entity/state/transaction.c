@@ -230,6 +230,9 @@ void trp_transaction_on_confirmed(trp_dispatcher_t *d, void *payload, size_t siz
         transaction_reject(local);
     }
     local->confirmed = confirmed;
+    if (transaction_outcome(local, local->last_position) == TRANSACTION_CONFIRMED) {
+        local->last_position = 0;
+    }
     if (local->deferred_size >= TRP_DEFERRED_SIZE_FULL) {
         trp_parking_release(d, &local->parking); /* First, so that a link can park them. */
     }
@@ -321,6 +324,16 @@ uint32_t trp_transaction_redirect(const trp_entity_t *entity, const troupe_actor
         }
     }
     return len;
+}
+
+bool trp_transaction_holds_tell(const trp_local_t *local)
+{
+    const trp_message_t *at = local->deferred.first;
+    while (at != NULL &&
+           (at->type != local->entities->local_type.id || trp_id_is_ask(at->sender))) {
+        at = at->next;
+    }
+    return at != NULL;
 }
 
 /* A new reference to a body that holds the message's bytes or object. NULL: no memory. */
@@ -485,6 +498,10 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
 void trp_transaction_fini(trp_local_t *local)
 {
     trp_message_t *message = NULL;
+    local->confirmed = trp_writer_confirmed(&local->entities->store);
+    if (transaction_outcome(local, local->last_position) != TRANSACTION_CONFIRMED) {
+        trp_runtime_note_loss(local->d->runtime, &(trp_remote_mail_t){.len = 1});
+    }
     while ((message = trp_mail_queue_pop(&local->deferred)) != NULL) {
         transaction_drop(local->d, message, TROUPE_EUNREACHABLE);
     }

@@ -39,6 +39,9 @@ bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entit
 /* Counts the messages that the entity has told itself and that still wait for a commit. They go to `receiver`. */
 uint32_t trp_transaction_redirect(const trp_entity_t *entity, const troupe_actor_t *receiver);
 
+/* Whether a tell to an entity waits for a commit. */
+bool trp_transaction_holds_tell(const trp_local_t *local);
+
 /* The hooks of these names, and the writer's task. */
 bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error,
                              const char *text);
@@ -49,7 +52,7 @@ troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *ou
 troupe_err_t trp_transaction_defer_effect(trp_dispatcher_t *d, const trp_effect_t *effect);
 void trp_transaction_on_confirmed(trp_dispatcher_t *d, void *payload, size_t size);
 
-/* Drops what still waits. */
+/* Drops what still waits. Writes that the stop has left uncommitted count as one lost tell. */
 void trp_transaction_fini(trp_local_t *local);
 
 /* ---- guard ----------------------------------------------------------------------------------- */

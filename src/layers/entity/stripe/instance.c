@@ -8,8 +8,10 @@
 #include <troupe/pubsub.h>
 
 #include "actor/api/mailbox.h"
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "base/number.h"
+#include "entity/kind.h"
 #include "entity/mail/router.h"
 #include "entity/state/lease.h"
 #include "entity/state/loader.h"
@@ -257,6 +259,20 @@ static void instance_leave_timers(trp_dispatcher_t *d, trp_entity_t *entity, boo
     }
 }
 
+/* The node's stop fails if the entity leaves tells unread, or if its last writes are never committed. */
+static void instance_note_losses(trp_local_t *local, const trp_entity_t *entity)
+{
+    for (const trp_message_t *at = entity->cell->head; at != NULL; at = at->next) {
+        if (instance_passes_on(at)) {
+            trp_runtime_note_loss(local->d->runtime,
+                                  &(trp_remote_mail_t){.sender = at->sender, .len = 1});
+        }
+    }
+    if (trp_transaction_is_open(local, entity)) {
+        local->last_position = trp_max(local->last_position, entity->position);
+    }
+}
+
 /* Removes an entity whose last transaction is settled. */
 static void instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
 {
@@ -273,6 +289,9 @@ static void instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err
     trp_guard_release(entity);
     instance_leave_timers(d, entity, has_failed);
     instance_succeed(trp_local_of(d), entity, reason);
+    if (trp_entities_are_stopping(kind->entities) && !trp_kind_has_topics(kind)) {
+        instance_note_losses(trp_local_of(d), entity);
+    }
     if (entity->extra != NULL) {
         trp_buf_fini(&entity->extra->saved);
         trp_buf_fini(&entity->extra->unknown);

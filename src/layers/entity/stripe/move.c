@@ -82,7 +82,7 @@ static bool move_may_need_own_work(const trp_entity_t *entity)
 bool trp_move_stops_timers(const troupe_actor_t *cell)
 {
     const trp_entity_t *entity = trp_entity_of(cell);
-    return (entity->shard->state == TRP_SHARD_CLOSING || trp_entity_holds_up_move(entity)) &&
+    return (entity->shard->state == TRP_SHARD_CLOSING || trp_entity_is_winding_down(entity)) &&
            !move_may_need_own_work(entity);
 }
 
