@@ -148,7 +148,7 @@ struct Cart {
     void save(context &self) const
     {
         self.save(state);
-        self.publish_committed("carts." + std::string(self.key()), state);
+        self.publish("carts." + std::string(self.key()), state);
     }
 };
 
@@ -174,7 +174,7 @@ struct Books {
         if (call.request.seq > state.seq) { // After a crash, an order may come again.
             state = {call.request.seq, state.orders + 1, state.cents + call.request.cents};
             self.save(state);
-            self.publish_committed("totals", state);
+            self.publish("totals", state);
         }
     }
 };

@@ -5,6 +5,7 @@
 
 #include <troupe/actor.h>
 
+#include "actor/api/send.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/cell_extra.h"
@@ -89,12 +90,28 @@ void troupe_stop(troupe_actor_t *self)
     d->attention = true;
 }
 
+typedef struct actor_poison {
+    trp_effect_t effect;
+    troupe_ref_t who;
+    uint64_t sender;
+} actor_poison_t;
+
+/* A poison waits only to stay behind its sender's tells. It also leaves after a failure, because `stop` may be ending
+ * the entity's helpers. */
+static void actor_send_poison(trp_dispatcher_t *d, const trp_effect_t *effect,
+                              troupe_err_t loss TRP_UNUSED)
+{
+    const actor_poison_t *poison = (const actor_poison_t *)effect;
+    trp_system_send(d, poison->who, TRP_SYSTEM_POISON, poison->sender, NULL, 0);
+}
+
 void troupe_poison(troupe_actor_t *self, troupe_ref_t who)
 {
     if (!trp_is_here(self)) {
         return;
     }
-    trp_system_send(self->dispatcher, who, TRP_SYSTEM_POISON, self->id, NULL, 0);
+    const actor_poison_t poison = {{actor_send_poison, sizeof(poison), 0}, who, self->id};
+    (void)!trp_effect_run(self, &poison.effect);
 }
 
 void troupe_kill(troupe_actor_t *self, troupe_ref_t who)

@@ -31,6 +31,36 @@
 
 /* ---- after a callback ------------------------------------------------------------------------ */
 
+typedef struct activation_forward {
+    trp_effect_t effect;
+    trp_message_t *message;
+    troupe_ref_t to;
+} activation_forward_t;
+
+static void activation_on_forward(trp_dispatcher_t *d, const trp_effect_t *effect,
+                                  troupe_err_t loss)
+{
+    const activation_forward_t *forward = (const activation_forward_t *)effect;
+    trp_balance_keep(d, -1);
+    if (loss == TROUPE_OK) {
+        trp_send_on(d, forward->message, forward->to);
+        return;
+    }
+    if (trp_id_is_ask(forward->message->sender)) {
+        trp_ask_reply_fail(d, trp_message_sender(d, forward->message), loss);
+    }
+    trp_drop(d, forward->message, TROUPE_DROP_STOPPED);
+}
+
+static TRP_NOINLINE void activation_forward_later(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                  trp_message_t *message)
+{
+    const activation_forward_t forward = {
+        {activation_on_forward, sizeof(forward), message->size}, message, trp_core(d)->forward_to};
+    trp_balance_keep(d, 1);
+    (void)!trp_effect_run(cell, &forward.effect); /* An error has dropped the message. */
+}
+
 /* Frees, forwards or stashes the message that was handled. */
 static void message_finish(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
@@ -38,7 +68,11 @@ static void message_finish(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messag
     d->fate = TRP_FATE_FREE;
     if (fate == TRP_FATE_FORWARD) {
         trp_balance_requeue(d);
-        trp_send_on(d, message, trp_core(d)->forward_to);
+        if (TRP_UNLIKELY(trp_cell_is_stateful(cell))) {
+            activation_forward_later(d, cell, message);
+        } else {
+            trp_send_on(d, message, trp_core(d)->forward_to);
+        }
     } else if (fate == TRP_FATE_STASH) {
         trp_balance_requeue(d);
         trp_stash_put(cell, message);

@@ -38,7 +38,7 @@ typedef enum trp_hub_counter {
 
 /* The types of the hub's messages. */
 typedef enum trp_hub_mail {
-    TRP_HUB_MAIL_CAST,   /* To shard actors; from plain threads to the root actor. */
+    TRP_HUB_MAIL_CAST,   /* To shard actors; from threads and entities to the root actor. */
     TRP_HUB_MAIL_EXPECT, /* To the root actor, as the next two: broadcast/receipt.h. */
     TRP_HUB_MAIL_REPORT,
     TRP_HUB_MAIL_OVERDUE,

@@ -36,8 +36,22 @@ troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast
     return trp_hub_cast_fits(hub, ret_cast) ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
+/* The backplane would take the cast at once. A tell waits for the entity's commit, so the root actor sends the cast. */
+static troupe_err_t send_after_commit(troupe_actor_t *self, troupe_hub_t *hub,
+                                      const trp_hub_cast_t *cast)
+{
+    trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_CAST);
+    TROUPE_TRY(trp_bridge_check(hub->bridge, cast));
+    TROUPE_TRY(trp_hub_cast_pack(cast, packed));
+    return troupe_tell(self, hub->root_actor, hub->types[TRP_HUB_MAIL_CAST], packed->data,
+                       packed->size);
+}
+
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
+    if (hub->bridge != NULL && trp_cell_is_stateful(self)) {
+        return send_after_commit(self, hub, cast);
+    }
     troupe_err_t err = hub->bridge != NULL ? trp_bridge_send(self, hub->bridge, cast)
                                            : trp_hub_publish(self, hub, cast);
     trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS,
