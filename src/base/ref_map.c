@@ -50,3 +50,8 @@ bool trp_ref_map_set(trp_ref_map_t *map, troupe_ref_t ref, size_t value)
     }
     return true;
 }
+
+const trp_ref_map_slot_t *trp_ref_map_at(const trp_ref_map_t *map, size_t at)
+{
+    return trp_hash_table_at(map, &ref_map_kind, at);
+}

@@ -24,5 +24,7 @@ typedef struct trp_ref_map_slot {
 size_t trp_ref_map_get(const trp_ref_map_t *map, troupe_ref_t ref);
 /* The value 0 removes the reference. Returns false if there is no memory for a new one. */
 bool trp_ref_map_set(trp_ref_map_t *map, troupe_ref_t ref, size_t value);
+/* The slot at an index below trp_hash_table_capacity. */
+const trp_ref_map_slot_t *trp_ref_map_at(const trp_ref_map_t *map, size_t at);
 
 #endif

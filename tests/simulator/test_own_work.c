@@ -500,6 +500,105 @@ static void one_slow_handler_costs_a_moving_entity_no_publishes(void)
     scene_end();
 }
 
+/* ---- after a move or a restart --------------------------------------------------------------- */
+
+static uint64_t count_entities(uint32_t first_node)
+{
+    uint64_t len = 0;
+    for (uint32_t node = first_node; node < 3; node++) {
+        len += scene_info(node).entities;
+    }
+    return len;
+}
+
+static void start_keys_on_one_node(const char *command)
+{
+    REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+    scene_start_first_alone();
+    for (char key[] = "a"; key[0] < 'a' + (int)KEYS; key[0]++) {
+        (void)scene_do(0, key, command);
+    }
+    troupe_sim_sleep(scene.sim, 500);
+}
+
+static void an_entity_with_work_of_its_own_starts_again_after_a_move(void)
+{
+    static const source_t sources[] = {EVERY, AGAIN, TOPICS, CONSUMER, NONE};
+    for (uint32_t i = 0; i < 2 * TRP_ARRAY_LEN(sources); i++) {
+        prepare(3, i % 2 == 0, sources[i / 2]);
+        scene.options.has_store = true;
+        seen.work_ms = seen.source == AGAIN; /* Its end sets the next timer. */
+        start_keys_on_one_node("get?");
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        troupe_sim_sleep(scene.sim, 10000);
+        CHECK_LT_U64(scene_info(0).entities, KEYS);
+        CHECK_EQ_U64(count_entities(0), seen.source == NONE ? scene_info(0).entities : KEYS);
+        scene_check_balance(0);
+        scene_stop(0);
+        troupe_sim_sleep(scene.sim, 3000);
+        CHECK_EQ_U64(count_entities(1), seen.source == NONE ? 0 : KEYS);
+        scene_end();
+    }
+}
+
+static troupe_err_t lazy_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    *(uint64_t *)state += is_command(message, "move");
+    return counter_receive(self, state, message);
+}
+
+static void lazy_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    if (reason == TROUPE_OK) {
+        CHECK_OK(troupe_entity_save(self, TROUPE_TYPE_BYTES, state, sizeof(uint64_t)));
+    }
+}
+
+static void a_save_in_stop_survives_a_move_and_a_restart(void)
+{
+    static const troupe_behavior_t lazy = {.size = sizeof(lazy),
+                                           .state_size = sizeof(uint64_t),
+                                           .receive = lazy_receive,
+                                           .stop = lazy_stop};
+    for (uint32_t is_durable = 0; is_durable < 2; is_durable++) {
+        scene_prepare(3, is_durable);
+        scene.kind.behavior = &lazy;
+        start_keys_on_one_node("move?");
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        for (uint32_t node = 0; node < (is_durable ? 3 : 1); node++) {
+            troupe_sim_sleep(scene.sim, 3000);
+            scene_stop(node);
+        }
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        for (char key[] = "a"; key[0] < 'a' + (int)KEYS; key[0]++) {
+            CHECK_EQ_U64(scene_do(1, key, "get?").count, 1);
+        }
+        scene_end();
+    }
+}
+
+static troupe_err_t daily_start(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    return troupe_entity_timer_once(self, 1, 20000, TROUPE_TYPE_TEXT, "tick0", 5);
+}
+
+static void a_due_timer_fires_after_a_restart_although_start_sets_it_again(void)
+{
+    for (uint32_t is_singleton = 0; is_singleton < 2; is_singleton++) {
+        scene_prepare(1, true);
+        scene.kind.is_singleton = is_singleton;
+        scene.kind.start = daily_start;
+        scene_begin();
+        (void)scene_do(0, "", "get?");
+        scene_stop(0);
+        troupe_sim_sleep(scene.sim, 30000);
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        troupe_sim_sleep(scene.sim, 5000);
+        CHECK_EQ_U64(scene.ticks[0], 1);
+        scene_end();
+    }
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_failed_entity_is_replaced_without_mail),
     CHECK_CASE(replacements_slow_down_and_speed_up_again),
@@ -518,6 +617,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entity_that_is_being_moved_begins_no_work_of_its_own),
     CHECK_CASE(an_entity_that_was_slow_for_a_caller_keeps_its_timers_while_it_stays),
     CHECK_CASE(one_slow_handler_costs_a_moving_entity_no_publishes),
+    CHECK_CASE(an_entity_with_work_of_its_own_starts_again_after_a_move),
+    CHECK_CASE(a_save_in_stop_survives_a_move_and_a_restart),
+    CHECK_CASE(a_due_timer_fires_after_a_restart_although_start_sets_it_again),
 };
 
 CHECK_MAIN("simulator.own_work", cases)

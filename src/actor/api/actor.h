@@ -111,6 +111,7 @@ size_t trp_cell_size(const troupe_actor_t *cell, size_t *ret_stash_size);
 void trp_cell_count_taken(troupe_actor_t *cell);
 uint32_t trp_cell_children(const troupe_actor_t *cell);
 bool trp_cell_has_asks(const troupe_actor_t *cell);
+bool trp_cell_has_timers(const troupe_actor_t *cell);
 /* Whether an ask or an offload is open. */
 bool trp_cell_awaits_result(const troupe_actor_t *cell);
 /* True if the actor has a name, or has ever had a child. */

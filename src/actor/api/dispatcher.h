@@ -69,6 +69,7 @@ struct trp_dispatcher {
     uint32_t throughput; /* Messages in one activation, not counting overtime. */
     uint64_t now;        /* Nanoseconds, read once a round. */
     int ready_len;       /* The descriptors that the last poll found ready. */
+    bool is_answered;    /* The running entity has answered its current question. */
     trp_random_t random;
     void *ext[TRP_EXT_LEN];
     troupe_actor_t *current;      /* The actor whose callback runs, or NULL. */

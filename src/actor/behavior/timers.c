@@ -154,6 +154,11 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
     return cell->receive(cell, cell->state, &view);
 }
 
+bool trp_cell_has_timers(const troupe_actor_t *cell)
+{
+    return cell->extra != NULL && trp_table_len(&cell->extra->timers) > 0;
+}
+
 /* ---- starting and cancelling ----------------------------------------------------------------- */
 
 static troupe_err_t timer_check(troupe_actor_t *self, troupe_type_t type, size_t size)

@@ -18,6 +18,16 @@ static inline bool trp_send_must_defer(trp_dispatcher_t *d, uint64_t sender)
     return TRP_UNLIKELY(d->has_stateful) && d->runtime->entities.must_defer(d, sender);
 }
 
+void trp_send_note_entity_answer(troupe_actor_t *self, troupe_ref_t asker);
+
+/* Call this for each message of the running actor that may be an answer. `self` may be NULL. */
+static inline void trp_send_note_answer(troupe_actor_t *self, troupe_ref_t to)
+{
+    if (trp_id_is_ask(to.id) && self != NULL && (self->flags & TRP_CELL_ENTITY) != 0) {
+        trp_send_note_entity_answer(self, to);
+    }
+}
+
 /* ---- short messages -------------------------------------------------------------------------- */
 
 /* Charges flow control and routes the message. Always returns OK, which allows a tail call. */

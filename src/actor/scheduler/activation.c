@@ -205,6 +205,21 @@ static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *ce
     return true;
 }
 
+/* An entity may move before it answers, so its module must know of the askers that it keeps. */
+static TRP_NOINLINE void activation_ask_entity(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                               trp_message_t *message)
+{
+    d->is_answered = false;
+    if (activation_skip(d, cell, message) || !activation_receive(d, cell, message)) {
+        return;
+    }
+    if (TRP_UNLIKELY(!d->is_answered) && trp_id_is_ask(message->sender)) {
+        d->runtime->entities.keeps_asker(cell, trp_message_sender(d, message),
+                                         trp_message_deadline(message));
+    }
+    trp_message_free(&d->pool, message);
+}
+
 /* Short local messages have their own branch, in which the compiler folds away half of the work. */
 static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
                                               trp_message_t *message)
@@ -217,6 +232,9 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
         }
     } else if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0) {
         activation_take_other(d, cell, message);
+    } else if ((message->flags & TRP_MESSAGE_DEADLINE) != 0 &&
+               TRP_UNLIKELY((cell->flags & TRP_CELL_ENTITY) != 0)) {
+        activation_ask_entity(d, cell, message);
     } else if (((message->flags & TRP_MESSAGE_DEADLINE) == 0 ||
                 !activation_skip(d, cell, message)) &&
                activation_receive(d, cell, message)) {

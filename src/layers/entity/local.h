@@ -16,6 +16,7 @@
 #include "actor/api/actor.h"
 #include "base/map.h"
 #include "base/multimap.h"
+#include "base/ref_map.h"
 #include "base/table.h"
 #include "entity/state.h"
 
@@ -120,7 +121,9 @@ typedef struct trp_entity_extra {
     bool awaits_mail;
     bool keeps_idle_time; /* It has replaced a failed entity without mail. */
     bool holds_up_move;   /* It begins no more work of its own (stripe/move.h). */
-    bool is_consumer;     /* It has spawned a worker of a durable topic. */
+    bool
+        must_restart; /* It had work of its own when its move began, so its next owner starts it. */
+    bool is_consumer; /* It has spawned a worker of a durable topic. */
     bool is_starting; /* The handler of `start` is open. Set only if timers may have been loaded. */
     uint8_t guard;    /* trp_guard_state_t */
     /* Parts that a newer program has stored, and this one cannot read (stored.h). */
@@ -128,6 +131,8 @@ typedef struct trp_entity_extra {
     uint16_t unknown_type;
     trp_buf_t unknown;        /* The last state, if it has such parts. */
     trp_buf_t unknown_events; /* Later events with such parts. */
+    trp_ref_map_t askers; /* Those that it has yet to answer, with their deadlines (askers.h). */
+    uint32_t askers_until_prune;
     trp_alarm_t alarm;
 } trp_entity_extra_t;
 

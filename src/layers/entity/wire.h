@@ -42,10 +42,12 @@ enum {
     /* The body is a saved state that moves. With MARKER: the origin has such states. With LAST: no more follow. */
     TRP_MAIL_STATE = 1 << 1,
     TRP_MAIL_LAST = 1 << 2,
+    TRP_MAIL_START =
+        1 << 5, /* It only starts its entity, which had work of its own before a move. */
     /* These never cross a link. */
     TRP_MAIL_CALL = 1 << 3,     /* A service's request. */
     TRP_MAIL_NO_START = 1 << 4, /* The message does not start its entity. */
-    TRP_MAIL_WIRE_FLAGS = TRP_MAIL_MARKER | TRP_MAIL_STATE | TRP_MAIL_LAST,
+    TRP_MAIL_WIRE_FLAGS = TRP_MAIL_MARKER | TRP_MAIL_STATE | TRP_MAIL_LAST | TRP_MAIL_START,
 };
 
 typedef struct trp_trailer {

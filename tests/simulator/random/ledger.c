@@ -488,8 +488,9 @@ static void client_send(troupe_actor_t *self, const client_t *client, account_t 
     MUST(values_len < LEDGER_VALUES_MAX ? TROUPE_OK : TROUPE_EFULL);
     const uint32_t stream = (uint32_t)(account - accounts);
     const troupe_type_t type = tracking_type(client->life, stream);
-    const item_t item = {tracking_begin(client->life, stream), index, is_ask, values_len++,
-                         .stamp = ++account->sent[index]};
+    const uint64_t tag = tracking_begin(client->life, stream);
+    tracking_set_timeout(tag, is_ask ? LEDGER_TIMEOUT_MS : 0);
+    const item_t item = {tag, index, is_ask, values_len++, .stamp = ++account->sent[index]};
     MUST(is_ask ? troupe_entity_ask(self, to, type, &item, sizeof(item), LEDGER_TIMEOUT_MS,
                                     client_on_reply, account)
                 : troupe_entity_tell(self, to, type, &item, sizeof(item)));

@@ -26,6 +26,7 @@ typedef struct tracked {
     const life_t *to; /* Not NULL: it is on the link from `at` to this node. */
     uint64_t sent_ms;
     uint32_t stream;
+    uint32_t timeout_ms; /* 0: it is no ask. */
     bool has_arrived;
     bool is_refused; /* By that link, and so counted. */
 } tracked_t;
@@ -35,7 +36,8 @@ typedef struct tap {
     troupe_type_t types[TRACKING_STREAMS];
     uint64_t drops[TRACKING_STREAMS]; /* Counted here, for a reason that holds. */
     uint64_t
-        routed_ms[TRACKING_STREAMS]; /* When the node sent its last message that has arrived. */
+        routed_ms[TRACKING_STREAMS];  /* When the node sent its last message that has arrived. */
+    uint64_t skips[TRACKING_STREAMS]; /* Asks that were skipped here, and that may have expired. */
     uint64_t link_drops;
     uint64_t unlogged_drops;
 } tap_t;
@@ -54,6 +56,11 @@ uint64_t tracking_begin(const life_t *life, uint32_t stream)
     tracked[tracked_len] =
         (tracked_t){.sender = life, .at = life, .sent_ms = record_now(), .stream = stream};
     return TRACKING_FIRST_TAG + tracked_len++;
+}
+
+void tracking_set_timeout(uint64_t tag, uint32_t timeout_ms)
+{
+    tracked[tag - TRACKING_FIRST_TAG].timeout_ms = timeout_ms;
 }
 
 void tracking_end(uint64_t tag)
@@ -108,6 +115,18 @@ static bool is_reason(const char *text, troupe_drop_t reason)
     return strcmp(text, troupe_drop_text(reason)) == 0;
 }
 
+/* An ask is never skipped in the first quarter of its timeout, which is a sixth by the fastest clock. */
+static bool tracking_has_old_ask(const life_t *life, uint32_t stream)
+{
+    for (const tracked_t *item = tracked; item < tracked + tracked_len; item++) {
+        if (item->stream == stream && item->at == life && !item->has_arrived &&
+            item->timeout_ms != 0 && record_now() >= item->sent_ms + item->timeout_ms / 6) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The cases of src/layers/entity/README.md: no owner for 30 s, a guest without servers, mail that comes back after later mail has
  * left, a state that comes too late, and an entity that has lost its lease. */
 static bool tracking_reason_holds(const life_t *life, uint32_t stream, const char *reason)
@@ -145,6 +164,10 @@ void tracking_on_log(const life_t *life, const troupe_log_record_t *line)
         return;
     }
     const uint32_t stream = (uint32_t)strtoul(type + strlen(TRACKING_TYPE), NULL, 10);
+    if (is_reason(reason, TROUPE_DROP_LATE_REPLY) && tracking_has_old_ask(life, stream)) {
+        tap->skips[stream]++;
+        return;
+    }
     /* If two primaries have each let one side win, both sides hand a state to a newcomer, which keeps the first. */
     const bool may_be_second = stream >= TRACKING_KEYS && is_reason(reason, TROUPE_DROP_STALE) &&
                                record.plan->strategy == TROUPE_SPLIT_LEASE &&
@@ -239,8 +262,13 @@ static const tracked_t *tracking_find_missing(uint32_t may_drop)
     for (uint32_t i = tracked_len; i > 0; i--) {
         const tracked_t *item = &tracked[i - 1];
         const uint32_t hosts = 1u << item->at->host | (item->to != NULL ? 1u << item->to->host : 0);
-        if (!item->has_arrived && (item->stream < TRACKING_KEYS || has_later[item->stream]) &&
-            !((may_drop & hosts) != 0 && tracking_explain(item, &unspent[item->at->index]))) {
+        uint64_t *skips = &unspent[item->at->index].skips[item->stream];
+        if (!item->has_arrived && item->timeout_ms != 0 && item->to == NULL && *skips > 0) {
+            --*skips;
+        } else if (!item->has_arrived &&
+                   (item->stream < TRACKING_KEYS || has_later[item->stream]) &&
+                   !((may_drop & hosts) != 0 &&
+                     tracking_explain(item, &unspent[item->at->index]))) {
             return item;
         }
         has_later[item->stream] = true;

@@ -23,6 +23,8 @@ troupe_type_t tracking_type(const life_t *life, uint32_t stream);
 
 /* Returns the tag with which the body must begin. It is never 0. */
 uint64_t tracking_begin(const life_t *life, uint32_t stream);
+/* The message is an ask, which is skipped once it has expired. */
+void tracking_set_timeout(uint64_t tag, uint32_t timeout_ms);
 /* The message has arrived, or the state is the base of its entity's next one. */
 void tracking_end(uint64_t tag);
 

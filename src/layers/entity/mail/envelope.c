@@ -55,7 +55,9 @@ trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_
     trp_body_t *body =
         size <= ENVELOPE_SIZE_MAX ? trp_body_new_shareable(local->d->runtime->depot, size) : NULL;
     trp_message_t *message =
-        body != NULL ? trp_message_take(&local->d->pool, words, sizeof(trp_body_t *), false) : NULL;
+        body != NULL ? trp_message_take(&local->d->pool, words,
+                                        sizeof(trp_body_t *) + sizeof(trp_deadline_t), false)
+                     : NULL;
     if (message == NULL) {
         troupe_body_unref(&body);
         return NULL;
@@ -225,7 +227,8 @@ envelope_open_anew(trp_local_t *local, const trp_envelope_view_t *envelope, bool
     trp_incoming_t in = {.sender = trp_message_sender(d, envelope->message),
                          .data = envelope->body.data,
                          .size = envelope->body.size,
-                         .type = (uint16_t)envelope->trailer.type};
+                         .type = (uint16_t)envelope->trailer.type,
+                         .deadline = trp_message_deadline(envelope->message)};
     const trp_type_t *type = trp_types_at(d->types, in.type);
     troupe_drop_t reason = TROUPE_DROP_LEN;
     if (type == NULL) {

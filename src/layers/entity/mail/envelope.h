@@ -41,23 +41,36 @@ static inline uint8_t *trp_envelope_bytes(trp_message_t *message)
     return bytes;
 }
 
-/* A message with a shared body of `size` bytes that are still to be written. NULL: no memory. */
+/* A message with space for a deadline, and a shared body of `size` bytes that are still to be written. NULL: no memory. */
 trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size);
 
-/* A local envelope without a sender or a target, with `words` words of extension. Counts nothing. NULL: no memory. */
-static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words,
-                                                          trp_view_t body, troupe_text_t key,
-                                                          const trp_trailer_t *trailer)
+/* A local envelope without a sender or a target, with `words` words of extension. A question's deadline lies in the
+ * envelope's block, as in any message, and a link carries it. Counts nothing. NULL: no memory. */
+static TRP_ALWAYS_INLINE trp_message_t *
+trp_envelope_make_question(trp_local_t *local, uint32_t words, trp_view_t body, troupe_text_t key,
+                           const trp_trailer_t *trailer, trp_deadline_t deadline)
 {
     size_t size = body.size + key.size + TRP_TRAILER_SIZE;
-    trp_message_t *message = TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)
-                                 ? trp_message_take(&local->d->pool, words, size, false)
-                                 : trp_envelope_take_large(local, words, size);
+    trp_message_t *message =
+        TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)
+            ? trp_message_take(&local->d->pool, words, size + trp_deadline_size(deadline), false)
+            : trp_envelope_take_large(local, words, size);
     if (TRP_LIKELY(message != NULL)) {
+        if (deadline != 0) {
+            message->size = (uint32_t)size;
+            trp_message_set_deadline(message, deadline);
+        }
         message->type = local->entities->local_type.id;
         trp_envelope_write(trp_envelope_bytes(message), body, key, trailer);
     }
     return message;
+}
+
+static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words,
+                                                          trp_view_t body, troupe_text_t key,
+                                                          const trp_trailer_t *trailer)
+{
+    return trp_envelope_make_question(local, words, body, key, trailer, 0);
 }
 
 /* An envelope that is known to be valid. Only its holder has its bytes, so it may write the trailer back. */

@@ -49,6 +49,9 @@ troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind,
 void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,
                            const troupe_store_row_t *state);
 
+/* Has the next owner start an entity that has stopped here. */
+void trp_router_send_start(trp_local_t *local, const trp_entity_t *entity);
+
 /* A task with a trp_routes_change_t. */
 void trp_router_on_offers(trp_dispatcher_t *d, void *payload, size_t size);
 

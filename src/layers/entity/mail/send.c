@@ -60,7 +60,7 @@ static TRP_NOINLINE bool send_is_too_late(const troupe_actor_t *self, uint64_t s
 /* Inline bytes for a running entity of this dispatcher need no envelope. False: nothing was sent. */
 static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender,
                                             const troupe_entity_t *to, uint32_t shard,
-                                            const trp_typed_body_t *body)
+                                            const trp_typed_body_t *body, trp_deadline_t deadline)
 {
     trp_dispatcher_t *d = local->d;
     const troupe_ref_t ticket = trp_router_ticket(local, to->kind->index, shard);
@@ -71,9 +71,16 @@ static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender,
     }
     troupe_actor_t *cell = trp_shard_find(local, ticket.id, shard, to->key);
     /* This must refill the pool. An envelope takes a larger block, so the slow path never would. */
-    trp_message_t *message = cell != NULL ? trp_message_take(&d->pool, 0, body->size, false) : NULL;
+    trp_message_t *message =
+        cell != NULL
+            ? trp_message_take(&d->pool, 0, body->size + trp_deadline_size(deadline), false)
+            : NULL;
     if (message == NULL) {
         return false;
+    }
+    if (deadline != 0) {
+        message->size = (uint32_t)body->size;
+        trp_message_set_deadline(message, deadline);
     }
     message->target = cell->id;
     message->sender = sender;
@@ -85,10 +92,11 @@ static TRP_ALWAYS_INLINE bool send_directly(trp_local_t *local, uint64_t sender,
     return true;
 }
 
-/* Inlined, so that a tell tests no headers. */
+/* Inlined, so that a tell tests no headers and no deadline. */
 static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sender,
                                               const troupe_entity_t *to,
-                                              const trp_typed_body_t *body, trp_view_t headers)
+                                              const trp_typed_body_t *body, trp_view_t headers,
+                                              trp_deadline_t deadline)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_local_t *local = trp_local_of(d);
@@ -104,14 +112,14 @@ static TRP_ALWAYS_INLINE troupe_err_t send_as(troupe_actor_t *self, uint64_t sen
     const trp_trailer_t trailer = send_trailer(to, body->type);
     bool is_deferred = trp_cell_is_stateful(self);
     if (!is_deferred && headers.size == 0 &&
-        send_directly(local, sender, to, trailer.shard, body)) {
+        send_directly(local, sender, to, trailer.shard, body, deadline)) {
         return TROUPE_OK;
     }
     if (TRP_UNLIKELY(trp_kind_is_withdrawn(to->kind)) && send_is_too_late(self, sender, to->kind)) {
         return TROUPE_ESTOPPED;
     }
-    trp_message_t *message =
-        trp_envelope_make(local, is_deferred ? TRP_DEFERRED_WORDS : 0, bytes, to->key, &trailer);
+    trp_message_t *message = trp_envelope_make_question(local, is_deferred ? TRP_DEFERRED_WORDS : 0,
+                                                        bytes, to->key, &trailer, deadline);
     if (TRP_UNLIKELY(message == NULL)) {
         return send_refuse(d, body->type, TROUPE_EOVERLOAD);
     }
@@ -140,8 +148,27 @@ troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to, troupe
                                 const void *body, size_t size)
 {
     return trp_is_here(self) ? send_as(self, self->id, &to, &(trp_typed_body_t){type, body, size},
-                                       (trp_view_t){0})
+                                       (trp_view_t){0}, 0)
                              : trp_here_error(self);
+}
+
+static TRP_ALWAYS_INLINE troupe_err_t send_question(troupe_actor_t *self, uint64_t ask,
+                                                    const troupe_entity_t *to,
+                                                    const trp_typed_body_t *body,
+                                                    trp_deadline_t deadline)
+{
+    trp_view_t headers = {0};
+    if (TRP_UNLIKELY(self->dispatcher->runtime->tracer != NULL) && to->kind != NULL) {
+        const trp_traced_question_t question = {.type = body->type.id, .kind = to->kind->name};
+        headers = trp_ask_trace_begin(self->dispatcher, ask, &question);
+    }
+    troupe_err_t err = send_as(self, ask, to, body, headers, deadline);
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(self->dispatcher, ask);
+    } else {
+        trp_handler_note_entity_ask(self->dispatcher, ask, to->kind->name, to->key);
+    }
+    return err;
 }
 
 troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type,
@@ -151,18 +178,19 @@ troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_
     uint64_t ask = 0;
     TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask)
                                  : trp_here_error(self));
-    trp_view_t headers = {0};
-    if (TRP_UNLIKELY(self->dispatcher->runtime->tracer != NULL) && to.kind != NULL) {
-        const trp_traced_question_t question = {.type = type.id, .kind = to.kind->name};
-        headers = trp_ask_trace_begin(self->dispatcher, ask, &question);
-    }
-    troupe_err_t err = send_as(self, ask, &to, &(trp_typed_body_t){type, body, size}, headers);
-    if (err != TROUPE_OK) {
-        trp_ask_cancel(self->dispatcher, ask);
-    } else {
-        trp_handler_note_entity_ask(self->dispatcher, ask, to.kind->name, to.key);
-    }
-    return err;
+    const uint64_t end_ns = self->dispatcher->now + timeout_ms * TRP_NS_PER_MS;
+    return send_question(self, ask, &to, &(trp_typed_body_t){type, body, size},
+                         trp_deadline_make(end_ns, timeout_ms));
+}
+
+troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity_t to,
+                                             const trp_typed_body_t *body, uint32_t timeout_ms,
+                                             troupe_reply_fn on_reply, void *context)
+{
+    uint64_t ask = 0;
+    TROUPE_TRY(trp_is_here(self) ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask)
+                                 : trp_here_error(self));
+    return send_question(self, ask, &to, body, 0);
 }
 
 troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request,

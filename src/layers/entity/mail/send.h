@@ -25,6 +25,11 @@ typedef struct trp_entity_call {
 troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request,
                                   const trp_entity_call_t *call);
 
+/* As troupe_entity_ask, for a question that is worth handling even if its answer comes too late. */
+troupe_err_t trp_entity_ask_without_deadline(troupe_actor_t *self, troupe_entity_t to,
+                                             const trp_typed_body_t *body, uint32_t timeout_ms,
+                                             troupe_reply_fn on_reply, void *context);
+
 /* Tells an entity from a task. A failure is counted as a drop. */
 void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type,
                        trp_view_t body);

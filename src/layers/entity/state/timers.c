@@ -261,11 +261,8 @@ static bool timers_keeps_time(const trp_entity_t *entity, const troupe_store_row
     if (row->seq != 0) {
         return true;
     }
-    const troupe_kind_options_t *options = &trp_entity_config(entity)->options;
-    const uint64_t now_ms = trp_clock_wall_ms();
-    return stored->time_ms <= now_ms && !options->is_singleton &&
-           row->time_ms >= now_ms + options->idle_ms &&
-           troupe_text_equal(stored->type, row->type) && troupe_text_equal(stored->body, row->body);
+    return stored->time_ms <= trp_clock_wall_ms() && troupe_text_equal(stored->type, row->type) &&
+           troupe_text_equal(stored->body, row->body);
 }
 
 static bool timers_is_trace(const troupe_store_row_t *row)

@@ -347,12 +347,15 @@ static trp_body_t *transaction_share(trp_dispatcher_t *d, const trp_outgoing_t *
 
 troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
-    bool is_shared = out->shared != NULL || out->size > TRP_INLINE_SIZE_MAX - sizeof(uint64_t);
+    const size_t spare = trp_deadline_size(out->deadline);
+    bool is_shared =
+        out->shared != NULL || out->size + spare > TRP_INLINE_SIZE_MAX - sizeof(uint64_t);
     trp_body_t *body = is_shared ? transaction_share(d, out) : NULL;
     size_t size = is_shared ? sizeof(trp_body_t *) : out->size;
-    trp_message_t *message = is_shared && body == NULL
-                                 ? NULL
-                                 : trp_message_take(&d->pool, TRP_DEFERRED_WORDS, size, false);
+    trp_message_t *message =
+        is_shared && body == NULL
+            ? NULL
+            : trp_message_take(&d->pool, TRP_DEFERRED_WORDS, size + spare, false);
     if (message == NULL) {
         troupe_body_unref(&body);
         return TROUPE_EOVERLOAD;
@@ -363,7 +366,9 @@ troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *ou
         message->size = trp_body_weight(body);
     } else {
         trp_copy(trp_message_payload(message), out->data, out->size);
+        message->size = (uint32_t)size;
     }
+    trp_message_set_deadline(message, out->deadline);
     message->type = out->type;
     message->sender = out->sender.id;
     trp_balance_enter(d, TRP_USER, TRP_MADE);

@@ -12,6 +12,7 @@
 #include "base/memory.h"
 #include "base/number.h"
 #include "entity/kind.h"
+#include "entity/mail/askers.h"
 #include "entity/mail/router.h"
 #include "entity/state/lease.h"
 #include "entity/state/loader.h"
@@ -133,6 +134,18 @@ bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity)
            (extension->is_busy == NULL || !extension->is_busy(cell));
 }
 
+static bool instance_end_walk(void *context TRP_UNUSED,
+                              const trp_paced_subscription_t *subscription TRP_UNUSED)
+{
+    return false;
+}
+
+bool trp_instance_is_subscribed(trp_dispatcher_t *d, const trp_entity_t *entity)
+{
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    return topics->walk != NULL && !topics->walk(d, entity->cell->id, instance_end_walk, NULL);
+}
+
 static void instance_stop_inside(troupe_actor_t *self, void *context)
 {
     (void)context;
@@ -240,6 +253,9 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
     } else if (is_closing && trp_rows_take(&saved, &state)) {
         shard->reopenings_left = 0; /* The key would start here again without its state. */
         trp_router_send_state(local, entity, &state);
+    } else if (is_closing && entity->extra != NULL && entity->extra->must_restart &&
+               !entity->is_deleted && !trp_kind_is_over(trp_entity_config(entity)->kind)) {
+        trp_router_send_start(local, entity);
     } else if (err != TROUPE_ESTOPPED) {
         trp_stored_report(entity, "successor", entity->seq, err);
     }
@@ -288,6 +304,7 @@ static void instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err
     atomic_fetch_add(&kind->failed, reason != TROUPE_OK && reason != TROUPE_ESTOPPED);
     trp_guard_release(entity);
     instance_leave_timers(d, entity, has_failed);
+    trp_askers_end(entity, shard->state == TRP_SHARD_CLOSING);
     instance_succeed(trp_local_of(d), entity, reason);
     if (trp_entities_are_stopping(kind->entities) && !trp_kind_has_topics(kind)) {
         instance_note_losses(trp_local_of(d), entity);
@@ -454,18 +471,10 @@ static bool replace_is_from_others(const troupe_actor_t *cell, const trp_message
     return !is_notice && (mail->sender != cell->id || (mail->flags & TRP_MESSAGE_FOREIGN) != 0);
 }
 
-static bool replace_end_walk(void *context TRP_UNUSED,
-                             const trp_paced_subscription_t *subscription TRP_UNUSED)
-{
-    return false;
-}
-
 /* The mail of a consumer or a subscriber comes whatever its `start` does. */
 static bool replace_is_fed(trp_dispatcher_t *d, const trp_entity_t *entity)
 {
-    const trp_topic_hooks_t *topics = &d->runtime->topics;
-    return entity->extra->is_consumer ||
-           (topics->walk != NULL && !topics->walk(d, entity->cell->id, replace_end_walk, NULL));
+    return entity->extra->is_consumer || trp_instance_is_subscribed(d, entity);
 }
 
 static void replace_note_mail(trp_dispatcher_t *d, trp_entity_t *entity, replace_record_t *record,

@@ -60,6 +60,8 @@ troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_t
 /* Whether stopping the entity now would lose nothing. */
 bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity);
 
+bool trp_instance_is_subscribed(trp_dispatcher_t *d, const trp_entity_t *entity);
+
 /* Stops the entity after its running callback, unless it has work or state that a stop would lose. */
 void trp_instance_stop_unused(troupe_actor_t *self);
 

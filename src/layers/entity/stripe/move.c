@@ -105,6 +105,20 @@ static bool move_spares_subscriptions(const trp_entity_t *entity)
            trp_handler_since(entity->cell) <= entity->shard->until_ns - MOVE_CLOSE_NS;
 }
 
+/* Runs before the move ends an entity's subscriptions, or the entity itself. A single timer may be one of a series. Consumers and the followers of histories are
+ * its children. The shard itself starts a singleton, and a durable topic is started by its clients. */
+static void move_note_own_work(const trp_local_t *local, trp_entity_t *entity)
+{
+    const trp_kind_config_t *config = trp_entity_config(entity);
+    troupe_actor_t *cell = entity->cell;
+    const bool has_own_work = trp_cell_has_timers(cell) || trp_cell_children(cell) > 0 ||
+                              trp_instance_is_subscribed(local->d, entity);
+    if (has_own_work && !config->options.is_singleton && !trp_kind_has_topics(config->kind) &&
+        !trp_entity_is_unused(local->d, entity) && trp_entity_extra(entity) != NULL) {
+        entity->extra->must_restart = true;
+    }
+}
+
 /* This cannot be undone, so it is limited to the entities whose own work may be what holds up the move. */
 static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_handlers)
 {
@@ -116,6 +130,7 @@ static void move_end_own_work(trp_local_t *local, trp_shard_t *shard, bool has_h
             continue;
         }
         entity->extra->holds_up_move = true;
+        move_note_own_work(local, entity);
         if (topics->ended != NULL && !move_spares_subscriptions(entity)) {
             topics->ended(topics->context, local->d, entity->cell->id);
         }
@@ -141,10 +156,19 @@ static bool move_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
     return true;
 }
 
+static bool move_must_stop(const trp_local_t *local, trp_entity_t *entity)
+{
+    const bool is_done = move_entity_is_done(local, entity);
+    if (is_done && (entity->cell->flags & TRP_CELL_STOPPING) == 0) {
+        move_note_own_work(local, entity);
+    }
+    return is_done;
+}
+
 static void move_stop_entities(trp_local_t *local, trp_shard_t *shard)
 {
     troupe_kind_t *kind = shard->stripe->config->kind;
-    trp_instance_stop_each(local, shard, move_entity_is_done);
+    trp_instance_stop_each(local, shard, move_must_stop);
     if (!trp_list_is_empty(&shard->entities)) {
         trp_shard_wake(local->d, shard, local->d->now + MOVE_POLL_NS);
         return;

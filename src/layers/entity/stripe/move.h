@@ -14,6 +14,8 @@
  * reopens. An entity that is slow for a caller loses nothing while the shard can reopen. A handler from before the move
  * costs no subscriptions.
  *
+ * No mail might ever come for an entity that only works by itself, so the old owner has the next one start it.
+ *
  * Thread rule: owner dispatcher, outside callbacks. */
 
 #ifndef TROUPE_ENTITY_STRIPE_MOVE_H

@@ -374,6 +374,16 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
     trp_message_free(&local->d->pool, envelope->message);
 }
 
+static void shard_take_start(trp_local_t *local, trp_shard_t *shard,
+                             const trp_envelope_view_t *envelope)
+{
+    if (trp_instance_find(shard->stripe, envelope->key) != NULL ||
+        shard_start(local, shard, envelope) != NULL) {
+        trp_balance_take(local->d, TRP_USER);
+        trp_message_free(&local->d->pool, envelope->message);
+    }
+}
+
 static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
                           const trp_envelope_view_t *envelope)
 {
@@ -485,9 +495,11 @@ void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
         shard_answer_marker(local, shard, envelope);
     } else if (TRP_UNLIKELY(shard == NULL || shard->tenure != trp_ticket_tenure(ticket))) {
         shard_return(local, envelope);
-    } else if (TRP_UNLIKELY((envelope->trailer.flags & TRP_MAIL_STATE) != 0)) {
+    } else if (TRP_LIKELY((envelope->trailer.flags & (TRP_MAIL_STATE | TRP_MAIL_START)) == 0)) {
+        shard_deliver(local, shard, envelope);
+    } else if ((envelope->trailer.flags & TRP_MAIL_STATE) != 0) {
         shard_take_state(local, shard, envelope);
     } else {
-        shard_deliver(local, shard, envelope);
+        shard_take_start(local, shard, envelope);
     }
 }
