@@ -102,11 +102,11 @@ troupe_err_t trp_refusal_of_body(trp_caller_t caller, troupe_err_t err, troupe_t
     const bool is_object = type != NULL && type->encode != NULL;
     const troupe_layout_t *layout = NULL;
     const char *rule = "size is less than the type's fixed_size";
-    if (body == NULL && size > 0) {
+    const bool has_object = size == TROUPE_SIZE_OBJECT || (is_object && size == 0);
+    if (body == NULL && (size > 0 || has_object)) {
         rule = "body is NULL";
-    } else if (is_object != (size == TROUPE_SIZE_OBJECT)) {
-        rule = is_object ? "the type is an object, and the call has sent bytes; where it takes "
-                           "objects, use TROUPE_BODY"
+    } else if (is_object != has_object) {
+        rule = is_object ? "the type is an object, and the call has sent bytes; use TROUPE_BODY"
                          : "size is TROUPE_SIZE_OBJECT, but the type is one of bytes";
     } else if (is_object) {
         layout = type->is_generated ? type->layout : NULL;

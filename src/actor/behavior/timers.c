@@ -186,6 +186,9 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
 {
     trp_dispatcher_t *d = self->dispatcher;
     const trp_caller_t caller = {"troupe_timer_*", NULL};
+    if (trp_types_means_object(d->types, spec.type, spec.size)) {
+        spec.size = TROUPE_SIZE_OBJECT;
+    }
     troupe_err_t err = timer_check(self, spec.type, spec.size);
     TRP_REFUSE_IF(caller, err == TROUPE_OK && body == NULL && spec.size > 0, "body is NULL");
     if (err == TROUPE_OK && spec.size == TROUPE_SIZE_OBJECT) {

@@ -130,7 +130,7 @@ static troupe_err_t async_reserve(trp_runtime_t *runtime, async_task_t *task)
 static troupe_err_t async_copy_question(trp_runtime_t *runtime, async_task_t *task,
                                         troupe_type_t type, trp_view_t body, trp_view_t headers)
 {
-    if (body.size == TROUPE_SIZE_OBJECT) {
+    if (trp_types_means_object(&runtime->types, type, body.size)) {
         const troupe_err_t err = trp_object_copy(runtime, type, body.data, headers, &task->body);
         if (err != TROUPE_OK) {
             return trp_refusal_of_body(TRP_CALLER_AS("an ask of a thread", runtime), err, type,

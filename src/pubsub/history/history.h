@@ -30,8 +30,8 @@ troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_h
 troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic,
                              const troupe_history_options_t *options);
 
-/* troupe_history_read, on any thread. */
+/* troupe_history_read, on any thread. Writes `ret_decoded` if the event's body is an object, which the caller must free. */
 bool trp_history_read(const trp_pubsub_t *pubsub, const troupe_message_t *message,
-                      troupe_history_event_t *ret_event);
+                      troupe_history_event_t *ret_event, trp_decoded_t *ret_decoded);
 
 #endif

@@ -50,7 +50,7 @@ troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type,
     if (err != TROUPE_OK) {
         return trp_refusal_of_rule(caller, err, TRP_PUBLISH_HEADERS_RULE);
     }
-    if (bytes.size == TROUPE_SIZE_OBJECT) {
+    if (trp_types_means_object(&runtime->types, (troupe_type_t){type}, bytes.size)) {
         err = trp_object_copy(runtime, (troupe_type_t){type}, bytes.data, encoded, ret_body);
         return err == TROUPE_OK ? err
                                 : trp_refusal_of_body(caller, err, (troupe_type_t){type},
@@ -115,7 +115,8 @@ troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to,
                                       const void *body, size_t size)
 {
     if (!trp_is_here(self) || headers.len == 0 || (body == NULL && size > 0) ||
-        (!trp_types_fits(self->dispatcher->types, type, size) && size != TROUPE_SIZE_OBJECT)) {
+        (!trp_types_fits(self->dispatcher->types, type, size) &&
+         !trp_types_means_object(self->dispatcher->types, type, size))) {
         return troupe_tell(self, to, type, body, size);
     }
     trp_dispatcher_t *d = self->dispatcher;
