@@ -3,6 +3,7 @@
 
 /* The hub's client with a real hub, on one node. */
 
+#include <troupe/entity.h>
 #include <troupe/hub.h>
 
 #include "hub/client/client_state.h"
@@ -400,6 +401,41 @@ static void actors_get_replies_in_their_own_callbacks_while_they_live(void)
     CHECK_EQ_U64(atomic_load(&counted), 2);
 }
 
+static troupe_err_t entity_start(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
+/* An empty message makes it fail. If that call left, it would stay pending. */
+static troupe_err_t entity_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message)
+{
+    CHECK_OK(asker_ask(self, message->size > 0 ? "t:echo" : "t:never"));
+    return message->size > 0 ? TROUPE_OK : TROUPE_EFAILED;
+}
+
+static void a_failed_callback_of_an_entity_makes_no_call(void)
+{
+    static const troupe_behavior_t entity = {.size = sizeof(entity), .receive = entity_receive};
+    troupe_kind_t *kind = NULL;
+    troupe_inbox_t *inbox = NULL;
+    prepare();
+    caller_open();
+    atomic_store(&counted, 0);
+    REQUIRE_OK(troupe_kind_offer(
+        node, TROUPE_WITH(kind, .name = "caller", .behavior = &entity, .start = entity_start),
+        &kind));
+    REQUIRE_OK(troupe_inbox_open(node, NULL, &inbox));
+    for (size_t size = 0; size < 2; size++) {
+        CHECK_OK(troupe_inbox_entity_tell(inbox, troupe_entity(kind, "a"), TROUPE_TYPE_TEXT, "x",
+                                          size, STAGE_PATIENCE_MS));
+    }
+    CHECK_EVENTUALLY(atomic_load(&counted) == 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(caller_info().pending, 0);
+    troupe_inbox_close(&inbox);
+    caller_finish();
+}
+
 /* ---- misuse, and no memory ------------------------------------------------------------------- */
 
 static void wrong_options_and_calls_are_refused(void)
@@ -494,6 +530,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(presence_tells_who_is_there),
     CHECK_CASE(threads_share_one_connection),
     CHECK_CASE(actors_get_replies_in_their_own_callbacks_while_they_live),
+    CHECK_CASE(a_failed_callback_of_an_entity_makes_no_call),
     CHECK_CASE(wrong_options_and_calls_are_refused),
     CHECK_CASE(each_call_ends_whichever_allocation_fails),
 };

@@ -531,24 +531,61 @@ static troupe_err_t endpoint_send(trp_actor_call_t *call, trp_view_t frame,
     return TROUPE_OK;
 }
 
-/* Sends a request on the proxy's connection. `on_reply` receives the answer. */
-static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame,
-                                    uint32_t timeout_ms, troupe_reply_fn on_reply)
+static troupe_err_t endpoint_begin(trp_actor_call_t *call, trp_view_t frame)
 {
     trp_rpc_t *rpc = call->shard->rpc;
     troupe_slot_t *slot = NULL;
-    TROUPE_TRY(trp_ask_open(self, 0, timeout_ms, on_reply, call, &call->ask));
-    troupe_err_t err = endpoint_send(call, frame, &slot);
-    if (err != TROUPE_OK) {
-        trp_ask_cancel(self->dispatcher, call->ask);
-        return err;
-    }
+    TROUPE_TRY(endpoint_send(call, frame, &slot));
     trp_proxy_hold(call->inflight.proxy);
     atomic_fetch_add_explicit(&rpc->endpoint_calls, 1, memory_order_relaxed);
     slot->then_context = rpc;
     call->slot = slot;
     trp_slot_give(slot, endpoint_on_done);
     return TROUPE_OK;
+}
+
+typedef struct endpoint_request {
+    trp_effect_t effect;
+    uint64_t ask;
+    trp_body_t *frame;
+} endpoint_request_t;
+
+/* If the ask has ended meanwhile, the call was cancelled. */
+static void endpoint_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t err)
+{
+    const endpoint_request_t *request = (const endpoint_request_t *)effect;
+    trp_actor_call_t *call = trp_ask_context(d, request->ask);
+    if (call != NULL && err == TROUPE_OK) {
+        err = endpoint_begin(call, trp_view_make(request->frame->data, request->frame->size));
+    }
+    if (call != NULL && err != TROUPE_OK) {
+        trp_ask_reply_fail(d, trp_dispatcher_ref(d, request->ask), err);
+    }
+    trp_body_unref(request->frame);
+}
+
+/* A stateful entity's request leaves as its tells do. */
+static troupe_err_t endpoint_begin_later(troupe_actor_t *self, const trp_actor_call_t *call,
+                                         trp_view_t frame)
+{
+    const endpoint_request_t request = {{endpoint_on_commit, sizeof(request), (uint32_t)frame.size},
+                                        call->ask,
+                                        trp_body_copy(self->dispatcher->runtime->depot,
+                                                      TROUPE_TYPE_BLOB.id, frame.data, frame.size)};
+    return request.frame != NULL ? trp_effect_run(self, &request.effect) : TROUPE_EOVERLOAD;
+}
+
+/* Sends a request on the proxy's connection. `on_reply` receives the answer. */
+static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame,
+                                    uint32_t timeout_ms, troupe_reply_fn on_reply)
+{
+    TROUPE_TRY(trp_ask_open(self, 0, timeout_ms, on_reply, call, &call->ask));
+    const troupe_err_t err = trp_cell_is_stateful(self) ? endpoint_begin_later(self, call, frame)
+                                                        : endpoint_begin(call, frame);
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(self->dispatcher, call->ask);
+    }
+    return err;
 }
 
 /* Detaches the slot from the call, and cancels it if it is still waiting. */

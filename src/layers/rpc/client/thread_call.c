@@ -227,6 +227,56 @@ static TRP_NOINLINE troupe_err_t oneway_park(const trp_rpc_request_t *outgoing)
     return err;
 }
 
+typedef struct oneway_request {
+    trp_effect_t effect;
+    troupe_proxy_t *proxy; /* A reference. */
+    const troupe_method_t *method;
+    trp_body_t *frame;
+} oneway_request_t;
+
+/* Its caller has got OK, so a failure is a dead letter. */
+static void oneway_on_commit(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss)
+{
+    const oneway_request_t *request = (const oneway_request_t *)effect;
+    const trp_rpc_request_t outgoing = {.proxy = request->proxy,
+                                        .method = request->method,
+                                        .data = request->frame->data,
+                                        .size = request->frame->size};
+    troupe_err_t err = loss;
+    if (loss == TROUPE_OK) {
+        err = trp_rpc_connection_send(request->proxy->connection,
+                                      trp_view_make(outgoing.data, outgoing.size), 0);
+    }
+    if (loss == TROUPE_OK && err == TROUPE_EUNREACHABLE) {
+        err = oneway_park(&outgoing);
+    }
+    if (err != TROUPE_OK) {
+        trp_drop_new(d, TRP_MADE,
+                     loss != TROUPE_OK ? TROUPE_DROP_STOPPED : TROUPE_DROP_LINK_QUEUE_FULL,
+                     troupe_ref_none(), troupe_ref_none(), request->frame->type);
+    }
+    trp_body_unref(request->frame);
+    trp_proxy_unref(request->proxy);
+}
+
+/* A stateful entity's request to an endpoint leaves as its tells do. */
+static TRP_NOINLINE troupe_err_t oneway_send_later(troupe_actor_t *self,
+                                                   const trp_rpc_request_t *outgoing)
+{
+    TROUPE_TRY(trp_proxy_ref(outgoing->proxy));
+    const oneway_request_t request = {{oneway_on_commit, sizeof(request), (uint32_t)outgoing->size},
+                                      outgoing->proxy,
+                                      outgoing->method,
+                                      trp_body_copy(self->dispatcher->runtime->depot,
+                                                    TROUPE_TYPE_BLOB.id, outgoing->data,
+                                                    outgoing->size)};
+    if (request.frame == NULL) {
+        trp_proxy_unref(outgoing->proxy);
+        return TROUPE_EOVERLOAD;
+    }
+    return trp_effect_run(self, &request.effect);
+}
+
 /* Charges the limits that the send itself does not see: that of the entity behind a front, and that of a remote servant
  * for a thread, which writes straight to the link. A session has its window instead. */
 static TRP_NOINLINE troupe_err_t oneway_pace(const trp_rpc_request_t *outgoing,
@@ -281,10 +331,15 @@ TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
         trp_request_set_target(outgoing.proxy, outgoing.data, &outgoing.choice, 0,
                                (trp_time_left_t){0, 0});
         trp_view_t frame = trp_view_make(outgoing.data, outgoing.size);
-        err = trp_ask_is_actor(outgoing.proxy)
-                  ? trp_ask_send(&outgoing)
-                  : trp_proxy_post(outgoing.proxy, outgoing.choice.servant, 0, frame,
-                                   request_space_deadline(&outgoing));
+        if (trp_ask_is_actor(outgoing.proxy)) {
+            err = trp_ask_send(&outgoing);
+        } else if (*trp_here != NULL && outgoing.proxy->connection != NULL &&
+                   trp_cell_is_stateful(*trp_here)) {
+            err = oneway_send_later(*trp_here, &outgoing);
+        } else {
+            err = trp_proxy_post(outgoing.proxy, outgoing.choice.servant, 0, frame,
+                                 request_space_deadline(&outgoing));
+        }
         if (err == TROUPE_EUNREACHABLE && outgoing.proxy->connection != NULL && *trp_here != NULL) {
             err = oneway_park(&outgoing);
         }
