@@ -8,6 +8,7 @@
 #ifndef TROUPE_PUBSUB_HISTORY_HISTORY_H
 #define TROUPE_PUBSUB_HISTORY_HISTORY_H
 
+#include "actor/api/memory.h"
 #include "pubsub/history/store.h"
 #include "pubsub/pubsub.h"
 
