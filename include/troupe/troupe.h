@@ -30,6 +30,7 @@
 #include <troupe/audience.h>
 #include <troupe/backplane.h>
 #include <troupe/call.h>
+#include <troupe/caught_up.h>
 #include <troupe/client.h>
 #include <troupe/cluster.h>
 #include <troupe/config.h>
@@ -39,6 +40,7 @@
 #include <troupe/entity.h>
 #include <troupe/error.h>
 #include <troupe/events.h>
+#include <troupe/follow.h>
 #include <troupe/framing.h>
 #include <troupe/gateway.h>
 #include <troupe/handler.h>
@@ -67,6 +69,7 @@
 #include <troupe/offload.h>
 #include <troupe/outage.h>
 #include <troupe/packed.h>
+#include <troupe/presence.h>
 #include <troupe/protocol.h>
 #include <troupe/publish.h>
 #include <troupe/pubsub.h>

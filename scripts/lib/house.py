@@ -50,7 +50,7 @@ PARAMETERS_MAX = 6
 # On the path of every message: a struct of options would have to be filled for each.
 PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell", "troupe_entity_ask", "troupe_producer_ask",
                       "troupe_producer_ask_with",
-                      "troupe_inbox_entity_ask",
+                      "troupe_inbox_entity_ask", "troupe_timer_repeat",
                       "troupe_request", "troupe_inbox_request", "troupe_port_publish_with",
                       "troupe_port_publish_confirmed", "troupe_port_history_append", "troupe_port_request",
                       "tls_on_message"}  # OpenSSL says what it is called with.

@@ -243,17 +243,23 @@ troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t dela
 troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms,
                                 troupe_type_t type, const void *body, size_t size)
 {
+    return troupe_timer_repeat(self, key, period_ms, period_ms, type, body, size);
+}
+
+troupe_err_t troupe_timer_repeat(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
+                                 uint64_t period_ms, troupe_type_t type, const void *body,
+                                 size_t size)
+{
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
     TRP_REFUSE_IF(self, period_ms == 0, "period_ms is 0");
-    uint64_t period_ns = trp_clock_from_ms(period_ms);
-    trp_actor_timer_t spec = {
-        .key = key,
-        .period_ns = period_ns,
-        .due_ns = trp_clock_add(trp_dispatcher_now_exact(self->dispatcher), period_ns),
-        .type = type,
-        .size = size};
+    trp_actor_timer_t spec = {.key = key,
+                              .period_ns = trp_clock_from_ms(period_ms),
+                              .due_ns = trp_clock_add(trp_dispatcher_now_exact(self->dispatcher),
+                                                      trp_clock_from_ms(delay_ms)),
+                              .type = type,
+                              .size = size};
     return timer_start(self, spec, body);
 }
 

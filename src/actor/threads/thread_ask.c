@@ -282,3 +282,36 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     asker_unref(asker);
     return err;
 }
+
+/* ---- an inbox's children --------------------------------------------------------------------- */
+
+#define THREAD_ASK_SPAWN_NS (5 * TRP_NS_PER_S)
+
+typedef struct thread_ask_spawn {
+    trp_inbox_spawn_fn fn;
+    const void *args;
+    troupe_ref_t child;
+} thread_ask_spawn_t;
+
+static troupe_err_t thread_ask_spawn(troupe_actor_t *self, uint64_t ask_id TRP_UNUSED,
+                                     void *context)
+{
+    thread_ask_spawn_t *spawn = context;
+    return spawn->fn(self, spawn->args, &spawn->child);
+}
+
+troupe_err_t trp_inbox_spawn(troupe_inbox_t *inbox, trp_inbox_spawn_fn spawn, const void *args,
+                             troupe_ref_t *ret_child)
+{
+    thread_ask_spawn_t call = {.fn = spawn, .args = args};
+    trp_thread_ask_t ask = {.actor = troupe_inbox_ref(inbox).id,
+                            .start = thread_ask_spawn,
+                            .context = &call,
+                            .deadline_ns = trp_clock_now() + THREAD_ASK_SPAWN_NS,
+                            .handle = trp_inbox_handle(inbox)};
+    TROUPE_TRY(trp_thread_ask(trp_inbox_runtime(inbox), &ask));
+    if (ret_child != NULL) {
+        *ret_child = call.child;
+    }
+    return TROUPE_OK;
+}

@@ -57,7 +57,8 @@
     X(REQUEST, "request", TRP_ADMIN_HAS_TOPIC)                                                     \
     X(REPLY, "reply", TRP_ADMIN_HAS_TOPIC)                                                         \
     X(READY, "ready", 0)                                                                           \
-    X(ENTITY_STATES, "entity_states", TRP_ADMIN_HAS_TARGET)
+    X(ENTITY_STATES, "entity_states", TRP_ADMIN_HAS_TARGET)                                        \
+    X(PRESENCE, "presence", TRP_ADMIN_HAS_TOPIC)
 
 typedef enum trp_admin_op {
 #define TRP_ADMIN_OP_ENUM(op, name, fields) TRP_ADMIN_##op,
@@ -99,8 +100,9 @@ typedef struct trp_admin_request {
     const char *room;
     const char *error;    /* The name of the error that `reply` answers with. */
     const char *consumer; /* A durable topic's consumer. */
-    const char *action;   /* These four are for `durable`. */
+    const char *action;   /* These five are for `durable`. */
     uint64_t seq;
+    uint64_t last;
     uint64_t age_ms;
     uint64_t size;
     trp_view_t order_key; /* These two are for a durable `pub`. */
@@ -115,6 +117,7 @@ typedef struct trp_admin_request {
     bool is_pattern;
     bool may_drop;
     bool is_off;
+    bool follows;  /* For `presence` and a `read`: go on with what comes. */
     bool is_lines; /* For `pub`: each line of the body is a message. */
     bool is_rate;  /* For `sub`: count the messages of each second instead of showing them. */
     bool is_echo;  /* For `reply`: answer each request with its own body. */

@@ -76,6 +76,16 @@ troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, co
     return written == TROUPE_OK ? session_write(session) : written;
 }
 
+troupe_err_t trp_admin_reply_caught_up(trp_admin_session_t *session, uint64_t missed)
+{
+    trp_admin_reply_begin(session);
+    trp_json_bool(&session->json, "caught_up", true);
+    if (missed > 0) {
+        trp_json_u64(&session->json, "missed", missed);
+    }
+    return trp_admin_reply_send(session, true);
+}
+
 troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request,
                                   trp_admin_op_t op, const char *command)
 {
@@ -239,6 +249,17 @@ bool trp_admin_is_deserted(const void *session)
 bool trp_admin_is_over(troupe_err_t err)
 {
     return err == TROUPE_ECANCELED;
+}
+
+troupe_err_t trp_admin_receive(const trp_admin_session_t *session, troupe_inbox_t *inbox,
+                               troupe_letter_t **ret_letter)
+{
+    troupe_err_t err = troupe_inbox_receive(inbox, 0, ret_letter);
+    while (err == TROUPE_EAGAIN) {
+        TROUPE_TRY(trp_admin_poll(session, inbox, TRP_CLOCK_NEVER));
+        err = troupe_inbox_receive(inbox, 0, ret_letter);
+    }
+    return err;
 }
 
 troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,

@@ -38,7 +38,7 @@ typedef struct trp_admin_session {
     troupe_ref_t sender; /* The actor in whose name it tells and asks. Spawned when first needed. */
     troupe_port_t *port; /* Made when first needed. */
     trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
-    const troupe_message_t *entry; /* While `pub` runs the module of durable topics. */
+    const troupe_message_t *entry; /* While `pub`, `tell` or `ask` runs a module. */
     trp_map_t fetched;  /* Hashes of the types that the session has asked the members for. */
     const char *notice; /* For the next answer. Static, or NULL. */
     bool has_sent_notice;
@@ -57,6 +57,11 @@ void trp_admin_reply_begin(trp_admin_session_t *session);
 troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more);
 /* Sends an error. If `text` is NULL, the error's standard text is used. */
 troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, const char *text);
+
+/* Ends a `tell` or an `ask`. `reply` is NULL for a tell. */
+troupe_err_t trp_admin_reply_message(trp_admin_session_t *session, const troupe_letter_t *reply);
+/* Tells a client that watches or follows of the marker. Further replies follow. */
+troupe_err_t trp_admin_reply_caught_up(trp_admin_session_t *session, uint64_t missed);
 
 /* Begins a reply with an array `key`, for rows. */
 void trp_admin_rows_begin(trp_admin_session_t *session, const char *key);
@@ -89,6 +94,9 @@ troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
 /* Waits until the inbox has something. ETIMEOUT; ECANCELED: the node stops, or the client has gone. */
 troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
                             uint64_t deadline_ns);
+/* Takes the inbox's next letter, however long that takes. ECANCELED as above; ESTOPPED. */
+troupe_err_t trp_admin_receive(const trp_admin_session_t *session, troupe_inbox_t *inbox,
+                               troupe_letter_t **ret_letter);
 /* Whether the client has gone, or the node stops. It has the signature of trp_wait_cancel_t. */
 bool trp_admin_is_deserted(const void *session);
 /* True when the error ends the session, rather than the operation. */

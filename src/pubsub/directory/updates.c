@@ -1,84 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Updates: changes that concern many topics, and are carried out one topic at a time. A pattern visits only the topics
- * that have its rarest key.
- *
- *     device.7.*      "device" at 0: 90,000 topics      "7" at 1: 3 topics      three tokens: 100,000 topics */
+/* Updates: changes that concern many topics, and are carried out one topic at a time. */
 
 #include "base/memory.h"
 #include "pubsub/directory/directory.h"
-
-/* ---- the index ------------------------------------------------------------------------------- */
-
-static bool updates_index(trp_directory_t *directory, trp_topic_t *topic)
-{
-    uint64_t keys[TRP_PATTERN_KEYS_MAX];
-    const uint32_t len =
-        trp_pattern_keys(trp_atom_view(topic->name), false, directory->trie.seed, keys);
-    trp_topic_key_t *own =
-        trp_multimap_reserve(&directory->by_key, len) ? trp_alloc(len * sizeof(*own)) : NULL;
-    if (own == NULL) {
-        return false;
-    }
-    trp_list_remove(&topic->unindexed_link);
-    topic->keys = own;
-    topic->key_len = (uint8_t)len;
-    for (uint32_t i = 0; i < len; i++) {
-        own[i].topic = topic;
-        trp_multimap_add(&directory->by_key, &own[i].link, keys[i]);
-    }
-    return true;
-}
-
-static void updates_advance(trp_directory_t *directory)
-{
-    const trp_multimap_link_t *at = directory->walk.next;
-    directory->walk.next =
-        trp_multimap_find(&directory->by_key, at->key).first != at ? at->prev : NULL;
-}
-
-void trp_updates_forget(trp_directory_t *directory, trp_topic_t *topic)
-{
-    for (uint32_t i = 0; i < topic->key_len; i++) {
-        if (directory->walk.next == &topic->keys[i].link) {
-            updates_advance(directory);
-        }
-        trp_multimap_remove(&directory->by_key, &topic->keys[i].link);
-    }
-    if (topic->key_len > 0) {
-        trp_free(topic->keys);
-    } else if (trp_list_is_linked(&topic->unindexed_link)) {
-        trp_list_remove(&topic->unindexed_link);
-    }
-}
-
-/* Indexes one topic. After the last, chooses the pattern's rarest key. Topics that are newer than the walk have found
- * the pattern in the trie. Without memory or keys, the walk visits all topics. */
-static void updates_prepare(trp_directory_t *directory)
-{
-    trp_topic_walk_t *walk = &directory->walk;
-    trp_node_link_t *link = trp_list_first(&directory->unindexed);
-    if (link != NULL && --walk->to_index > 0) {
-        if (!updates_index(directory, TRP_CONTAINER_OF(link, trp_topic_t, unindexed_link))) {
-            walk->to_index = 0;
-        }
-        return;
-    }
-    uint64_t keys[TRP_PATTERN_KEYS_MAX];
-    size_t fewest = SIZE_MAX;
-    walk->to_index = 0;
-    for (uint32_t i =
-             trp_pattern_keys(trp_atom_view(walk->update->name), true, directory->trie.seed, keys);
-         i-- > 0;) {
-        const trp_multimap_ring_t ring = trp_multimap_find(&directory->by_key, keys[i]);
-        if (ring.len < fewest) {
-            fewest = ring.len;
-            walk->next = ring.first != NULL ? ring.first->prev : NULL;
-            walk->ids = 0;
-        }
-    }
-}
 
 /* ---- one topic ------------------------------------------------------------------------------- */
 
@@ -114,14 +40,11 @@ static troupe_err_t updates_apply(trp_pattern_t *update, trp_topic_t *topic)
                : TROUPE_ENOENT;
 }
 
-/* Visits the walk's next topic, and returns the cost. Without memory, the walk stays there. */
+/* Visits the scan's next topic, and returns the cost. Without memory, the scan stays there. */
 static uint32_t updates_visit(trp_directory_t *directory, trp_topic_change_t *ret_change)
 {
-    trp_topic_walk_t *walk = &directory->walk;
-    trp_topic_t *topic = walk->next != NULL
-                             ? TRP_CONTAINER_OF(walk->next, trp_topic_key_t, link)->topic
-                             : directory->topics[walk->ids - 1];
-    troupe_err_t err = topic != NULL ? updates_apply(walk->update, topic) : TROUPE_ENOENT;
+    trp_topic_t *topic = trp_scan_topic(directory, &directory->scan);
+    troupe_err_t err = topic != NULL ? updates_apply(directory->update, topic) : TROUPE_ENOENT;
     if (err == TROUPE_OK) {
         atomic_fetch_add_explicit(&directory->subscriber_changes, 1, memory_order_relaxed);
         err = trp_topic_changed(directory, topic, ret_change);
@@ -129,11 +52,7 @@ static uint32_t updates_visit(trp_directory_t *directory, trp_topic_change_t *re
     if (err == TROUPE_ENOMEM) {
         return UINT32_MAX;
     }
-    if (walk->next != NULL) {
-        updates_advance(directory);
-    } else {
-        walk->ids--;
-    }
+    trp_scan_advance(directory, &directory->scan);
     return 1 + (topic != NULL ? trp_topic_size(topic) : 0);
 }
 
@@ -141,13 +60,13 @@ static uint32_t updates_visit(trp_directory_t *directory, trp_topic_change_t *re
 
 static uint32_t updates_begin(trp_directory_t *directory, trp_topic_change_t *ret_change)
 {
-    trp_topic_walk_t *walk = &directory->walk;
-    walk->update =
+    directory->update =
         TRP_CONTAINER_OF(trp_list_pop_front(&directory->updates), trp_pattern_t, update_link);
-    const trp_atom_t *name = walk->update->name;
+    const trp_atom_t *name = directory->update->name;
     if (name == NULL || name->space == TRP_SPACE_PATTERN) {
-        walk->ids = directory->topic_capacity;
-        walk->to_index = name != NULL ? directory->topic_len + 1 : 0;
+        /* Topics that are newer than the scan have found the pattern in the trie. */
+        trp_scan_begin(directory, &directory->scan,
+                       name != NULL ? trp_atom_view(name) : trp_view_make(NULL, 0));
         return 1;
     }
     trp_topic_t *topic = trp_directory_find_topic(directory, name->id, name->generation);
@@ -159,31 +78,28 @@ static uint32_t updates_begin(trp_directory_t *directory, trp_topic_change_t *re
     return trp_topic_size(topic);
 }
 
-/* A pattern that has lost its last place during its own walk is queued again. */
+/* A pattern that has lost its last place during its own scan is queued again. */
 static void updates_end(trp_directory_t *directory)
 {
-    trp_pattern_t *update = directory->walk.update;
+    trp_pattern_t *update = directory->update;
+    trp_scan_end(&directory->scan);
     if (update->places.len == 0 && !trp_list_is_linked(&update->update_link)) {
         trp_intern_unref(directory->names, &update->name);
         trp_free(update);
     }
-    directory->walk = (trp_topic_walk_t){0};
+    directory->update = NULL;
     directory->updates_done++;
 }
 
 void trp_directory_update(trp_directory_t *directory, int64_t *budget, trp_change_fn on_change,
                           void *context)
 {
-    const trp_topic_walk_t *walk = &directory->walk;
     while (*budget > 0 && trp_directory_has_updates(directory)) {
         trp_topic_change_t change = {0};
         pthread_mutex_lock(&directory->lock);
-        if (walk->update == NULL) {
+        if (directory->update == NULL) {
             *budget -= updates_begin(directory, &change);
-        } else if (walk->to_index > 0) {
-            updates_prepare(directory);
-            *budget -= 1;
-        } else if (walk->next != NULL || walk->ids > 0) {
+        } else if (!trp_scan_is_over(&directory->scan)) {
             *budget -= updates_visit(directory, &change);
         } else {
             updates_end(directory);
@@ -198,7 +114,7 @@ void trp_directory_update(trp_directory_t *directory, int64_t *budget, trp_chang
 void trp_updates_fini(trp_directory_t *directory)
 {
     while (trp_directory_has_updates(directory)) {
-        if (directory->walk.update == NULL) {
+        if (directory->update == NULL) {
             (void)updates_begin(directory, &(trp_topic_change_t){0});
         }
         updates_end(directory);

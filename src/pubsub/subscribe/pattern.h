@@ -24,6 +24,8 @@
 #include "base/view.h"
 
 #define TRP_PATTERN_DEPTH_MAX 32u
+#define TRP_PATTERN_RULE                                                                           \
+    "a pattern has 1 to 32 words between dots; * and > stand alone as a word, and > is the last"
 #define TRP_PATTERN_NODES_MAX (1u << 20) /* Tokens of all patterns together. */
 
 typedef struct trp_trie_node trp_trie_node_t;

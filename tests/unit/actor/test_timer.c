@@ -128,6 +128,29 @@ static void a_key_started_again_replaces_its_timer(void)
     stage_close(&stage);
 }
 
+static troupe_err_t start_with_delay(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    const uint64_t *times_ms = argument;
+    (void)probe;
+    CHECK_ERR(troupe_timer_repeat(self, 1, 5, 0, TROUPE_TYPE_BYTES, NULL, 0), TROUPE_EINVAL);
+    return troupe_timer_repeat(self, 1, times_ms[0], times_ms[1], TROUPE_TYPE_BYTES, NULL, 0);
+}
+
+static void a_periodic_timer_can_have_a_first_delay_of_its_own(void)
+{
+    uint64_t soon_then_rarely[] = {0, 3600000};
+    uint64_t late_then_often[] = {50, 1};
+    begin();
+    CHECK_OK(stage_do(&stage, who, start_with_delay, soon_then_rarely));
+    CHECK_EVENTUALLY(probe_count(&timed, PROBE_MESSAGE) == 1, STAGE_PATIENCE_MS);
+    const uint64_t from = trp_clock_now();
+    CHECK_OK(stage_do(&stage, who, start_with_delay, late_then_often));
+    CHECK_EVENTUALLY(probe_count(&timed, PROBE_MESSAGE) >= 2, STAGE_PATIENCE_MS);
+    CHECK_GE_U64(trp_clock_now() - from, 50 * TRP_NS_PER_MS);
+    CHECK_EVENTUALLY(probe_count(&timed, PROBE_MESSAGE) >= 5, STAGE_PATIENCE_MS);
+    stage_close(&stage);
+}
+
 static troupe_err_t start_bad(troupe_actor_t *self, probe_t *probe, void *argument)
 {
     static char big[TROUPE_BODY_SIZE_MAX + 1];
@@ -457,6 +480,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_timer_fires_once_and_not_before_its_time),
     CHECK_CASE(a_delay_counts_from_its_call_and_not_from_the_round),
     CHECK_CASE(a_key_started_again_replaces_its_timer),
+    CHECK_CASE(a_periodic_timer_can_have_a_first_delay_of_its_own),
     CHECK_CASE(timers_that_make_no_sense_are_refused),
     CHECK_CASE(a_cancelled_or_replaced_timer_never_fires_even_when_its_firing_is_queued),
     CHECK_CASE(a_firing_that_is_queued_does_not_reach_the_next_life),

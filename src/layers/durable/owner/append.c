@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "durable/owner/cursor.h"
 #include "durable/owner/delayed.h"
+#include "durable/owner/followers.h"
 #include "durable/owner/ids.h"
 #include "durable/owner/queue.h"
 #include "entity/state/journal.h"
@@ -40,6 +41,7 @@ static troupe_err_t append_to_log(trp_durable_topic_t *topic, trp_durable_entry_
 {
     TROUPE_TRY(trp_durable_log_append(topic, now_ms, is_moved, &entry));
     TROUPE_TRY(trp_ids_add(topic, *id, entry.seq));
+    trp_followers_offer(topic, &entry);
     return trp_durable_cursors_offer(topic, &entry);
 }
 
@@ -106,5 +108,6 @@ troupe_err_t trp_durable_append_finish(trp_durable_topic_t *topic)
     TROUPE_TRY(trp_ids_save(topic));
     TROUPE_TRY(trp_durable_log_save(topic));
     TROUPE_TRY(trp_durable_queue_save(topic));
+    TROUPE_TRY(trp_followers_serve(topic));
     return trp_durable_cursors_serve(topic);
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* All that belongs to the append of an entry: its id, its row, and the consumers that wait for it.
+/* All that belongs to the append of an entry: its id, its row, and the consumers and followers that wait for it.
  *
  * Thread rule: as log.h. */
 
@@ -29,7 +29,7 @@ typedef struct trp_durable_next {
 trp_durable_receipt_t trp_durable_append_recall(const trp_durable_topic_t *topic,
                                                 const trp_durable_new_entry_t *entry,
                                                 trp_durable_next_t *next);
-/* Writes the topic's cells, and serves its consumers. */
+/* Writes the topic's cells, and serves its consumers and followers. */
 troupe_err_t trp_durable_append_finish(trp_durable_topic_t *topic);
 
 #endif

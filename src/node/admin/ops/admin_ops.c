@@ -15,16 +15,17 @@
 static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     static const trp_admin_op_fn ops[TRP_ADMIN_OPS] = {
-        [TRP_ADMIN_INFO] = trp_admin_info,       [TRP_ADMIN_PING] = trp_admin_ping,
-        [TRP_ADMIN_MEMBERS] = trp_admin_members, [TRP_ADMIN_LINKS] = trp_admin_links,
-        [TRP_ADMIN_TOPICS] = trp_admin_topics,   [TRP_ADMIN_SUBSCRIBERS] = trp_admin_topics,
-        [TRP_ADMIN_STATS] = trp_admin_stats,     [TRP_ADMIN_TREE] = trp_admin_tree,
-        [TRP_ADMIN_PUB] = trp_admin_pub,         [TRP_ADMIN_SUB] = trp_admin_sub,
-        [TRP_ADMIN_TELL] = trp_admin_tell,       [TRP_ADMIN_ASK] = trp_admin_tell,
-        [TRP_ADMIN_LEAVE] = trp_admin_leave,     [TRP_ADMIN_DOWN] = trp_admin_down,
-        [TRP_ADMIN_LOG] = trp_admin_log,         [TRP_ADMIN_FOUND] = trp_admin_found,
-        [TRP_ADMIN_TOP] = trp_admin_top,         [TRP_ADMIN_REQUEST] = trp_admin_pub,
-        [TRP_ADMIN_REPLY] = trp_admin_sub,       [TRP_ADMIN_READY] = trp_admin_ready,
+        [TRP_ADMIN_INFO] = trp_admin_info,         [TRP_ADMIN_PING] = trp_admin_ping,
+        [TRP_ADMIN_MEMBERS] = trp_admin_members,   [TRP_ADMIN_LINKS] = trp_admin_links,
+        [TRP_ADMIN_TOPICS] = trp_admin_topics,     [TRP_ADMIN_SUBSCRIBERS] = trp_admin_topics,
+        [TRP_ADMIN_STATS] = trp_admin_stats,       [TRP_ADMIN_TREE] = trp_admin_tree,
+        [TRP_ADMIN_PUB] = trp_admin_pub,           [TRP_ADMIN_SUB] = trp_admin_sub,
+        [TRP_ADMIN_TELL] = trp_admin_tell,         [TRP_ADMIN_ASK] = trp_admin_tell,
+        [TRP_ADMIN_LEAVE] = trp_admin_leave,       [TRP_ADMIN_DOWN] = trp_admin_down,
+        [TRP_ADMIN_LOG] = trp_admin_log,           [TRP_ADMIN_FOUND] = trp_admin_found,
+        [TRP_ADMIN_TOP] = trp_admin_top,           [TRP_ADMIN_REQUEST] = trp_admin_pub,
+        [TRP_ADMIN_REPLY] = trp_admin_sub,         [TRP_ADMIN_READY] = trp_admin_ready,
+        [TRP_ADMIN_PRESENCE] = trp_admin_presence,
     };
     TRP_ASSERT((size_t)request->op < TRP_ARRAY_LEN(ops));
     return ops[request->op] != NULL ? ops[request->op](session, request)

@@ -33,10 +33,13 @@ troupe_err_t trp_admin_topics(trp_admin_session_t *session, const trp_admin_requ
 troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_tree(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_log(trp_admin_session_t *session, const trp_admin_request_t *request);
+troupe_err_t trp_admin_tell(trp_admin_session_t *session, const trp_admin_request_t *request);
 
-/* admin_local.c */
+/* admin_topics.c */
 troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request_t *request);
-troupe_err_t trp_admin_tell(trp_admin_session_t *session, const trp_admin_request_t *request);
+
+/* admin_presence.c */
+troupe_err_t trp_admin_presence(trp_admin_session_t *session, const trp_admin_request_t *request);
 
 #endif

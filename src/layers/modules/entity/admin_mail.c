@@ -1,0 +1,60 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The operations `tell` and `ask` for an entity. */
+
+#include <troupe/entity.h>
+
+#include "modules/entity/module.h"
+#include "node/admin/admin_session.h"
+
+static void admin_mail_find_kind(void *user, const troupe_kind_info_t *info)
+{
+    troupe_kind_info_t *wanted = user;
+    if (strcmp(info->name, wanted->name) == 0) {
+        wanted->nodes = info->nodes;
+    }
+}
+
+static troupe_err_t admin_mail_send(trp_admin_session_t *session,
+                                    const trp_admin_request_t *request, troupe_letter_t **ret_reply)
+{
+    const troupe_message_t *message = session->entry;
+    troupe_entity_t to = {.key = {(const char *)request->key.data, request->key.size}};
+    troupe_inbox_t *inbox = NULL;
+    TROUPE_TRY(troupe_kind_open(&session->node->base, request->target, &to.kind));
+    TROUPE_TRY(troupe_inbox_open(&session->node->base, NULL, &inbox));
+    const troupe_err_t err =
+        request->op == TRP_ADMIN_ASK
+            ? troupe_inbox_entity_ask(inbox, to, message->type, message->body, message->size,
+                                      request->timeout_ms, ret_reply)
+            : troupe_inbox_entity_tell(inbox, to, message->type, message->body, message->size,
+                                       request->timeout_ms);
+    troupe_inbox_close(&inbox);
+    return err;
+}
+
+/* Mail for a misspelt kind would wait for a member that offers it. */
+troupe_err_t trp_entity_module_send(trp_admin_session_t *session,
+                                    const trp_admin_request_t *request)
+{
+    troupe_kind_info_t wanted = {.name = request->target};
+    troupe_letter_t *reply = NULL;
+    if (request->key.size > TROUPE_ENTITY_KEY_SIZE_MAX) {
+        return trp_admin_refuse(session, TROUPE_EINVAL, "a key has at most 255 bytes");
+    }
+    trp_entity_module_await_offers(session->node, request->timeout_ms);
+    troupe_kinds(&session->node->base, admin_mail_find_kind, &wanted);
+    if (wanted.nodes == 0) {
+        return trp_admin_refuse(session, TROUPE_ENOENT,
+                                "no member offers this kind; see `troupe entities`");
+    }
+    troupe_err_t err = admin_mail_send(session, request, &reply);
+    if (err == TROUPE_OK) {
+        err = trp_admin_reply_message(session, reply);
+    } else if (!trp_admin_is_over(err)) {
+        err = trp_admin_refuse(session, err, NULL);
+    }
+    troupe_letter_free(&reply);
+    return err;
+}
