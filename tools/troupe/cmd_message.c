@@ -29,6 +29,10 @@ static cJSON *message_request(const tool_args_t *args, const char *op, bool *ret
     if (type != NULL) {
         cJSON_AddStringToObject(request, "type", type);
     }
+    const char *key = tool_flag(args, "key");
+    if (key != NULL) {
+        tool_request_add(request, "key", key, strlen(key));
+    }
     free(body);
     return request;
 }

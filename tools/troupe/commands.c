@@ -64,6 +64,8 @@ static const tool_flag_t tool_ready_flags[] = {
 
 static const tool_flag_t tool_topics_flags[] = {
     {TOOL_FLAG_NUMBER, "limit", "N", "at most N topics (10,000; 0: all)"},
+    {TOOL_FLAG_BOOL, "watch", "", "print the present topics, and then each change"},
+    {TOOL_FLAG_NUMBER, "count", "N", "with --watch: end after N lines"},
     {TOOL_FLAG_BOOL, "types", "", "list the message types of the cluster's programs instead"},
     {TOOL_FLAG_END, "", "", ""},
 };
@@ -133,6 +135,8 @@ static const tool_flag_t tool_durable_flags[] = {
     {TOOL_FLAG_TEXT, "seq", "N",
      "where read, dead and seek begin, or purge ends; also start or end"},
     {TOOL_FLAG_NUMBER, "count", "N", "read at most N entries"},
+    {TOOL_FLAG_NUMBER, "last", "N", "for read: begin with the last N entries"},
+    {TOOL_FLAG_BOOL, "follow", "", "for read: go on with each new entry"},
     {TOOL_FLAG_TEXT, "age", "TIME", "for retain, such as 90s, 12h or 7d; 0: no limit"},
     {TOOL_FLAG_TEXT, "size", "BYTES", "for retain, such as 512MiB; 0: no limit"},
     {TOOL_FLAG_BOOL, "yes", "", "do not ask before data is removed or skipped"},
@@ -161,12 +165,19 @@ static const tool_flag_t tool_reply_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
+#define TOOL_KEY_FLAG                                                                              \
+    {                                                                                              \
+        TOOL_FLAG_TEXT, "key", "KEY", "ACTOR is a kind, and this is its entity; '': a singleton"   \
+    }
+
 static const tool_flag_t tool_tell_flags[] = {
+    TOOL_KEY_FLAG,
     {TOOL_FLAG_TEXT, "type", "NAME", "message type (text); a contract's message is given as JSON"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_ask_flags[] = {
+    TOOL_KEY_FLAG,
     {TOOL_FLAG_TEXT, "type", "NAME", "message type (text); a contract's message is given as JSON"},
     {TOOL_FLAG_BOOL, "raw", "", "print a contract's message as its packed bytes"},
     {TOOL_FLAG_END, "", "", ""},
@@ -228,8 +239,8 @@ static const tool_flag_t tool_dump_flags[] = {
 
 #define TOOL_MESSAGE_HELP                                                                          \
     "ACTOR is a path (/user/chat), an address (troupe://name@host:port/user/chat) or a\n"          \
-    "reference (#uid.id). BODY is the message's bytes; without it, or when it is -, they are\n"    \
-    "read from standard input.\n"
+    "reference (#uid.id). With --key, it is a kind of entities. BODY is the message's bytes;\n"    \
+    "without it, or when it is -, they are read from standard input.\n"
 
 const tool_command_t tool_commands[] = {
     {"node", "", "run a node until SIGTERM or SIGINT",
@@ -250,8 +261,10 @@ const tool_command_t tool_commands[] = {
      TOOL_ANY_MEMBER, false, tool_run_members},
     {"links", "", "the node's links to other nodes", 0, 0, 0, tool_no_flags, TOOL_ONE_NODE, false,
      tool_run_links},
-    {"topics", "", "topics and patterns that have subscribers", 0, 0, 0, tool_topics_flags,
-     TOOL_ANY_MEMBER, false, tool_run_topics},
+    {"topics", "[PATTERN]", "topics and patterns that have subscribers; who is present",
+     "With PATTERN or --watch, shows the present topics: those that have subscribers of their own\n"
+     "name, without groups and patterns. --watch prints a topic with 0 when it has left.\n",
+     0, 1, tool_topics_flags, TOOL_ANY_MEMBER, false, tool_run_topics},
     {"subscribers", "[TOPIC]", "who subscribes on which node, and whom a publish would reach",
      "Ask the publisher's node. With TOPIC, lists the subscriptions that match it, and those that\n"
      "nearly do. `troupe tree` on a subscriber's node names its actors.\n",
