@@ -26,6 +26,56 @@ PyObject *py_producer_open(PyObject *node, PyObject *args)
                          topic);
 }
 
+#define DURABLE_CONSUMERS_MAX 256u
+
+/* The callback runs without the GIL. */
+typedef struct py_lags {
+    size_t len;
+    struct {
+        char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+        uint64_t lag;
+    } items[DURABLE_CONSUMERS_MAX];
+} py_lags_t;
+
+static void durable_note_lag(const troupe_consumer_info_t *info, void *context)
+{
+    py_lags_t *lags = context;
+    if (lags->len < DURABLE_CONSUMERS_MAX) {
+        (void)snprintf(lags->items[lags->len].name, sizeof(lags->items[0].name), "%s", info->name);
+        lags->items[lags->len++].lag = info->lag;
+    }
+}
+
+PyObject *py_lag(PyObject *object, PyObject *args)
+{
+    py_node_t *node = (py_node_t *)object;
+    troupe_durable_info_t info = {.size = sizeof(info)};
+    py_lags_t lags;
+    const char *topic = NULL;
+    unsigned timeout_ms = 0;
+    if (!PyArg_ParseTuple(args, "sI", &topic, &timeout_ms) || !py_node_enter(node)) {
+        return NULL;
+    }
+    lags.len = 0;
+    troupe_node_t *incarnation = node->node;
+    PyThreadState *thread = PyEval_SaveThread();
+    const troupe_err_t err =
+        troupe_durable_info(incarnation, topic, timeout_ms, durable_note_lag, &lags, &info);
+    PyEval_RestoreThread(thread);
+    py_node_leave(node);
+    if (err != TROUPE_OK && err != TROUPE_ENOENT) {
+        return py_node_result(node, err, topic);
+    }
+    PyObject *found = PyDict_New();
+    for (size_t i = 0; i < lags.len && found != NULL; i++) {
+        if (!py_dict_put(found, py_text(troupe_text_from(lags.items[i].name)),
+                         PyLong_FromUnsignedLongLong(lags.items[i].lag))) {
+            Py_CLEAR(found);
+        }
+    }
+    return found;
+}
+
 /* A worker's newest entry. It outlives the incarnation, in a bytearray of the worker. */
 typedef struct py_job {
     troupe_lease_t lease; /* An id of 0: none. */

@@ -21,11 +21,13 @@ with _contextlib.suppress(ImportError):
 from . import _native
 from ._blocking import Actor, Node, Ref, Subscription
 from ._errors import Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout
+from ._feeds import escape, unescape
 from ._handlers import Consumer
 from ._message import Entry, Message, Outage, State, StatePage
 
 __all__ = ["Actor", "Consumer", "Duplicate", "Entry", "Error", "Failed", "IdInUse", "Invalid", "Message", "Node",
-           "NotFound", "Outage", "Ref", "Retry", "State", "StatePage", "Stopped", "Subscription", "Timeout"]
+           "NotFound", "Outage", "Ref", "Retry", "State", "StatePage", "Stopped", "Subscription", "Timeout", "escape",
+           "unescape"]
 __version__ = _native.version
 
 for _error in Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout:
