@@ -43,6 +43,7 @@ static const struct {
     {"guests", offsetof(plan_t, guests), 0, PLAN_NODES_MAX - 1},
     {"reach", offsetof(plan_t, reach), 0, UINT32_MAX},
     {"jobs", offsetof(plan_t, jobs), 0, 1},
+    {"feeds", offsetof(plan_t, feeds), 0, 1},
 };
 
 /* ---- reach ----------------------------------------------------------------------------------- */
@@ -180,6 +181,7 @@ static plan_t draw_servers(uint64_t seed, plan_lease_t lease)
     plan_t plan = {.seed = seed,
                    .direct = draw_direct(seed),
                    .jobs = seed % 3 == 1,
+                   .feeds = seed % 3 == 2,
                    .nodes = trp_plan_between(&random, 3, PLAN_NODES_MAX)};
     plan.seeds = trp_plan_one_in(&random, 2) ? 3 : trp_plan_between(&random, 1, plan.nodes);
     if (seed % 10 == 2) {

@@ -63,6 +63,8 @@ typedef struct plan {
     uint32_t
         reach; /* A decimal digit for each guest, which is a plan_reach_t. The last is the last node's. */
     uint32_t jobs; /* Not 0: nodes with a store also run a job queue (jobs.h). */
+    uint32_t
+        feeds; /* Not 0: the nodes also watch presence, and follow a durable topic (feeds.h). */
     trp_plan_t faults;
 } plan_t;
 

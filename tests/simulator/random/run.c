@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "simulator/random/cloud.h"
 #include "simulator/random/database.h"
+#include "simulator/random/feeds.h"
 #include "simulator/random/flood.h"
 #include "simulator/random/ledger.h"
 #include "simulator/random/membership.h"
@@ -109,6 +110,7 @@ static troupe_err_t run_on_start(uint32_t index, troupe_node_t *node, void *user
     workload_start(record_find_life(troupe_node_uid(node)), node);
     flood_start(record_find_life(troupe_node_uid(node)), node);
     ledger_start(record_find_life(troupe_node_uid(node)), node);
+    feeds_start(record_find_life(troupe_node_uid(node)), node);
     return TROUPE_OK;
 }
 
@@ -434,6 +436,7 @@ static void run_converge(void)
         record.is_quiet = record.is_quiet || problem == NULL;
         problem = problem != NULL ? problem : workload_divergence();
         problem = problem != NULL ? problem : ledger_divergence();
+        problem = problem != NULL ? problem : feeds_divergence();
         const bool is_late = problem != NULL && record_now() > begin + RUN_CONVERGE_MS;
         if (is_late && run.player.lost != 0 && cloud_must_wait()) {
             run_replace_lost_hosts();

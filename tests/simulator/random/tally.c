@@ -13,16 +13,15 @@
 static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
 
 static const char *const invariants[TALLY_INVARIANTS] = {
-    "split-brain", "second-cluster", "needless-down",  "membership",
-    "refused",     "order",          "no-loss",        "delivery-time",
-    "flow",        "one-result",     "at-most-once",   "history",
-    "one-owner",   "entity-order",   "entity-no-loss", "durable",
-    "fence",       "outbox",         "consumer",       "jobs",
-    "balance",     "convergence",    "waiting",        "availability",
-    "determinism", "crash",          "error",          "publish-no-loss",
-    "job-no-loss", "drops-counted",  "latest",         "gap",
-    "free-member", "goodput",        "progress",       "watch",
-    "fair-client", "memory",         "crowd-no-loss"};
+    "split-brain",  "second-cluster", "needless-down", "membership",   "refused",
+    "order",        "no-loss",        "delivery-time", "flow",         "one-result",
+    "at-most-once", "history",        "one-owner",     "entity-order", "entity-no-loss",
+    "durable",      "fence",          "outbox",        "consumer",     "jobs",
+    "presence",     "follow",         "balance",       "convergence",  "waiting",
+    "availability", "determinism",    "crash",         "error",        "publish-no-loss",
+    "job-no-loss",  "drops-counted",  "latest",        "gap",          "free-member",
+    "goodput",      "progress",       "watch",         "fair-client",  "memory",
+    "crowd-no-loss"};
 
 static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_PARTITION] = "a partition or a cut",

@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-#define TALLY_INVARIANTS 39u
+#define TALLY_INVARIANTS 41u
 #define TALLY_OF_PROGRAMS 27u /* Only programs check the invariants from this one on. */
 
 /* Why a check may not fail. The most severe faults come first. */
