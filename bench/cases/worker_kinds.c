@@ -17,6 +17,7 @@
 #include "cases/hub/redis_peer.h"
 #include "cases/link/link_pair.h"
 #include "cases/link/raw_zmq.h"
+#include "cases/presence/presence_node.h"
 #include "cases/pubsub/pubsub_place.h"
 #include "cases/rpc/bare_socket.h"
 #include "cases/rpc/rpc_server.h"
@@ -44,6 +45,7 @@ static const struct {
     {BENCH_ACTOR_MEMORY_KIND, bench_actor_memory_worker},
     {BENCH_ENTITY_NODE_KIND, bench_entity_node_worker},
     {BENCH_ENTITY_STORE_KIND, bench_entity_store_worker},
+    {BENCH_PRESENCE_KIND, bench_presence_worker},
 };
 
 int bench_worker_main(const char *kind)

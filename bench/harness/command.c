@@ -29,6 +29,8 @@ static const bench_command_t command_table[] = {
      bench_cluster_cases},
     {"entities", "Entities, beside plain actors and the bare engines in the same run.",
      BENCH_COMMAND_ENTITIES, bench_entity_cases},
+    {"presence", "Presence and followed topics, on three servers and a guest.",
+     BENCH_COMMAND_PRESENCE, bench_presence_cases},
     {"box", "What the bare machine costs at this moment.", BENCH_COMMAND_BOX, NULL},
 };
 

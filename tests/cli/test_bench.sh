@@ -157,6 +157,14 @@ if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
     has OUT '"unit":"messages","median":120,'
 fi
 
+# ---- presence; its downing of a killed server takes seconds
+run 0 "$BENCH" presence --case follow --runs 1 --json
+has_cases presence follow
+if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
+    run 0 "$BENCH" presence --case names --names 300 --runs 1 --json
+    has_cases presence list one-name join bystander killed
+fi
+
 # ---- entities; the cases with a PostgreSQL server take half a minute
 run 0 "$BENCH" entities --case tells --dispatchers 2 --runs 1 --messages 1000 --json
 has_cases entities tells
