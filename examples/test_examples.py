@@ -153,6 +153,19 @@ def chat(troupe: str, program: str) -> None:
                     person.expect(f"<{name}> {words}")
 
 
+def lobby(troupe: str, program: str) -> None:
+    with tempfile.TemporaryDirectory() as folder, serving(troupe, troupe, "node", f"--store.url={folder}/db") as server:
+        with running(program, server.address(), "ada") as ada:
+            ada.expect("ada is online.")
+            server.tool("pub", "--durable", "lobby.notice", "Double points")
+            ada.expect("Notice: Double points")
+            with running(program, server.address(), "ben.*") as ben:
+                ada.expect("ben.* is online.")
+                check(sorted(ben.output.readline() for _ in range(3)),
+                      ["Notice: Double points\n", "ada is online.\n", "ben.* is online.\n"])
+            ada.expect("ben.* has left.")
+
+
 def rejoin(troupe: str, program: str) -> None:
     def await_publisher() -> str:
         """Returns the address of the other member, once its worker has published."""
@@ -247,8 +260,8 @@ def time_out(*_: object) -> None:
     raise TimeoutError(f"the test has taken {DEADLINE_S} s")
 
 
-TESTS: list[Callable[..., None]] = [hello, workers, cpp, chat, rejoin, bank, quotes, protocol, telemetry, hubclient,
-                                    webchat, dashboard]
+TESTS: list[Callable[..., None]] = [hello, workers, cpp, chat, lobby, rejoin, bank, quotes, protocol, telemetry,
+                                    hubclient, webchat, dashboard]
 
 if __name__ == "__main__":
     signal.signal(signal.SIGALRM, time_out)
