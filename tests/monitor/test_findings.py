@@ -101,6 +101,23 @@ def the_loss_of_the_only_store_is_named_on_the_other_nodes():
         views.expect(HEALTHY, ".")
 
 
+def stored_jobs_and_dead_letters_show_as_soon_as_their_node_is_up():
+    with cluster_with_one_store(1) as (node,):
+        append(node, "jobs", 3)
+        node.order("rejecter billing jobs 0")
+        dead = "! The durable topic jobs has dead letters: 3."
+        Views(node).expect(dead)
+        append(node, "mail", 80)
+        work(node, "mail", 1)
+        node.kill()
+        node.start()
+        wait(60, "it is up", lambda: node.get("/ready")[0] == 200)
+        views = Views(node)
+        views.expect(dead, seconds=8)
+        views.expect_row("consumers", seconds=8, Topic="mail", Lag="79")
+        views.expect("! The durable topic mail has no worker for billing")
+
+
 def an_outage_of_postgresql_is_named_and_blames_no_worker():
     with database() as (url, folder), cluster(2, **{"store.url": url}) as fleet:
         views = Views(fleet[0])
@@ -238,6 +255,7 @@ with SHARED:
         jobs_without_a_worker_are_named_until_one_comes,
         a_worker_in_a_long_job_is_still_a_worker,
         the_loss_of_the_only_store_is_named_on_the_other_nodes,
+        stored_jobs_and_dead_letters_show_as_soon_as_their_node_is_up,
         an_outage_of_postgresql_is_named_and_blames_no_worker,
         a_slow_subscriber_is_blamed_for_its_busy_topic_only,
         a_backlog_of_tells_is_not_blamed_on_an_idle_topic,

@@ -403,6 +403,17 @@ static void a_busy_worker_counts_until_its_node_is_found_dead(void)
     troupe_sim_destroy(&sim);
 }
 
+static void lag_is_visible_as_soon_as_a_topic_has_its_next_owner(void)
+{
+    troupe_node_t *node = begin(16);
+    publish(node, 1, 10);
+    consume(node, 1, 3);
+    CHECK_OK(troupe_sim_stop(sim, find_owner()));
+    troupe_sim_sleep(sim, 2000);
+    CHECK_EQ_U64(gauges()->lag.sum, 7);
+    troupe_sim_destroy(&sim);
+}
+
 static void a_queue_without_a_consumer_stays_visible(void)
 {
     troupe_node_t *node = begin(14);
@@ -443,6 +454,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(lag_stays_visible_without_mail_and_after_a_move),
     CHECK_CASE(jobs_have_no_worker_from_the_end_of_the_last_until_the_next),
     CHECK_CASE(a_busy_worker_counts_until_its_node_is_found_dead),
+    CHECK_CASE(lag_is_visible_as_soon_as_a_topic_has_its_next_owner),
     CHECK_CASE(a_queue_without_a_consumer_stays_visible),
     CHECK_CASE(the_store_is_gone_with_its_last_member),
 };

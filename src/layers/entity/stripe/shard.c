@@ -64,6 +64,8 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 {
     trp_view_t rows = trp_buf_view(&read->rows);
     uint64_t now_ms = trp_clock_wall_ms();
+    const uint64_t early_until_ms =
+        trp_min(shard->opened_ms, now_ms) + shard->stripe->config->extension.early_ms;
     troupe_store_row_t row = {0};
     troupe_err_t err = read->error;
     shard->is_scanning = false;
@@ -71,10 +73,12 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
         trp_entity_t *entity = NULL;
         if (row.time_ms > now_ms && !trp_timer_is_stranded(&row, now_ms)) {
             wake_at(local->d, shard, row.time_ms);
-            if (shard->is_rescanning) {
+            if (row.time_ms > early_until_ms && shard->is_rescanning) {
                 continue;
             }
-            return;
+            if (row.time_ms > early_until_ms) {
+                return;
+            }
         }
         if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
             trp_instance_find(shard->stripe, row.key) == NULL) {
