@@ -4,7 +4,7 @@
 /* Consumers, ids, headers, and operating a durable topic, on whole nodes in virtual time. */
 
 #include "durable/durable.h"
-#include "durable/worker.h"
+#include "durable/worker/worker.h"
 #include "simulator/topic.h"
 
 static troupe_consumer_info_t described;

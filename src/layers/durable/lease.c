@@ -6,7 +6,7 @@
 #include "actor/api/send.h"
 #include "base/cancel.h"
 #include "base/clock.h"
-#include "durable/worker.h"
+#include "durable/worker/worker.h"
 
 /* The frame points into the worker, which must be zeroed before the call, and finished after it. */
 static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *node,

@@ -3,7 +3,7 @@
 
 /* An actor that repeats a worker's last FETCH. */
 
-#include "durable/repeater.h"
+#include "durable/worker/repeater.h"
 
 #include "actor/api/send.h"
 #include "actor/api/threads.h"

@@ -6,11 +6,11 @@
  *
  * Thread rule: the worker's thread or dispatcher. */
 
-#ifndef TROUPE_DURABLE_WORKER_H
-#define TROUPE_DURABLE_WORKER_H
+#ifndef TROUPE_DURABLE_WORKER_WORKER_H
+#define TROUPE_DURABLE_WORKER_WORKER_H
 
 #include "durable/client.h"
-#include "durable/watcher.h"
+#include "durable/worker/watcher.h"
 
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
 #define TRP_WORKER_WAIT_MS 2000u

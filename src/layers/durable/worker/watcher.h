@@ -6,8 +6,8 @@
  *
  * Thread rule: the worker's thread. A NULL watcher is allowed everywhere, and does nothing. */
 
-#ifndef TROUPE_DURABLE_WATCHER_H
-#define TROUPE_DURABLE_WATCHER_H
+#ifndef TROUPE_DURABLE_WORKER_WATCHER_H
+#define TROUPE_DURABLE_WORKER_WATCHER_H
 
 #include "durable/client.h"
 

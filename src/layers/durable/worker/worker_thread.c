@@ -5,8 +5,8 @@
 
 #include "actor/api/threads.h"
 #include "base/clock.h"
-#include "durable/repeater.h"
-#include "durable/worker.h"
+#include "durable/worker/repeater.h"
+#include "durable/worker/worker.h"
 
 /* The shortest time between two reports of progress. */
 #define WORKER_PROGRESS_NS (50 * TRP_NS_PER_MS)

@@ -14,11 +14,11 @@
  *
  * Thread rule: the child's dispatcher. */
 
-#ifndef TROUPE_DURABLE_WORKER_CHILD_H
-#define TROUPE_DURABLE_WORKER_CHILD_H
+#ifndef TROUPE_DURABLE_WORKER_WORKER_CHILD_H
+#define TROUPE_DURABLE_WORKER_WORKER_CHILD_H
 
 #include "actor/api/send.h"
-#include "durable/worker.h"
+#include "durable/worker/worker.h"
 
 /* Verdicts that count once the parent's writes are committed. A child that stops before then moves its state here. */
 typedef struct trp_worker_commit {

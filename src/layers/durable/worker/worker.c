@@ -3,7 +3,7 @@
 
 /* The steps that all workers share: their FETCH, the size of their batches, and the calls for a batch's entries. */
 
-#include "durable/worker.h"
+#include "durable/worker/worker.h"
 
 #include "base/clock.h"
 #include "base/sized.h"

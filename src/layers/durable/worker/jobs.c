@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "durable/jobs.h"
+#include "durable/worker/jobs.h"
 
 #include "base/clock.h"
 #include "base/memory.h"

@@ -3,7 +3,7 @@
 
 /* The actor that watches a thread's batch, and the state that the two share. */
 
-#include "durable/watcher.h"
+#include "durable/worker/watcher.h"
 
 #include <troupe/timer.h>
 

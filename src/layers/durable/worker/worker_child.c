@@ -3,7 +3,7 @@
 
 /* The actor that fetches entries for its parent. */
 
-#include "durable/worker_child.h"
+#include "durable/worker/worker_child.h"
 
 #include <troupe/timer.h>
 

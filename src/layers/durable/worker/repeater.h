@@ -5,8 +5,8 @@
  *
  * Thread rule: the thread that owns the inbox. */
 
-#ifndef TROUPE_DURABLE_REPEATER_H
-#define TROUPE_DURABLE_REPEATER_H
+#ifndef TROUPE_DURABLE_WORKER_REPEATER_H
+#define TROUPE_DURABLE_WORKER_REPEATER_H
 
 #include "durable/client.h"
 

@@ -7,8 +7,8 @@
  *
  * Thread rule: a trp_job_t belongs to its worker. The functions of trp_jobs_t are for any thread. */
 
-#ifndef TROUPE_DURABLE_JOBS_H
-#define TROUPE_DURABLE_JOBS_H
+#ifndef TROUPE_DURABLE_WORKER_JOBS_H
+#define TROUPE_DURABLE_WORKER_JOBS_H
 
 #include <pthread.h>
 

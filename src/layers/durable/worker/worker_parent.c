@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
-#include "durable/worker_child.h"
+#include "durable/worker/worker_child.h"
 #include "entity/mail/send.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
