@@ -440,7 +440,42 @@ static void the_store_is_gone_with_its_last_member(void)
     troupe_sim_destroy(&sim);
 }
 
+static troupe_err_t note_batch(const troupe_entry_t *entry, void *calls)
+{
+    troupe_err_t result = note(entry, &seen);
+    ++*(uint32_t *)calls;
+    while (troupe_entry_next(entry, result) == TROUPE_OK) {
+        result = note(entry, &seen);
+    }
+    CHECK_ERR(troupe_entry_next(entry, TROUPE_EFAILED), TROUPE_EEND);
+    return result;
+}
+
+static troupe_err_t try_next(const troupe_entry_t *entry, void *context TRP_UNUSED)
+{
+    return troupe_entry_next(entry, TROUPE_OK);
+}
+
+static void one_callback_can_handle_a_whole_batch(void)
+{
+    troupe_node_t *node = begin(31);
+    uint32_t calls = 0;
+    publish(node, 1, 30);
+    consumer.batch_len = 10;
+    consumer.tries_max = 1;
+    seen.bad_seq = 15;
+    seen.len_max = 24;
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, note_batch, &calls));
+    CHECK(calls == 3 && seen.bad_tries == 1 && seen.values[14] == 16 && seen.values[23] == 25);
+    CHECK_EQ_U64(describe(node).dead_letters, 1);
+    consume(node, 26, 30);
+    CHECK_ERR(troupe_durable_read(node, TOPIC, 0, PATIENCE_MS, try_next, NULL), TROUPE_EPERM);
+    CHECK_ERR(troupe_entry_next(NULL, TROUPE_OK), TROUPE_EINVAL);
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(one_callback_can_handle_a_whole_batch),
     CHECK_CASE(an_id_makes_a_repeat_harmless_for_an_hour),
     CHECK_CASE(each_entry_of_a_batch_with_ids_gets_its_own_number),
     CHECK_CASE(entries_that_keep_failing_hold_up_no_others),

@@ -89,44 +89,62 @@ typedef struct py_consumer {
     uint64_t stops; /* The node's count in that incarnation. */
     troupe_consumer_options_t options;
     troupe_inbox_t *inbox;
+    troupe_ref_t ref; /* The inbox's. */
     PyObject *handler;
     PyObject *on_start; /* Gets the reference of the worker's inbox, and says whether to go on. */
     PyThreadState *thread;
     bool is_late; /* The incarnation has ended during a handler, and the thread stays outside. */
     uint64_t renewal; /* The last round of py_renew_leases that has seen it. */
     py_job_t job;
+    bool has_result; /* py_next_job has ended the batch, and the callback must return `result`. */
+    troupe_err_t result;
     const troupe_entry_t *entry; /* While the consumer is in the list of busy ones. */
     struct py_consumer *next_busy;
 } py_consumer_t;
 
-static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *entry)
+/* Makes the entry the consumer's job, and returns it as a tuple for the Python half. After NULL, it must be given back. */
+static PyObject *durable_begin_job(py_consumer_t *consumer, const troupe_entry_t *entry)
 {
     py_node_t *node = consumer->node;
     troupe_lease_t lease = {0};
     (void)!troupe_entry_lease(entry, &lease);
-    PyObject *args =
+    PyObject *job =
         Py_BuildValue("NKINKK", py_entry_new(node, entry), (unsigned long long)entry->seq,
                       entry->failures, py_text(troupe_entry_id(entry)),
                       (unsigned long long)entry->missed, (unsigned long long)lease.id);
-    if (args == NULL || !node->is_running) {
-        Py_XDECREF(args);
+    if (job == NULL || !node->is_running) {
+        Py_XDECREF(job);
+        return NULL;
+    }
+    consumer->job = (py_job_t){.lease = lease, .told_in = node->stops};
+    return job;
+}
+
+static bool durable_has_outlived_node(const py_consumer_t *consumer)
+{
+    return consumer->node->stops != consumer->stops || py_node_is_lost(consumer->node);
+}
+
+static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *entry)
+{
+    py_node_t *node = consumer->node;
+    PyObject *job = durable_begin_job(consumer, entry);
+    if (job == NULL) {
         return NULL;
     }
     node->jobs++;
-    consumer->job = (py_job_t){.lease = lease, .told_in = node->stops};
     consumer->entry = entry;
     consumer->next_busy = node->busy;
     node->busy = consumer;
     py_node_leave(node);
-    PyObject *verdict = PyObject_CallObject(consumer->handler, args);
-    Py_DECREF(args);
+    PyObject *verdict = PyObject_CallFunctionObjArgs(consumer->handler, job, NULL);
+    Py_DECREF(job);
     py_consumer_t **link = &node->busy;
     while (*link != consumer) {
         link = &(*link)->next_busy;
     }
     *link = consumer->next_busy;
-    consumer->is_late =
-        node->stops != consumer->stops || py_node_is_lost(node) || !py_node_enter(node);
+    consumer->is_late = durable_has_outlived_node(consumer) || !py_node_enter(node);
     if (!consumer->is_late) {
         node->jobs--;
     }
@@ -161,11 +179,43 @@ static troupe_err_t durable_on_entry(const troupe_entry_t *entry, void *context)
 {
     py_consumer_t *consumer = context;
     PyEval_RestoreThread(consumer->thread);
+    consumer->has_result = false;
     PyObject *verdict = durable_call(consumer, entry);
-    const troupe_err_t err = durable_take_verdict(&consumer->job, entry, verdict);
+    const troupe_err_t err = consumer->has_result
+                                 ? consumer->result
+                                 : durable_take_verdict(&consumer->job, entry, verdict);
     Py_XDECREF(verdict);
     consumer->thread = PyEval_SaveThread();
     return consumer->is_late ? TROUPE_ECANCELED : err;
+}
+
+/* Runs on an event loop, while the worker's thread waits in the handler. None: the handler must return the verdict. */
+PyObject *py_next_job(PyObject *object, PyObject *args)
+{
+    py_node_t *node = (py_node_t *)object;
+    troupe_ref_t inbox;
+    PyObject *verdict = NULL;
+    if (!PyArg_ParseTuple(args, "O&O", py_ref_read, &inbox, &verdict)) {
+        return NULL;
+    }
+    py_consumer_t *consumer = node->busy;
+    while (consumer != NULL && !troupe_ref_equal(consumer->ref, inbox)) {
+        consumer = consumer->next_busy;
+    }
+    if (consumer == NULL || consumer->has_result || durable_has_outlived_node(consumer) ||
+        !py_node_enter(node)) {
+        PyErr_Clear();
+        return py_none();
+    }
+    PyObject *job = NULL;
+    consumer->result = durable_take_verdict(&consumer->job, consumer->entry, verdict);
+    if (troupe_entry_next(consumer->entry, consumer->result) == TROUPE_OK) {
+        job = durable_begin_job(consumer, consumer->entry);
+        consumer->result = TROUPE_ECANCELED; /* Counts only if the job cannot begin. */
+    }
+    consumer->has_result = job == NULL;
+    py_node_leave(node);
+    return job != NULL || PyErr_Occurred() != NULL ? job : py_none();
 }
 
 /* Gives a late verdict through the next incarnation. Otherwise a finished job would time out, and run again. False: the
@@ -273,7 +323,7 @@ PyObject *py_progress(PyObject *object, PyObject *args)
            (consumer->job.lease.id != lease_id || consumer->entry->seq != seq)) {
         consumer = consumer->next_busy;
     }
-    if (consumer == NULL || !node->is_running) {
+    if (consumer == NULL || consumer->has_result || !node->is_running) {
         return py_none();
     }
     if (consumer->stops != node->stops) {
@@ -305,8 +355,8 @@ static troupe_err_t durable_run(py_consumer_t *consumer)
 static troupe_err_t durable_open_inbox(py_consumer_t *consumer)
 {
     TROUPE_TRY(troupe_inbox_open(consumer->incarnation, NULL, &consumer->inbox));
-    PyObject *goes_on =
-        PyObject_CallFunction(consumer->on_start, "N", py_ref(troupe_inbox_ref(consumer->inbox)));
+    consumer->ref = troupe_inbox_ref(consumer->inbox);
+    PyObject *goes_on = PyObject_CallFunction(consumer->on_start, "N", py_ref(consumer->ref));
     const troupe_err_t err = goes_on == Py_True ? TROUPE_OK : TROUPE_ESTOPPED;
     Py_XDECREF(goes_on);
     return err;

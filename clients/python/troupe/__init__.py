@@ -20,9 +20,9 @@ with _contextlib.suppress(ImportError):
 
 from . import _native
 from ._blocking import Actor, Node, Ref, Subscription
+from ._consumer import Consumer
 from ._errors import Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout
 from ._feeds import escape, unescape
-from ._handlers import Consumer
 from ._message import Entry, Message, Outage, State, StatePage
 
 __all__ = ["Actor", "Consumer", "Duplicate", "Entry", "Error", "Failed", "IdInUse", "Invalid", "Message", "Node",

@@ -177,49 +177,122 @@ static void worker_begin_try(trp_durable_try_t *attempt, troupe_lease_t lease)
     attempt->text[0] = '\0';
 }
 
+/* A pass over the entries of a batch. */
+typedef struct trp_worker_round {
+    troupe_node_t *node;
+    trp_worker_t *worker;
+    trp_durable_delivery_t *delivery;
+    trp_buf_t *verdicts;
+    trp_view_t items; /* The entries that have not begun. */
+    uint64_t went_back;
+    uint64_t now_ns;
+    uint64_t until_ns;
+    bool is_over;
+    trp_worker_outcome_t outcome;
+} trp_worker_round_t;
+
+static bool worker_end_round(trp_worker_round_t *round, trp_worker_outcome_t outcome)
+{
+    round->is_over = true;
+    round->outcome = outcome;
+    return false;
+}
+
+/* False: the round is over. */
+static bool worker_begin_entry(trp_worker_round_t *round, trp_durable_entry_t *ret_entry)
+{
+    const trp_worker_t *worker = round->worker;
+    const trp_durable_batch_t *batch = round->delivery->batch;
+    if (trp_worker_went_back(round->node) != round->went_back ||
+        !trp_durable_take_entry(&round->items, ret_entry)) {
+        return worker_end_round(round, TRP_WORKER_GOES_ON);
+    }
+    if (worker != NULL) {
+        if (trp_worker_is_node_stopping(worker)) {
+            return worker_end_round(round, TRP_WORKER_NODE_STOPS);
+        }
+        if (trp_jobs_have_paused(worker->job->jobs, worker->fetched_ns, round->now_ns)) {
+            return worker_end_round(round, TRP_WORKER_GOES_ON);
+        }
+        trp_job_set_entry(worker->job, ret_entry->seq);
+    }
+    worker_begin_try(round->delivery->attempt,
+                     (troupe_lease_t){ret_entry->seq, batch->lease_id, batch->generation});
+    /* An entry whose verdict would find no room must not run, or it would run twice. */
+    if (trp_buf_reserve(round->verdicts, TRP_DURABLE_SETTLEMENT_SIZE_MAX) != TROUPE_OK) {
+        return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
+    }
+    return true;
+}
+
+/* Appends the verdict. False: the round is over. */
+static bool worker_end_entry(trp_worker_round_t *round, troupe_err_t result)
+{
+    if (round->delivery->is_open) {
+        return worker_end_round(round, result == TROUPE_EEND ? TRP_WORKER_ENDS : TRP_WORKER_HELD);
+    }
+    if (result == TROUPE_ECANCELED) {
+        return worker_end_round(round, TRP_WORKER_ENDS);
+    }
+    const trp_durable_settlement_t verdict = worker_verdict(round->delivery, result);
+    (void)!trp_durable_put_settlement(round->verdicts, &verdict);
+    const bool is_cut =
+        round->worker != NULL && !trp_durable_watcher_next(round->worker->watcher, &verdict);
+    round->now_ns = trp_clock_boot();
+    if (result == TROUPE_EEND) {
+        return worker_end_round(round, TRP_WORKER_ENDS);
+    }
+    if (is_cut || round->now_ns >= round->until_ns) {
+        return worker_end_round(round, TRP_WORKER_GOES_ON);
+    }
+    return true;
+}
+
 trp_worker_outcome_t trp_worker_handle(troupe_node_t *node, const trp_durable_batch_t *batch,
                                        trp_worker_t *worker, trp_durable_delivery_t *delivery,
                                        trp_buf_t *verdicts)
 {
-    const uint64_t went_back = worker != NULL ? worker->went_back : trp_worker_went_back(node);
     const uint64_t part_ns = trp_clock_from_ms(batch->ack_timeout_ms) / TRP_DURABLE_BATCH_PART;
-    uint64_t now_ns = trp_clock_boot();
-    const uint64_t until_ns = now_ns + trp_min(trp_worker_time_left(worker), part_ns);
-    trp_view_t items = batch->entries;
+    const uint64_t now_ns = trp_clock_boot();
+    trp_worker_round_t round = {
+        .node = node,
+        .worker = worker,
+        .delivery = delivery,
+        .verdicts = verdicts,
+        .items = batch->entries,
+        .went_back = worker != NULL ? worker->went_back : trp_worker_went_back(node),
+        .now_ns = now_ns,
+        .until_ns = now_ns + trp_min(trp_worker_time_left(worker), part_ns)};
     trp_durable_entry_t entry;
-    troupe_err_t result = TROUPE_OK;
     delivery->batch = batch;
     delivery->tracer = trp_node_runtime(node)->tracer;
-    while (trp_worker_went_back(node) == went_back && trp_durable_take_entry(&items, &entry)) {
-        if (worker != NULL) {
-            if (trp_worker_is_node_stopping(worker)) {
-                return TRP_WORKER_NODE_STOPS;
-            }
-            if (trp_jobs_have_paused(worker->job->jobs, worker->fetched_ns, now_ns)) {
-                break;
-            }
-            trp_job_set_entry(worker->job, entry.seq);
-        }
-        worker_begin_try(delivery->attempt,
-                         (troupe_lease_t){entry.seq, batch->lease_id, batch->generation});
-        /* An entry whose verdict would find no room must not run, or it would run twice. */
-        if (trp_buf_reserve(verdicts, TRP_DURABLE_SETTLEMENT_SIZE_MAX) != TROUPE_OK ||
-            trp_durable_deliver(node, &entry, delivery, &result) != TROUPE_OK) {
-            return TRP_WORKER_LACKS_MEMORY;
-        }
-        if (delivery->is_open) {
-            return result == TROUPE_EEND ? TRP_WORKER_ENDS : TRP_WORKER_HELD;
-        }
-        if (result == TROUPE_ECANCELED) {
-            return TRP_WORKER_ENDS;
-        }
-        const trp_durable_settlement_t verdict = worker_verdict(delivery, result);
-        (void)!trp_durable_put_settlement(verdicts, &verdict);
-        const bool is_cut = worker != NULL && !trp_durable_watcher_next(worker->watcher, &verdict);
-        now_ns = trp_clock_boot();
-        if (result == TROUPE_EEND || is_cut || now_ns >= until_ns) {
-            break;
+    delivery->round = worker != NULL && worker->inbox != NULL ? &round : NULL;
+    while (!round.is_over && worker_begin_entry(&round, &entry)) {
+        troupe_err_t result = TROUPE_OK;
+        if (trp_durable_deliver(node, &entry, delivery, &result) != TROUPE_OK) {
+            (void)worker_end_round(&round, TRP_WORKER_LACKS_MEMORY);
+        } else if (!round.is_over) { /* Otherwise troupe_entry_next has given the last verdict. */
+            (void)worker_end_entry(&round, result);
         }
     }
-    return result == TROUPE_EEND ? TRP_WORKER_ENDS : TRP_WORKER_GOES_ON;
+    delivery->round = NULL;
+    return round.outcome;
+}
+
+troupe_err_t troupe_entry_next(const troupe_entry_t *entry, troupe_err_t result)
+{
+    TRP_REFUSE_NULL(NULL, entry);
+    trp_worker_round_t *round = trp_durable_delivery_of(entry)->round;
+    trp_durable_entry_t next;
+    if (round == NULL) {
+        return TROUPE_EPERM;
+    }
+    if (round->is_over || !worker_end_entry(round, result) || !worker_begin_entry(round, &next)) {
+        return TROUPE_EEND;
+    }
+    if (trp_durable_deliver_next(round->node, &next, entry, result) != TROUPE_OK) {
+        (void)worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
+        return TROUPE_EEND;
+    }
+    return TROUPE_OK;
 }
