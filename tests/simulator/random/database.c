@@ -2,10 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "simulator/random/database.h"
-#include "base/number.h"
 
 #include <string.h>
 
+#include "base/number.h"
 #include "testkit/store/store_client.h"
 #include "testkit/world.h"
 
@@ -20,7 +20,7 @@ static bool is_available[RECORD_LIVES_MAX];
 static uint64_t unwitnessed_ms
     [RECORD_LIVES_MAX]; /* When no member could last have shown it that it has a copy. */
 static bool has_given_up[RECORD_LIVES_MAX];
-/* When each fault was last active. A start that waits for a slow store can make a fault outlast its plan. */
+/* Until when each fault is active. A start that waits for a slow store can make a fault outlast its plan. */
 static uint64_t active_ms[TRP_PLAN_FAULTS_MAX];
 static troupe_store_t *before_restore;
 static troupe_store_t *ended_copies[PLAN_NODES_MAX];
@@ -195,6 +195,8 @@ void database_keep(const trp_plan_player_t *player)
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
         if (player->is_active[i]) {
+            active_ms[i] = UINT32_MAX;
+        } else if (active_ms[i] == UINT32_MAX) {
             active_ms[i] = record_now();
         }
         if (!player->is_active[i] || record_now() < (uint64_t)fault->at_ms + fault->duration_ms) {
