@@ -56,10 +56,11 @@ static bool is_well(const life_t *life)
     return !life->has_ended && !life->is_given_up;
 }
 
+/* A node that was asked to stop stays up until it has finished its work. */
 static bool is_well_or_leaving(const life_t *life)
 {
-    return is_well(life) ||
-           (life->state == TROUPE_NODE_LEAVING && !life->has_failed && !life->is_given_up);
+    const bool runs = life->state == TROUPE_NODE_UP || life->state == TROUPE_NODE_LEAVING;
+    return is_well(life) || (runs && !life->has_failed && !life->is_given_up);
 }
 
 /* Among the members that this one knows to be up, how many more are in that condition than are not. */
