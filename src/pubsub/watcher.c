@@ -4,6 +4,7 @@
 /* The functions of <troupe/presence.h>, and the watcher: a child that tells its parent the news of a watch. */
 
 #include <troupe/messages.h>
+#include <troupe/timer.h>
 
 #include "actor/api/threads.h"
 #include "base/bytes.h"
@@ -15,6 +16,8 @@
 /* A message has the number of subscribers, and then the topic with a zero. */
 #define WATCHER_HEAD_SIZE sizeof(uint64_t)
 #define WATCHER_SLICES_MAX 8u /* Of a scan, in one callback. */
+/* The directory's lock is not fair, so a scan without rests would keep other threads out until its end. */
+#define WATCHER_REST_MS 1u
 
 typedef struct topic_watcher {
     trp_pubsub_t *pubsub;
@@ -68,8 +71,7 @@ static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
             return trp_feed_pause(self, &watcher->feed);
         }
         if (watcher->news.step == TRP_PRESENCE_BUSY && ++slices == WATCHER_SLICES_MAX) {
-            trp_feed_wake(self->dispatcher, troupe_self(self));
-            break;
+            return troupe_timer_once(self, 0, WATCHER_REST_MS, TROUPE_TYPE_BYTES, NULL, 0);
         }
     }
     return TROUPE_OK;

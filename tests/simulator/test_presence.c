@@ -294,6 +294,23 @@ static void an_actor_that_restarts_hears_nothing_from_its_old_watcher(void)
     stage_end();
 }
 
+static void the_names_of_a_closed_watch_are_freed(void)
+{
+    troupe_pubsub_stats_t stats = {.size = sizeof(stats)};
+    begin(TROUPE_SPLIT_DEFAULT);
+    const troupe_ref_t session = come(0, 0, NAMES_MAX);
+    const troupe_ref_t lobby = watch(1);
+    stage_sleep(2000);
+    check_view(1, NAMES_MAX);
+    troupe_port_kill(stage.ports[0], lobby);
+    stage_sleep(100);
+    troupe_port_kill(stage.ports[0], session);
+    stage_sleep(300000);
+    REQUIRE_OK(troupe_pubsub_stats(stage_node(1), &stats));
+    CHECK(stats.names < 100);
+    stage_end();
+}
+
 static void a_thread_watches_through_an_inbox(void)
 {
     begin(TROUPE_SPLIT_DEFAULT);
@@ -368,6 +385,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_slow_watcher_gets_only_the_latest_state),
     CHECK_CASE(a_small_mailbox_loses_no_change),
     CHECK_CASE(an_actor_that_restarts_hears_nothing_from_its_old_watcher),
+    CHECK_CASE(the_names_of_a_closed_watch_are_freed),
     CHECK_CASE(a_thread_watches_through_an_inbox),
     CHECK_CASE(a_malformed_pattern_is_refused),
 };

@@ -8,6 +8,8 @@
 #include "base/memory.h"
 
 #define PRESENCE_SLICE_LEN 128u /* Steps of a scan under one lock. */
+#define PRESENCE_PAGE_LEN 512u
+#define PRESENCE_FREE_COST 8 /* For each name, in units of the mediator's budget. */
 #define PRESENCE_SLICE_SIZE (4 * (TRP_ATOM_SIZE_MAX + 1))
 
 /* The value of a pattern in the trie. */
@@ -23,12 +25,18 @@ typedef struct presence_name {
     uint64_t told;
 } presence_name_t;
 
+/* A watch's names with neighbouring ids. No single step then has to rehash or free all names of a large watch. */
+typedef struct presence_page {
+    trp_node_link_t link; /* In the directory's `closed_pages`, or in no list. */
+    trp_map_t names;      /* The atom's id -> presence_name_t */
+} presence_page_t;
+
 struct trp_presence_watch {
     trp_node_link_t link; /* In its pattern's list. */
     trp_node_link_t woken_link;
     presence_pattern_t *pattern;
     uint64_t actor;
-    trp_map_t names; /* The atom's id -> presence_name_t */
+    trp_map_t pages; /* presence_page_key -> presence_page_t */
     trp_list_t changed;
     trp_node_link_t marker; /* It enters `changed` at the end of the first scan. */
     trp_scan_t scan;
@@ -101,31 +109,103 @@ void trp_presence_list(trp_directory_t *directory, trp_view_t pattern, troupe_pr
     pthread_mutex_unlock(&directory->lock);
 }
 
-/* ---- noting changes -------------------------------------------------------------------------- */
+/* ---- a watch's names -------------------------------------------------------------------------- */
+
+static uint64_t presence_page_key(const trp_atom_t *atom)
+{
+    return atom->id / PRESENCE_PAGE_LEN + 1;
+}
+
+static presence_name_t *presence_find(const trp_presence_watch_t *watch, const trp_atom_t *atom)
+{
+    const presence_page_t *page = trp_map_get(&watch->pages, presence_page_key(atom));
+    return page != NULL ? trp_map_get(&page->names, atom->id) : NULL;
+}
+
+/* Enters a new block of zeros. NULL: there is no memory. */
+static void *presence_put_new(trp_map_t *map, uint64_t key, size_t size)
+{
+    void *block = trp_calloc(1, size);
+    if (block != NULL && trp_map_put(map, key, (uintptr_t)block) != TROUPE_OK) {
+        trp_free_p(&block);
+    }
+    return block;
+}
+
+static presence_name_t *presence_add(trp_directory_t *directory, trp_presence_watch_t *watch,
+                                     const trp_atom_t *atom)
+{
+    presence_page_t *page = trp_map_get(&watch->pages, presence_page_key(atom));
+    if (page == NULL) {
+        page = presence_put_new(&watch->pages, presence_page_key(atom), sizeof(*page));
+    }
+    presence_name_t *name =
+        page != NULL ? presence_put_new(&page->names, atom->id, sizeof(*name)) : NULL;
+    if (name != NULL) {
+        name->atom = trp_intern_ref(directory->names, atom);
+    }
+    return name;
+}
+
+static void presence_free_name(trp_directory_t *directory, presence_name_t *name)
+{
+    trp_intern_unref(directory->names, &name->atom);
+    trp_free(name);
+}
+
+static void presence_free_page(trp_directory_t *directory, presence_page_t *page)
+{
+    TRP_MAP_FOREACH(entry, &page->names)
+    {
+        presence_free_name(directory, (presence_name_t *)(uintptr_t)entry->value);
+    }
+    trp_map_fini(&page->names);
+    trp_free(page);
+}
 
 static void presence_forget(trp_directory_t *directory, trp_presence_watch_t *watch,
                             presence_name_t *name)
 {
-    (void)trp_map_remove(&watch->names, name->atom->id, NULL);
-    trp_intern_unref(directory->names, &name->atom);
-    trp_free(name);
+    const uint64_t key = presence_page_key(name->atom);
+    presence_page_t *page = trp_map_get(&watch->pages, key);
+    (void)trp_map_remove(&page->names, name->atom->id, NULL);
+    presence_free_name(directory, name);
+    if (page->names.len == 0) {
+        (void)trp_map_remove(&watch->pages, key, NULL);
+        presence_free_page(directory, page);
+    }
 }
+
+void trp_presence_free_closed(trp_directory_t *directory, int64_t *budget)
+{
+    while (*budget > 0) {
+        pthread_mutex_lock(&directory->lock);
+        trp_node_link_t *link = trp_list_pop_front(&directory->closed_pages);
+        pthread_mutex_unlock(&directory->lock);
+        if (link == NULL) {
+            return;
+        }
+        presence_page_t *page = TRP_CONTAINER_OF(link, presence_page_t, link);
+        *budget -= (int64_t)page->names.len * PRESENCE_FREE_COST;
+        presence_free_page(directory, page);
+    }
+}
+
+/* ---- noting changes -------------------------------------------------------------------------- */
 
 /* Queues the topic if its count differs from the one that was told. False: there is no memory. */
 static bool presence_compare(trp_directory_t *directory, trp_presence_watch_t *watch,
                              const trp_atom_t *atom, uint64_t count)
 {
-    presence_name_t *name = trp_map_get(&watch->names, atom->id);
+    presence_name_t *name = presence_find(watch, atom);
     if (name == NULL && count == 0) {
         return true;
     }
     if (name == NULL) {
-        name = trp_calloc(1, sizeof(*name));
-        if (name == NULL || trp_map_put(&watch->names, atom->id, (uintptr_t)name) != TROUPE_OK) {
-            trp_free(name);
-            return false;
-        }
-        name->atom = trp_intern_ref(directory->names, atom);
+        name = presence_add(directory, watch, atom);
+    }
+    if (name == NULL) {
+        return false;
     }
     if (name->told == count) {
         trp_list_unlink(&name->link);
@@ -259,14 +339,13 @@ void trp_presence_close(trp_directory_t *directory, trp_presence_watch_t **watch
     if (trp_list_is_empty(&watch->pattern->watches)) {
         trp_free(trp_trie_remove(&directory->watched, trp_presence_pattern(watch)));
     }
-    pthread_mutex_unlock(&directory->lock);
-    TRP_MAP_FOREACH(entry, &watch->names)
+    TRP_MAP_FOREACH(entry, &watch->pages)
     {
-        presence_name_t *name = (presence_name_t *)(uintptr_t)entry->value;
-        trp_intern_unref(directory->names, &name->atom);
-        trp_free(name);
+        presence_page_t *page = (presence_page_t *)(uintptr_t)entry->value;
+        trp_list_push_back(&directory->closed_pages, &page->link);
     }
-    trp_map_fini(&watch->names);
+    pthread_mutex_unlock(&directory->lock);
+    trp_map_fini(&watch->pages);
     trp_free_p(watch_p);
 }
 

@@ -53,5 +53,7 @@ trp_presence_news_t trp_presence_next(trp_directory_t *directory, trp_presence_w
 troupe_err_t trp_presence_set_absent(trp_directory_t *directory, uint64_t node, bool is_absent);
 /* The id of an actor that must be woken after a change, or 0. */
 uint64_t trp_presence_take_woken(trp_directory_t *directory);
+/* Frees the names of closed watches while the budget lasts. */
+void trp_presence_free_closed(trp_directory_t *directory, int64_t *budget);
 
 #endif
