@@ -54,6 +54,7 @@
 #include <troupe/hub_request.h>
 #include <troupe/inbox.h>
 #include <troupe/intercept.h>
+#include <troupe/job.h>
 #include <troupe/join.h>
 #include <troupe/layout.h>
 #include <troupe/lease.h>
@@ -76,6 +77,7 @@
 #include <troupe/redis.h>
 #include <troupe/ref.h>
 #include <troupe/router.h>
+#include <troupe/schedule.h>
 #include <troupe/send.h>
 #include <troupe/service.h>
 #include <troupe/services.h>

@@ -131,7 +131,7 @@ static const tool_flag_t tool_sub_flags[] = {
 };
 
 static const tool_flag_t tool_durable_flags[] = {
-    {TOOL_FLAG_TEXT, "consumer", "NAME", "for seek, resend and delete"},
+    {TOOL_FLAG_TEXT, "consumer", "NAME", "for seek, resend, delete and result"},
     {TOOL_FLAG_TEXT, "seq", "N",
      "where read, dead and seek begin, or purge ends; also start or end"},
     {TOOL_FLAG_NUMBER, "count", "N", "read at most N entries"},
@@ -140,6 +140,14 @@ static const tool_flag_t tool_durable_flags[] = {
     {TOOL_FLAG_TEXT, "age", "TIME", "for retain, such as 90s, 12h or 7d; 0: no limit"},
     {TOOL_FLAG_TEXT, "size", "BYTES", "for retain, such as 512MiB; 0: no limit"},
     {TOOL_FLAG_BOOL, "yes", "", "do not ask before data is removed or skipped"},
+    {TOOL_FLAG_MS, "wait", "MS", "for result: wait this long for the job's end"},
+    {TOOL_FLAG_TEXT, "at", "DATE", "for schedule: once, as at 2030-01-31T09:00:00Z or +01:00"},
+    {TOOL_FLAG_TEXT, "delay", "TIME", "for schedule: once, after this time"},
+    {TOOL_FLAG_TEXT, "every", "TIME", "for schedule: in this period, such as 15m"},
+    {TOOL_FLAG_TEXT, "cron", "LINE", "for schedule: by a cron line, such as '30 2 * * *'"},
+    {TOOL_FLAG_TEXT, "zone", "NAME", "the cron line's time zone, such as Europe/Berlin (UTC)"},
+    {TOOL_FLAG_TEXT, "key", "KEY", "for schedule: the key of its entries"},
+    {TOOL_FLAG_TEXT, "type", "NAME", "for schedule: the message type (text)"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -345,8 +353,11 @@ const tool_command_t tool_commands[] = {
      "purge-dead, delete and resend ask first. retain sets both limits.\n"
      "remove-finished on, which asks too, has the topic remove what all its consumers have "
      "finished.\n"
-     "remove-finished off ends that.\n",
-     0, 3, tool_durable_flags, TOOL_ANY_MEMBER, false, tool_run_durable},
+     "remove-finished off ends that.\n"
+     "result prints the value of the job --seq of --consumer. It exits with 1 if the job is dead\n"
+     "or unknown, and with 4 if it has not ended.\n"
+     "schedule NAME [BODY] sets a schedule, cancel NAME removes it, and schedules lists them.\n",
+     0, 4, tool_durable_flags, TOOL_ANY_MEMBER, false, tool_run_durable},
     {"leave", "", "let the node, or another member, leave the cluster", 0, 0, 0, tool_leave_flags,
      TOOL_ANY_MEMBER, false, tool_run_leave},
     {"down", "MEMBER", "declare a member down for good, by address or uid", 0, 1, 1, tool_no_flags,

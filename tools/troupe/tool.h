@@ -158,6 +158,8 @@ tool_exit_t tool_run_entities(const tool_args_t *args);
 tool_exit_t tool_run_backup(const tool_args_t *args);
 tool_exit_t tool_run_store(const tool_args_t *args);
 tool_exit_t tool_run_durable(const tool_args_t *args);
+/* For the actions of `durable` that concern results and schedules, whose flags are checked. */
+tool_exit_t tool_run_job_action(const tool_args_t *args);
 tool_exit_t tool_run_leave(const tool_args_t *args);
 tool_exit_t tool_run_found(const tool_args_t *args);
 tool_exit_t tool_run_resume(const tool_args_t *args);

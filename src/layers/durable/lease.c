@@ -8,18 +8,36 @@
 #include "base/clock.h"
 #include "durable/worker/worker.h"
 
+/* `value` is NULL unless the verdict is an acknowledgement with a result. */
+typedef struct lease_verdict {
+    troupe_lease_t lease;
+    troupe_lease_verdict_t verdict;
+    troupe_header_list_t headers;
+    const troupe_message_t *value;
+} lease_verdict_t;
+
 /* The frame points into the worker, which must be zeroed before the call, and finished after it. */
 static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *node,
                                           const troupe_consumer_options_t *options,
-                                          troupe_lease_t lease, troupe_lease_verdict_t verdict,
+                                          const lease_verdict_t *given,
                                           trp_durable_frame_t *ret_frame)
 {
     const trp_caller_t caller = TRP_CALLER_AS("troupe_consumer_*", node);
-    TRP_REFUSE_IF(caller, lease.id == 0, "the lease is empty");
-    TRP_REFUSE_IF(caller, verdict < TROUPE_LEASE_DONE || verdict > TROUPE_LEASE_WORKING,
+    TRP_REFUSE_IF(caller, given->lease.id == 0, "the lease is empty");
+    TRP_REFUSE_IF(caller,
+                  given->verdict < TROUPE_LEASE_DONE || given->verdict > TROUPE_LEASE_WORKING,
                   "verdict is unknown");
     TROUPE_TRY(trp_worker_init(worker, node, options));
-    const trp_durable_settlement_t settlement = {.lease = lease, .verdict = verdict};
+    trp_durable_settlement_t settlement = {.lease = given->lease, .verdict = given->verdict};
+    if (given->value != NULL) {
+        worker->attempt.lease = given->lease;
+        const troupe_err_t err =
+            trp_durable_try_set_result(&worker->attempt, node, given->headers, given->value);
+        if (err == TROUPE_EPERM || err == TROUPE_ENOMEM) {
+            return err;
+        }
+        settlement = trp_worker_success(&worker->attempt);
+    }
     TROUPE_TRY(trp_durable_put_settlement(&worker->verdicts, &settlement));
     *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_SETTLE,
                                        .consumer = trp_view_from_string(worker->name),
@@ -27,15 +45,14 @@ static troupe_err_t lease_prepare_verdict(trp_worker_t *worker, troupe_node_t *n
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                    troupe_lease_t lease, troupe_lease_verdict_t verdict,
-                                    uint32_t timeout_ms)
+static troupe_err_t lease_settle(troupe_node_t *node, const troupe_consumer_options_t *options,
+                                 const lease_verdict_t *given, uint32_t timeout_ms)
 {
     TRP_DEFER_CANCEL();
     trp_worker_t worker = {0};
     trp_durable_frame_t frame;
     trp_durable_answer_t answer = {0};
-    troupe_err_t err = lease_prepare_verdict(&worker, node, options, lease, verdict, &frame);
+    troupe_err_t err = lease_prepare_verdict(&worker, node, options, given, &frame);
     if (err == TROUPE_OK) {
         err = trp_durable_client_open(&worker.client, &worker.inbox);
     }
@@ -49,8 +66,8 @@ troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_o
     return err;
 }
 
-troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options,
-                                  troupe_lease_t lease, troupe_lease_verdict_t verdict)
+static troupe_err_t lease_tell(troupe_actor_t *self, const troupe_consumer_options_t *options,
+                               const lease_verdict_t *given)
 {
     trp_worker_t worker = {0};
     trp_durable_frame_t frame;
@@ -58,10 +75,43 @@ troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_op
         return trp_here_error(self);
     }
     troupe_err_t err =
-        lease_prepare_verdict(&worker, troupe_actor_node(self), options, lease, verdict, &frame);
+        lease_prepare_verdict(&worker, troupe_actor_node(self), options, given, &frame);
     if (err == TROUPE_OK) {
         err = trp_durable_client_send(self, &worker.client, &frame, NULL);
     }
     trp_worker_fini(&worker);
     return err;
+}
+
+troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options,
+                                    troupe_lease_t lease, troupe_lease_verdict_t verdict,
+                                    uint32_t timeout_ms)
+{
+    return lease_settle(node, options, &(lease_verdict_t){lease, verdict, .value = NULL},
+                        timeout_ms);
+}
+
+troupe_err_t troupe_consumer_settle_with(troupe_node_t *node,
+                                         const troupe_consumer_options_t *options,
+                                         troupe_lease_t lease, troupe_header_list_t headers,
+                                         const troupe_message_t *value, uint32_t timeout_ms)
+{
+    TRP_REFUSE_NULL(node, value);
+    return lease_settle(node, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, headers, value},
+                        timeout_ms);
+}
+
+troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options,
+                                  troupe_lease_t lease, troupe_lease_verdict_t verdict)
+{
+    return lease_tell(self, options, &(lease_verdict_t){lease, verdict, .value = NULL});
+}
+
+troupe_err_t troupe_consumer_tell_with(troupe_actor_t *self,
+                                       const troupe_consumer_options_t *options,
+                                       troupe_lease_t lease, troupe_type_t type, const void *body,
+                                       size_t size)
+{
+    const troupe_message_t value = {.type = type, .body = body, .size = size};
+    return lease_tell(self, options, &(lease_verdict_t){lease, TROUPE_LEASE_DONE, .value = &value});
 }

@@ -9,6 +9,7 @@
 #define TROUPE_DURABLE_PRODUCER_H
 
 #include "durable/client.h"
+#include "entity/mail/envelope.h"
 
 /* Explains TROUPE_EEXIST to a client. */
 #define TRP_DURABLE_ID_IN_USE_TEXT                                                                 \
@@ -36,5 +37,10 @@ struct troupe_producer {
 /* As troupe_producer_open. With `ends_if_full`, a full store stops the producer with EFULL. */
 troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
                                bool ends_if_full, troupe_producer_t **ret_producer);
+
+/* Appends a new entry to `out`. `options` and `traceparent` may be NULL. The errors of a publish. Any thread. */
+troupe_err_t trp_producer_encode(troupe_node_t *node, const troupe_entry_options_t *options,
+                                 const trp_typed_body_t *body, const char *traceparent,
+                                 trp_buf_t *scratch, trp_buf_t *out);
 
 #endif

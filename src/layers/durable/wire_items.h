@@ -26,9 +26,11 @@ typedef struct trp_durable_settlement {
     uint64_t verdict;
     uint64_t delay_ms; /* For a retry, in place of the back-off; 0: none. */
     trp_view_t text;   /* Why the entry has failed, for its dead letter. */
+    trp_view_t result; /* For an acknowledgement: a new entry, or empty. */
 } trp_durable_settlement_t;
 
 #define TRP_DURABLE_SETTLEMENT_HEAD_SIZE 30u
+/* Without a result. */
 #define TRP_DURABLE_SETTLEMENT_SIZE_MAX                                                            \
     (TRP_DURABLE_SETTLEMENT_HEAD_SIZE + TROUPE_ENTRY_ERROR_SIZE_MAX)
 

@@ -20,6 +20,7 @@
 #define TRP_STORE_TRIMS_SHARD (TRP_STORE_OWN_SHARD + 3)   /* See entity/fence/trims.h. */
 #define TRP_STORE_DELAYED_SHARD (TRP_STORE_OWN_SHARD + 4) /* See durable/owner/delayed.h. */
 #define TRP_STORE_IDS_SHARD (TRP_STORE_OWN_SHARD + 5)     /* See durable/owner/ids.h. */
+#define TRP_STORE_RESULTS_SHARD (TRP_STORE_OWN_SHARD + 6) /* See durable/owner/jobs/results.h. */
 
 /* The name of an APPEND that replaces another row. The log stores no names. */
 #define TRP_STORE_MOVED "moved"
@@ -58,8 +59,8 @@ static inline troupe_store_row_t trp_store_cluster_row(const char *name)
                                 .body = troupe_text_from(name)};
 }
 
-/* Whether rows add to the program's data: an entry, an event, or a state that replaces no events. A full database
- * refuses these, and keeps its last room for leases, positions, moved rows, retention and deletion. */
+/* Whether rows add to the program's data: an entry, a job's value, an event, or a state that replaces no events. A full
+ * database refuses these, and keeps its last room for leases, positions, moved rows, retention and deletion. */
 static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t len)
 {
     bool has_state = false;
@@ -67,7 +68,8 @@ static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t le
     for (const troupe_store_row_t *row = rows; len > 0; row++, len--) {
         if ((row->op == TROUPE_STORE_APPEND && row->name.size == 0) ||
             trp_store_row_fills_outbox(row) ||
-            (row->op == TROUPE_STORE_PUT && row->shard == TRP_STORE_DELAYED_SHARD)) {
+            (row->op == TROUPE_STORE_PUT && row->shard == TRP_STORE_DELAYED_SHARD) ||
+            (row->shard == TRP_STORE_RESULTS_SHARD && row->type.size > 0)) {
             return true;
         }
         has_trim |= row->op == TROUPE_STORE_TRIM || row->shard == TRP_STORE_TRIMS_SHARD;

@@ -105,6 +105,11 @@ typedef struct trp_admin_request {
     uint64_t last;
     uint64_t age_ms;
     uint64_t size;
+    const char *schedule; /* A schedule's name, and its times beside `delay_ms`. */
+    const char *cron;
+    const char *zone;
+    uint64_t at_ms;
+    uint64_t every_ms;
     trp_view_t order_key; /* These two are for a durable `pub`. */
     uint64_t delay_ms;
     uint32_t timeout_ms;

@@ -16,6 +16,10 @@
 #define ENTRY "\x01\x02\x03\x04\x05\x06\x01w\x01t\x01x"
 #define LEASE "\x09\0\0\0\0\0\0\0\x08\0\0\0\0\0\0\0\x07\0\0\0\0\0\0\0"
 #define SETTLEMENT LEASE "\x05\0\0\0\x02\x01x"
+#define WITH_RESULT                                                                                \
+    LEASE "\0\0\0\0\x07\0"                                                                         \
+          "\0\0\0\0\0\x01\0\x01t\x01x"
+#define SCHEDULE "\x01n\x01\0\0\0\x02\x03\x01*\x01z\x01r" ENTRY
 #define RECEIPT "\x09\x01"
 #define CONSUMER "\x01w\x01\x02\x03\x04\x05\x06\x07\x08\x09\x0a\x0b\x0c\x0d\x0e\x0f\x10\0"
 
@@ -39,10 +43,10 @@ static const example_t examples[] = {
     {{TRP_DURABLE_PURGE, .purge = {2, true}}, VIEW("\x09\x02\x01")},
     {{TRP_DURABLE_RESEND, VIEW(""), .resend = {2}}, VIEW("\x0c\0\x02")},
     {{TRP_DURABLE_REMOVE, .remove = {2}}, VIEW("\x0d\x02")},
-    {{TRP_DURABLE_FETCH, VIEW("w"), .fetch = {1, 2, 3, 4, 5, {6, 7, 8, 9}, true, false, true, false, true, VIEW(SETTLEMENT)}},
-     VIEW("\x20\x01w\x01\x02\x03\x04\x05\x06\x07\x08\x09\x01\0\x01\0\x01" SETTLEMENT)},
+    {{TRP_DURABLE_FETCH, VIEW("w"), .fetch = {1, 2, 3, 4, 5, {6, 7, 8, 9}, true, false, true, false, true, 10, VIEW(SETTLEMENT)}},
+     VIEW("\x20\x01w\x01\x02\x03\x04\x05\x06\x07\x08\x09\x01\0\x01\0\x01\x0a" SETTLEMENT)},
     {{TRP_DURABLE_FETCH, VIEW("w"), .fetch = {.worker = 1, .is_by_speed = true, .is_watched = true}},
-     VIEW("\x20\x01w\x01\0\0\0\0\0\0\0\0\x01\x01\0\0\0")},
+     VIEW("\x20\x01w\x01\0\0\0\0\0\0\0\0\x01\x01\0\0\0\0")},
     {{TRP_DURABLE_PULL, VIEW("w"), .pull = {1, 2, 3, 5, 4}}, VIEW("\x21\x01w\x01\x02\x03\x05\x04")},
     {{TRP_DURABLE_PROGRESS, VIEW("w"), .progress = {1, 2}}, VIEW("\x22\x01w\x01\x02")},
     {{TRP_DURABLE_SETTLE, VIEW("w"), .settle = {VIEW(SETTLEMENT)}}, VIEW("\x23\x01w" SETTLEMENT)},
@@ -53,6 +57,15 @@ static const example_t examples[] = {
     {{TRP_DURABLE_CONFIGURE, VIEW("w"), .configure = {1, {2, 3, 4, 5}, {6, 7, 8, VIEW("text")}}},
      VIEW("\x28\x01w\x01\x02\x03\x04\x05\x06\x07\x08\x04text")},
     {{TRP_DURABLE_RENEW, VIEW("w"), .renew = {1, 2, 3}}, VIEW("\x29\x01w\x01\x02\x03")},
+    {{TRP_DURABLE_SETTLE, VIEW("w"), .settle = {VIEW(WITH_RESULT)}}, VIEW("\x23\x01w" WITH_RESULT)},
+    {{TRP_DURABLE_RESULT, VIEW("w"), .result = {1, 2}}, VIEW("\x2a\x01w\x01\x02")},
+    {{TRP_DURABLE_SCHEDULE, .schedule = {VIEW("n"), 1, 0, 0, 0, 2, 3, VIEW("*"), VIEW("z"), VIEW("r"), {1, 2, 3, 4, 5, 6, VIEW("w"), VIEW("t"), VIEW("x")}}},
+     VIEW("\x0f" SCHEDULE)},
+    {{TRP_DURABLE_CANCEL, .named = {VIEW("n")}}, VIEW("\x10\x01n")},
+    {{TRP_DURABLE_SCHEDULES, .named = {VIEW("n")}}, VIEW("\x11\x01n")},
+    {{TRP_DURABLE_OUTCOME, .outcome = {2, {1, 2, 3, 4, 5, 6, VIEW("w"), VIEW("t"), VIEW("x")}, VIEW("y")}}, VIEW("\x4b\x02" ENTRY "\x01y")},
+    {{TRP_DURABLE_SCHEDULED, .scheduled = {2}}, VIEW("\x4c\x02")},
+    {{TRP_DURABLE_SCHEDULE_PAGE, .schedules = VIEW(SCHEDULE)}, VIEW("\x4d" SCHEDULE)},
     {{.op = TRP_DURABLE_DONE}, VIEW("\x40")},
     {{TRP_DURABLE_PUBLISHED, .published = {2, VIEW(RECEIPT)}}, VIEW("\x41\x02" RECEIPT)},
     {{TRP_DURABLE_PAGE, .page = {2, VIEW(ENTRY)}}, VIEW("\x42\x02" ENTRY)},
@@ -73,6 +86,8 @@ static const example_t timers[] = {
     {{TRP_DURABLE_TRIM, .trim = {true}}, VIEW("\x0a\0\0\0\0\0\0\0\0\0\0\x80\x01\0\0")},
     {{.op = TRP_DURABLE_WAKE}, VIEW("\x0b\0\0\0\0\0\0\0\0\0\0\0\0\0")},
     {{.op = TRP_DURABLE_RELEASE}, VIEW("\x1a\0\0\0\0\0\0\0\0\0\0\0\0\0")},
+    {{.op = TRP_DURABLE_EXPIRE}, VIEW("\x1b")},
+    {{.op = TRP_DURABLE_TICK}, VIEW("\x1c")},
 };
 /* clang-format on */
 
@@ -131,7 +146,8 @@ static void the_outbox_keeps_an_entrys_delay_in_the_place_of_its_time(void)
 
 static void a_settlement_is_written_as_specified_and_read_back(void)
 {
-    const trp_durable_settlement_t settlement = {{9, 8, 7}, TROUPE_LEASE_RETRY, 5, VIEW("x")};
+    const trp_durable_settlement_t settlement = {
+        {9, 8, 7}, TROUPE_LEASE_RETRY, 5, .text = VIEW("x")};
     const trp_view_t specified = VIEW(SETTLEMENT);
     uint8_t bytes[2 * TRP_DURABLE_SETTLEMENT_SIZE_MAX];
     trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
@@ -180,8 +196,10 @@ static void a_field_out_of_range_is_refused(void)
         VIEW("\x26\0"),                                     /* No consumer. */
         VIEW("\x21\x01w\x01\x01\x89\x27\x01\x01"),          /* A wait of 5,001 ms. */
         VIEW("\x21\x01w\x01\x01\x01\x01\x02"),              /* More new pulls than pulls. */
-        VIEW("\x23\x01w" LEASE "\0\0\0\0\0\0"),             /* The verdicts 0 and 7. */
-        VIEW("\x23\x01w" LEASE "\0\0\0\0\x07\0"),
+        VIEW("\x23\x01w" LEASE "\0\0\0\0\0\0"),             /* The verdicts 0 and 8. */
+        VIEW("\x23\x01w" LEASE "\0\0\0\0\x08\0"),
+        VIEW("\x23\x01w" LEASE "\0\0\0\0\x07\0"),           /* No result. */
+        VIEW("\x0f\x01n\0\x01\x01\0\0\0\0\0\0" ENTRY),      /* A time and a delay. */
         VIEW("\x28\x01w\0\x81\x08\0\0\0\0\0\0\0"),          /* A window of 1,025. */
     };
     /* clang-format on */
@@ -194,8 +212,10 @@ static void a_frame_holds_a_whole_batch_of_the_largest_settlements_and_no_more(v
 {
     static const uint8_t text[TROUPE_ENTRY_ERROR_SIZE_MAX];
     const trp_durable_frame_t frame = {TRP_DURABLE_FETCH, VIEW("w"), .fetch.worker = 1};
-    const trp_durable_settlement_t settlement = {
-        {UINT64_MAX, UINT64_MAX, UINT64_MAX}, TROUPE_LEASE_RETRY, UINT32_MAX, {text, sizeof(text)}};
+    const trp_durable_settlement_t settlement = {{UINT64_MAX, UINT64_MAX, UINT64_MAX},
+                                                 TROUPE_LEASE_RETRY,
+                                                 UINT32_MAX,
+                                                 .text = {text, sizeof(text)}};
     trp_buf_t out;
     trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
     REQUIRE_OK(trp_durable_put_frame(&out, &frame));

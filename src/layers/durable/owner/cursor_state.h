@@ -53,11 +53,19 @@ typedef struct trp_cursor_parking {
     uint64_t stored_skipped;
 } trp_cursor_parking_t;
 
+/* The consumer's cell of jobs/results.h. */
+typedef struct trp_cursor_results {
+    uint64_t id; /* Begins the names of its results; 0: no worker has asked for any. */
+    uint64_t age_ms;
+    uint64_t is_on; /* 0 or 1: the last worker has asked for them. */
+} trp_cursor_results_t;
+
 typedef struct trp_cursor {
     trp_node_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
     trp_cursor_parking_t parking;
+    trp_cursor_results_t results;
     trp_buf_t recent; /* These two are the stored records, until the topic starts. */
     trp_buf_t archive;
     uint64_t save_ns;                /* When the new leases must be stored; 0: there are none. */

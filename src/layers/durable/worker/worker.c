@@ -25,6 +25,8 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node,
                   options->tries_max > TRP_DURABLE_TRIES_MAX &&
                       options->tries_max != TROUPE_CONSUMER_TRIES_UNLIMITED,
                   "options.tries_max must be at most 254, or TROUPE_CONSUMER_TRIES_UNLIMITED");
+    TRP_REFUSE_IF(caller, options->result_age_ms != 0 && !options->results,
+                  "options.result_age_ms needs options.results");
     *worker = (trp_worker_t){0};
     TROUPE_TRY(trp_durable_check_name(caller, options->name));
     TROUPE_TRY(trp_durable_client_init(&worker->client, node, options->topic));
@@ -39,6 +41,10 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node,
                                           options->tries_max, options->backoff_ms},
                               .is_by_speed = options->batch_len == 0,
                               .is_on_guest = trp_entities_of(node)->self.is_guest};
+    if (options->results) {
+        worker->fetch.result_age_ms = trp_or(options->result_age_ms, TRP_DURABLE_RESULT_AGE_MS);
+    }
+    worker->attempt.lacks_results = !options->results;
     return TROUPE_OK;
 }
 
@@ -54,6 +60,7 @@ void trp_worker_fini(trp_worker_t *worker)
     trp_job_destroy(&worker->job);
     trp_durable_watcher_destroy(&worker->watcher);
     trp_buf_fini(&worker->verdicts);
+    trp_buf_fini(&worker->attempt.result);
 }
 
 trp_durable_frame_t trp_worker_frame(const trp_worker_t *worker, uint64_t wait_ms)
@@ -149,17 +156,32 @@ trp_durable_settlement_t trp_worker_failure(const trp_durable_try_t *attempt, tr
 {
     const bool has_text = attempt->text[0] != '\0' || error == TROUPE_EFAILED;
     const char *text = has_text ? attempt->text : troupe_err_name(error);
-    return (trp_durable_settlement_t){attempt->lease, TROUPE_LEASE_RETRY, attempt->delay_ms,
-                                      trp_view_from_string(text)};
+    const bool is_hopeless =
+        attempt->result_error != TROUPE_OK && attempt->result_error != TROUPE_ENOMEM;
+    return (trp_durable_settlement_t){.lease = attempt->lease,
+                                      .verdict =
+                                          is_hopeless ? TROUPE_LEASE_GIVE_UP : TROUPE_LEASE_RETRY,
+                                      .delay_ms = attempt->delay_ms,
+                                      .text = trp_view_from_string(text)};
+}
+
+trp_durable_settlement_t trp_worker_success(const trp_durable_try_t *attempt)
+{
+    if (attempt->result_error != TROUPE_OK) {
+        return trp_worker_failure(attempt, attempt->result_error);
+    }
+    return (trp_durable_settlement_t){.lease = attempt->lease,
+                                      .verdict = TROUPE_LEASE_DONE,
+                                      .result = trp_buf_view(&attempt->result)};
 }
 
 static trp_durable_settlement_t worker_verdict(const trp_durable_delivery_t *delivery,
                                                troupe_err_t result)
 {
     if (result == TROUPE_OK || result == TROUPE_EEND) {
-        return (trp_durable_settlement_t){.lease = delivery->attempt->lease,
-                                          .verdict = delivery->is_kept ? TRP_DURABLE_KEEP
-                                                                       : TROUPE_LEASE_DONE};
+        return delivery->is_kept ? (trp_durable_settlement_t){.lease = delivery->attempt->lease,
+                                                              .verdict = TRP_DURABLE_KEEP}
+                                 : trp_worker_success(delivery->attempt);
     }
     trp_durable_settlement_t failure = trp_worker_failure(delivery->attempt, result);
     if (delivery->is_given_up) {
@@ -174,6 +196,8 @@ static void worker_begin_try(trp_durable_try_t *attempt, troupe_lease_t lease)
     attempt->lease = lease;
     attempt->delay_ms = 0;
     attempt->is_aborted = false;
+    attempt->result_error = TROUPE_OK;
+    trp_buf_clear(&attempt->result);
     attempt->text[0] = '\0';
 }
 
@@ -235,14 +259,17 @@ static bool worker_end_entry(trp_worker_round_t *round, troupe_err_t result)
         return worker_end_round(round, TRP_WORKER_ENDS);
     }
     const trp_durable_settlement_t verdict = worker_verdict(round->delivery, result);
-    (void)!trp_durable_put_settlement(round->verdicts, &verdict);
+    if (trp_durable_put_settlement(round->verdicts, &verdict) != TROUPE_OK) { /* For its result. */
+        return worker_end_round(round, TRP_WORKER_LACKS_MEMORY);
+    }
     const bool is_cut =
         round->worker != NULL && !trp_durable_watcher_next(round->worker->watcher, &verdict);
     round->now_ns = trp_clock_boot();
     if (result == TROUPE_EEND) {
         return worker_end_round(round, TRP_WORKER_ENDS);
     }
-    if (is_cut || round->now_ns >= round->until_ns) {
+    if (is_cut || round->now_ns >= round->until_ns ||
+        round->verdicts->size >= (size_t)TRP_DURABLE_BATCH_SIZE) {
         return worker_end_round(round, TRP_WORKER_GOES_ON);
     }
     return true;

@@ -87,6 +87,9 @@ bool trp_worker_is_node_stopping(const trp_worker_t *worker);
 /* The verdict on the running entry, which has failed with `error`. The verdict points into `attempt`. */
 trp_durable_settlement_t trp_worker_failure(const trp_durable_try_t *attempt, troupe_err_t error);
 
+/* The same for a handler that has succeeded. A refused result still fails the job. */
+trp_durable_settlement_t trp_worker_success(const trp_durable_try_t *attempt);
+
 /* How the handling of a batch has ended. In each case, some entries may be left without a verdict. */
 typedef enum trp_worker_outcome {
     TRP_WORKER_GOES_ON, /* The worker fetches its next batch. */

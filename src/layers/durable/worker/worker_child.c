@@ -162,6 +162,7 @@ static bool worker_find_rest(const trp_worker_t *worker, trp_durable_frame_t *re
     trp_durable_settlement_t last = {0};
     trp_durable_entry_t entry;
     if (trp_clock_now() >= worker->batch_until_ns || trp_worker_time_left(worker) == 0 ||
+        verdicts.size >= (size_t)TRP_DURABLE_BATCH_SIZE ||
         trp_durable_read_frame(trp_buf_view(&worker->batch), ret_frame) != TROUPE_OK) {
         return false;
     }

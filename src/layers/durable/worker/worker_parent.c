@@ -15,8 +15,9 @@ typedef struct worker_parent {
     troupe_entry_fn fn;
     void *context;
     trp_durable_delivery_t delivery;
-    trp_span_t *open_span; /* The span of the entry whose handler goes on, or NULL. */
-    bool has_failures;     /* Some entry has failed. */
+    trp_durable_try_t forwarded; /* For a batch whose child is on another dispatcher. */
+    trp_span_t *open_span;       /* The span of the entry whose handler goes on, or NULL. */
+    bool has_failures;           /* Some entry has failed. */
     bool has_failed; /* The actor fails, and may have discarded the work for earlier entries. */
 } worker_parent_t;
 
@@ -27,7 +28,6 @@ typedef struct worker_reply {
     trp_durable_try_t attempt;
     trp_span_t *span;
     trp_buf_t buf;
-    uint8_t bytes[];
 } worker_reply_t;
 
 typedef struct worker_effect {
@@ -144,6 +144,21 @@ troupe_err_t troupe_consumer_retry(troupe_actor_t *self, uint32_t delay_ms)
     return TROUPE_OK;
 }
 
+troupe_err_t troupe_consumer_set_result(troupe_actor_t *self, troupe_type_t type, const void *body,
+                                        size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_worker_t *worker = worker_find_running(self);
+    if (worker == NULL) {
+        return TROUPE_EPERM;
+    }
+    return trp_durable_try_set_result(
+        &worker->attempt, worker->client.node, (troupe_header_list_t){0},
+        &(troupe_message_t){.type = type, .body = body, .size = size});
+}
+
 /* As for any callback, ECANCELED ends the worker, and leaves this entry without a verdict. */
 static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *context)
 {
@@ -174,7 +189,7 @@ static trp_durable_settlement_t worker_open_verdict(const trp_durable_try_t *att
                                                     troupe_err_t error)
 {
     if (error == TROUPE_OK) {
-        return (trp_durable_settlement_t){.lease = attempt->lease, .verdict = TROUPE_LEASE_DONE};
+        return trp_worker_success(attempt);
     }
     if (error == TROUPE_ESTOPPED && !attempt->is_aborted) {
         return (trp_durable_settlement_t){.lease = attempt->lease, .verdict = TROUPE_LEASE_RETRY};
@@ -192,30 +207,39 @@ static void worker_on_handled(troupe_actor_t *self, void *context, troupe_err_t 
     if (worker != NULL && error != TROUPE_OK) {
         worker_amend_running(worker, &verdict);
     }
-    (void)!trp_durable_put_settlement(&reply->buf, &verdict);
+    if (trp_durable_put_settlement(&reply->buf, &verdict) != TROUPE_OK) { /* For its result. */
+        reply->buf.data[0] = TRP_WORKER_LACKS_MEMORY;
+    }
     if (error != TROUPE_OK) { /* The actor may be ending, so the rest goes back to the topic. */
-        reply->bytes[0] = TRP_WORKER_GOES_ON;
+        reply->buf.data[0] = TRP_WORKER_GOES_ON;
     }
     /* Only a handler that was not cut short has its verdicts recorded. */
     if (error != TROUPE_ESTOPPED && (self->flags & TRP_CELL_HELD) == 0) {
-        worker_record(self, reply->to, trp_view_make(reply->bytes + 1, reply->buf.size - 1));
+        worker_record(self, reply->to, trp_view_make(reply->buf.data + 1, reply->buf.size - 1));
     }
-    (void)!troupe_tell(self, reply->to, reply->type, reply->bytes, reply->buf.size);
+    (void)!troupe_tell(self, reply->to, reply->type, reply->buf.data, reply->buf.size);
+    trp_buf_fini(&reply->attempt.result);
+    trp_buf_fini(&reply->buf);
     trp_free(reply);
 }
 
-/* Has the end of the open entry's handler send the reply. `begun` is that reply so far. False: no memory. */
-static bool worker_reply_later(const worker_parent_t *parent, const troupe_message_t *message,
-                               trp_view_t begun)
+/* Has the end of the open entry's handler send the reply. `begun` is that reply so far, and is taken over. False: no
+ * memory. */
+static bool worker_reply_later(worker_parent_t *parent, const troupe_message_t *message,
+                               trp_buf_t *begun)
 {
-    const size_t capacity = begun.size + TRP_DURABLE_SETTLEMENT_SIZE_MAX;
-    worker_reply_t *reply = trp_alloc(sizeof(*reply) + capacity);
+    const trp_durable_try_t *attempt = parent->delivery.attempt;
+    worker_reply_t *reply = trp_alloc(sizeof(*reply));
     if (reply == NULL) {
         return false;
     }
-    *reply = (worker_reply_t){message->sender, message->type, *parent->delivery.attempt,
-                              parent->open_span, trp_buf_fixed(reply->bytes, capacity)};
-    (void)!trp_buf_append(&reply->buf, begun.data, begun.size);
+    *reply = (worker_reply_t){message->sender, message->type, *attempt, parent->open_span, *begun};
+    *begun = (trp_buf_t){0};
+    if (attempt == &parent->forwarded) { /* Only one of the two copies may own the result. */
+        parent->forwarded.result = (trp_buf_t){0};
+    } else {
+        reply->attempt.result = (trp_buf_t){0};
+    }
     trp_handler_on_end(parent->self, worker_on_handled, reply);
     return true;
 }
@@ -229,7 +253,7 @@ static void worker_end_batch(worker_parent_t *parent, const troupe_message_t *me
         return;
     }
     if (parent->delivery.is_open) {
-        if (worker_reply_later(parent, message, trp_buf_view(reply))) {
+        if (worker_reply_later(parent, message, reply)) {
             return;
         }
         trp_span_end(&parent->open_span, TROUPE_ENOMEM);
@@ -242,7 +266,6 @@ static void worker_end_batch(worker_parent_t *parent, const troupe_message_t *me
 bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *message,
                              troupe_entry_fn fn, void *context)
 {
-    trp_durable_try_t forwarded; /* For a batch whose child is on another dispatcher. */
     trp_durable_frame_t frame;
     trp_buf_t out; /* The reply: the outcome, and then the verdicts. */
     if (!trp_is_here(self) || message == NULL || fn == NULL) {
@@ -271,7 +294,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     }
     worker_parent_t parent = {self, fn, context,
                               .delivery = {.fn = worker_call_parent, .context = &parent}};
-    parent.delivery.attempt = worker != NULL ? &worker->attempt : &forwarded;
+    parent.delivery.attempt = worker != NULL ? &worker->attempt : &parent.forwarded;
     (void)trp_handler_take_aborted(self);
     const trp_handler_t *handler_before = self->dispatcher->handler;
     const trp_handler_t handler = {.subject = worker != NULL ? worker->client.topic : NULL,
@@ -290,6 +313,7 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         trp_worker_amend_failures(worker, trp_view_make(out.data + 1, out.size - 1));
     }
     worker_end_batch(&parent, message, &out);
+    trp_buf_fini(&parent.forwarded.result);
     trp_buf_fini(&out);
     return true;
 }

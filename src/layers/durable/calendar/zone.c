@@ -1,0 +1,235 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reads a zone's file: its list of changes, and the rule for later years in its last line. */
+
+#include "durable/calendar/zone.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/file.h"
+#include "base/memory.h"
+#include "base/text.h"
+
+#define ZONE_FOLDER "/usr/share/zoneinfo"
+#define ZONE_FILE_SIZE_MAX 65536u
+#define ZONE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+#define ZONE_BIAS_S (2 * TRP_ZONE_DAY_S)
+#define ZONE_HOUR_S INT64_C(3600)
+#define ZONE_TIME_MAX_S (INT64_C(1) << 40)
+#define ZONE_HEADER_SIZE 44u
+#define ZONE_TYPE_SIZE 6u
+#define ZONE_LINE_SIZE 128u
+
+typedef struct zone_writer {
+    trp_buf_t *rules;
+    int64_t from_s;   /* Only the last change before this time matters. */
+    int64_t listed_s; /* The last change of the file's list. */
+} zone_writer_t;
+
+static troupe_err_t zone_add(const zone_writer_t *writer, int64_t time_s, int64_t offset_s)
+{
+    if (offset_s <= -ZONE_BIAS_S || offset_s >= ZONE_BIAS_S) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (time_s <= writer->from_s) {
+        trp_buf_clear(writer->rules);
+        time_s = 0;
+    }
+    TROUPE_TRY(trp_buf_append_varint(writer->rules, (uint64_t)time_s));
+    return trp_buf_append_varint(writer->rules, (uint64_t)(offset_s + ZONE_BIAS_S));
+}
+
+trp_zone_span_t trp_zone_span(trp_view_t rules, int64_t time_s)
+{
+    trp_zone_span_t span = {.end_s = INT64_MAX};
+    uint64_t start_s = 0;
+    uint64_t offset_s = 0;
+    while (trp_view_take_varint(&rules, &start_s) == TROUPE_OK && start_s < ZONE_TIME_MAX_S &&
+           trp_view_take_varint(&rules, &offset_s) == TROUPE_OK && offset_s < 2 * ZONE_BIAS_S) {
+        if ((int64_t)start_s > time_s) {
+            span.end_s = (int64_t)start_s;
+            break;
+        }
+        span.offset_s = (int64_t)offset_s - ZONE_BIAS_S;
+    }
+    return span;
+}
+
+/* ---- the last line, such as CET-1CEST,M3.5.0,M10.5.0/3 --------------------------------------- */
+
+static bool zone_skip(const char **at, char wanted)
+{
+    if (**at != wanted) {
+        return false;
+    }
+    ++*at;
+    return true;
+}
+
+/* No number of the line has more than three digits. */
+static int zone_take_number(const char **at)
+{
+    int value = 0;
+    for (int i = 0; i < 3 && **at >= '0' && **at <= '9'; i++, ++*at) {
+        value = 10 * value + **at - '0';
+    }
+    return value;
+}
+
+static int64_t zone_take_time(const char **at)
+{
+    const int sign = zone_skip(at, '-') ? -1 : 1;
+    (void)zone_skip(at, '+');
+    int64_t time_s = zone_take_number(at) * ZONE_HOUR_S;
+    for (int64_t unit_s = 60; unit_s > 0 && zone_skip(at, ':'); unit_s /= 60) {
+        time_s += zone_take_number(at) * unit_s;
+    }
+    return sign * time_s;
+}
+
+static void zone_skip_name(const char **at)
+{
+    *at += **at == '<' ? strcspn(*at, ">") : strspn(*at, ZONE_LETTERS);
+    (void)zone_skip(at, '>');
+}
+
+/* Returns the local time of the change in that year, which counts from 1900. */
+static int64_t zone_take_change(const char **at, int year)
+{
+    struct tm date = {.tm_year = year, .tm_mday = 1};
+    if (zone_skip(at, 'M')) { /* A month, a week of which 5 is the last, and a weekday. */
+        const int month = date.tm_mon = zone_take_number(at) - 1;
+        const int week = zone_skip(at, '.') ? zone_take_number(at) : 0;
+        const int weekday = zone_skip(at, '.') ? zone_take_number(at) : 0;
+        (void)timegm(&date);
+        date.tm_mday += (weekday - date.tm_wday + 7) % 7 + 7 * (week - 1);
+        (void)timegm(&date);
+        if (date.tm_mon != month) {
+            date.tm_mday -= 7;
+        }
+    } else if (zone_skip(at, 'J')) { /* A day from 1, without 29 February. */
+        date.tm_mday = zone_take_number(at);
+        if (date.tm_mday > 31 + 28) {
+            date.tm_mday -= 31 + 28;
+            date.tm_mon = 2;
+        }
+    } else {
+        date.tm_mday += zone_take_number(at);
+    }
+    return timegm(&date) + (zone_skip(at, '/') ? zone_take_time(at) : 2 * ZONE_HOUR_S);
+}
+
+/* `offsets_s` are those of standard time and of daylight saving time. */
+static troupe_err_t zone_add_year(const zone_writer_t *writer, const char *at, int year,
+                                  const int64_t offsets_s[2])
+{
+    int64_t starts_s[2];
+    for (size_t i = 0; i < 2; i++) {
+        if (!zone_skip(&at, ',')) {
+            return TROUPE_EPROTOCOL;
+        }
+        starts_s[1 - i] = zone_take_change(&at, year) - offsets_s[i];
+    }
+    const size_t first = starts_s[0] < starts_s[1] ? 0 : 1;
+    for (size_t i = first; i < first + 2; i++) {
+        if (starts_s[i % 2] > writer->listed_s) {
+            TROUPE_TRY(zone_add(writer, starts_s[i % 2], offsets_s[i % 2]));
+        }
+    }
+    return *at == '\0' ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+static troupe_err_t zone_add_line(const zone_writer_t *writer, const char *at)
+{
+    int64_t offsets_s[2];
+    struct tm today;
+    zone_skip_name(&at);
+    offsets_s[0] = -zone_take_time(&at);
+    if (*at == '\0' || gmtime_r(&(time_t){writer->from_s}, &today) == NULL) {
+        return TROUPE_OK;
+    }
+    zone_skip_name(&at);
+    offsets_s[1] = *at == ',' ? offsets_s[0] + ZONE_HOUR_S : -zone_take_time(&at);
+    for (int year = today.tm_year - 1; year <= today.tm_year + TRP_ZONE_YEARS; year++) {
+        TROUPE_TRY(zone_add_year(writer, at, year, offsets_s));
+    }
+    return TROUPE_OK;
+}
+
+/* ---- the file -------------------------------------------------------------------------------- */
+
+typedef struct zone_block {
+    trp_view_t times;
+    trp_view_t indexes; /* For each time, that of its type. */
+    trp_view_t types;   /* Each begins with its offset. */
+} zone_block_t;
+
+/* A zone with leap seconds is refused, because its times are not those of the system's clock. */
+static troupe_err_t zone_take_block(trp_view_t *file, size_t time_size, zone_block_t *ret_block)
+{
+    enum { UT_FLAGS, STANDARD_FLAGS, LEAP_SECONDS, TIMES, TYPES, LETTERS, COUNTS };
+    const uint8_t *bytes = NULL;
+    size_t lens[COUNTS];
+    TROUPE_TRY(trp_view_take(file, ZONE_HEADER_SIZE, &bytes));
+    for (size_t i = 0; i < COUNTS; i++) {
+        lens[i] = trp_load_be32(bytes + ZONE_HEADER_SIZE - (COUNTS - i) * sizeof(uint32_t));
+    }
+    if (memcmp(bytes, "TZif", 4) != 0 || lens[LEAP_SECONDS] != 0 || lens[TYPES] == 0) {
+        return TROUPE_EPROTOCOL;
+    }
+    TROUPE_TRY(trp_view_take_view(file, lens[TIMES] * time_size, &ret_block->times));
+    TROUPE_TRY(trp_view_take_view(file, lens[TIMES], &ret_block->indexes));
+    TROUPE_TRY(trp_view_take_view(file, lens[TYPES] * ZONE_TYPE_SIZE, &ret_block->types));
+    return trp_view_take(file, lens[LETTERS] + lens[STANDARD_FLAGS] + lens[UT_FLAGS], &bytes);
+}
+
+/* A file has its list twice, first with times of 32 bits. */
+troupe_err_t trp_zone_parse(trp_view_t file, int64_t now_s, trp_buf_t *rules)
+{
+    zone_writer_t writer = {rules, now_s - 2 * TRP_ZONE_DAY_S, INT64_MIN};
+    zone_block_t block;
+    char line[ZONE_LINE_SIZE] = "";
+    TROUPE_TRY(zone_take_block(&file, sizeof(int32_t), &block));
+    TROUPE_TRY(zone_take_block(&file, sizeof(int64_t), &block));
+    TROUPE_TRY(zone_add(&writer, INT64_MIN, (int32_t)trp_load_be32(block.types.data)));
+    for (size_t i = 0; i < block.indexes.size; i++) {
+        const size_t type_at = (size_t)block.indexes.data[i] * ZONE_TYPE_SIZE;
+        if (type_at >= block.types.size) {
+            return TROUPE_EPROTOCOL;
+        }
+        writer.listed_s = (int64_t)trp_load_be64(block.times.data + i * sizeof(int64_t));
+        TROUPE_TRY(
+            zone_add(&writer, writer.listed_s, (int32_t)trp_load_be32(block.types.data + type_at)));
+    }
+    if (file.size < 2 || file.size > sizeof(line)) {
+        return TROUPE_EPROTOCOL;
+    }
+    memcpy(line, file.data + 1, file.size - 2); /* It lies between two line feeds. */
+    return zone_add_line(&writer, line);
+}
+
+/* A name has no dots, so it cannot leave the folder. */
+troupe_err_t trp_zone_load(const char *name, int64_t now_s, trp_buf_t *rules)
+{
+    const char *folder = getenv("TZDIR"); /* NOLINT(concurrency-mt-unsafe): as libc reads it. */
+    char path[PATH_MAX];
+    char *bytes = NULL;
+    size_t size = 0;
+    if (strcmp(name, "UTC") == 0) {
+        return TROUPE_OK;
+    }
+    if (name[strspn(name, ZONE_LETTERS "0123456789/_+-")] != '\0') {
+        return TROUPE_ENOENT;
+    }
+    (void)trp_text_format(path, sizeof(path), "%s/%s",
+                          folder != NULL && folder[0] != '\0' ? folder : ZONE_FOLDER, name);
+    troupe_err_t err = trp_file_read(path, ZONE_FILE_SIZE_MAX, &bytes, &size);
+    if (err == TROUPE_OK) {
+        err = trp_zone_parse(trp_view_make(bytes, size), now_s, rules);
+    }
+    trp_free(bytes);
+    return err == TROUPE_OK || err == TROUPE_ENOMEM ? err : TROUPE_ENOENT;
+}

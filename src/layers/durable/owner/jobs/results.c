@@ -1,0 +1,561 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Stores the results of jobs, answers the requests for them, and removes expired ones. */
+
+#include "durable/owner/jobs/results.h"
+
+#include <troupe/timer.h>
+
+#include "base/clock.h"
+#include "base/copy.h"
+#include "base/memory.h"
+#include "base/random.h"
+#include "entity/fence/rows.h"
+#include "entity/state/journal.h"
+
+#define RESULTS_NAME_SIZE 16u
+#define RESULTS_WAITING_MAX 65536u
+#define RESULTS_READING_MAX 1024u
+#define RESULTS_TIMER 3u /* The cursors and the followers have the lower keys. */
+#define RESULTS_WAKE_PAUSE_NS                                                                      \
+    (20 * TRP_NS_PER_MS)              /* Waits that end within this time end together. */
+#define RESULTS_SWEEP_PAUSE_MS 60000u /* Between two sweeps, also if one was cut short. */
+#define RESULTS_NEVER UINT64_MAX
+
+/* The values are stored. */
+enum { RESULTS_DONE = 1, RESULTS_DEAD, RESULTS_RESENT };
+
+typedef struct results_cell {
+    uint64_t id;
+    uint64_t seq;
+    uint64_t time_ms;
+    uint64_t kind;
+    uint64_t resent_seq;           /* Only for that kind. */
+    trp_durable_new_entry_t value; /* For a dead letter, its body is the error. */
+} results_cell_t;
+
+typedef struct results_request {
+    trp_node_link_t link;
+    trp_multimap_link_t by_seq;
+    troupe_ref_t asker;
+    uint64_t seq; /* After a resend, the job's present number. */
+    uint64_t until_ns;
+    trp_view_t consumer;
+    uint8_t name[];
+} results_request_t;
+
+#define RESULTS_REQUEST_OF(at) TRP_CONTAINER_OF(at, results_request_t, link)
+
+/* ---- cells ----------------------------------------------------------------------------------- */
+
+/* The row's name points into `name`. */
+static troupe_store_row_t results_row(const trp_durable_topic_t *topic, uint64_t id, uint64_t seq,
+                                      uint8_t name[RESULTS_NAME_SIZE])
+{
+    trp_store_be64(name, id);
+    trp_store_be64(name + sizeof(id), seq);
+    return (troupe_store_row_t){.shard = TRP_STORE_RESULTS_SHARD,
+                                .key = trp_durable_text(topic->gauge.topic),
+                                .name = {(const char *)name, RESULTS_NAME_SIZE}};
+}
+
+/* A malformed cell gets the kind 0. */
+static results_cell_t results_read_cell(const troupe_store_row_t *row)
+{
+    results_cell_t cell = {.value = {.version = row->version,
+                                     .type = trp_durable_view(row->type),
+                                     .body = trp_durable_view(row->body)}};
+    trp_view_t *body = &cell.value.body;
+    if (row->name.size != RESULTS_NAME_SIZE) {
+        return cell;
+    }
+    cell.id = trp_load_be64(row->name.data);
+    cell.seq = trp_load_be64(row->name.data + sizeof(cell.id));
+    bool is_good =
+        trp_durable_take_numbers(body, (uint64_t *const[]){&cell.time_ms, &cell.kind}, 2) &&
+        cell.kind <= RESULTS_RESENT && row->type.size <= TROUPE_TYPE_NAME_SIZE_MAX &&
+        body->size <= (cell.kind == RESULTS_DONE ? TRP_DURABLE_WRAPPED_SIZE_MAX
+                                                 : TROUPE_ENTRY_ERROR_SIZE_MAX);
+    if (is_good && cell.kind == RESULTS_RESENT) {
+        is_good =
+            trp_view_take_varint(body, &cell.resent_seq) == TROUPE_OK && cell.resent_seq > cell.seq;
+    }
+    if (!is_good) {
+        cell.kind = 0;
+    }
+    return cell;
+}
+
+/* After a load, the time of the stored timer is not known, so a sweep soon finds it. */
+static troupe_err_t results_sweep_by(trp_durable_topic_t *topic, uint64_t time_ms)
+{
+    trp_durable_results_t *results = &topic->results;
+    if (results->sweep_ms == 0) {
+        time_ms = trp_min(time_ms, trp_clock_wall_ms() + RESULTS_SWEEP_PAUSE_MS);
+    } else if (results->sweep_ms <= time_ms) {
+        return TROUPE_OK;
+    }
+    results->sweep_ms = time_ms;
+    return results->is_sweeping ? TROUPE_OK
+                                : trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_RESULTS,
+                                                            TRP_DURABLE_EXPIRE, time_ms);
+}
+
+static troupe_err_t results_write(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                                  const results_cell_t *cell)
+{
+    uint8_t name[RESULTS_NAME_SIZE];
+    const uint64_t numbers[] = {cell->time_ms, cell->kind, cell->resent_seq};
+    trp_buf_clear(&topic->cell);
+    TROUPE_TRY(
+        trp_durable_put_numbers(&topic->cell, numbers, cell->kind == RESULTS_RESENT ? 3 : 2));
+    TROUPE_TRY(trp_buf_append(&topic->cell, cell->value.body.data, cell->value.body.size));
+    troupe_store_row_t row = results_row(topic, cursor->results.id, cell->seq, name);
+    row.op = TROUPE_STORE_PUT;
+    row.type = trp_durable_text(cell->value.type);
+    row.version = cell->value.version;
+    row.body = trp_durable_text(trp_buf_view(&topic->cell));
+    TROUPE_TRY(trp_journal_write(topic->self, &row));
+    if (topic->results.is_sweeping && !trp_seq_set_has(&topic->results.written, cell->seq)) {
+        TROUPE_TRY(trp_seq_set_add(&topic->results.written, cell->seq));
+    }
+    return results_sweep_by(topic, cell->time_ms +
+                                       trp_max(cursor->results.age_ms, RESULTS_SWEEP_PAUSE_MS));
+}
+
+/* ---- a consumer's setting -------------------------------------------------------------------- */
+
+static troupe_err_t results_save_setting(trp_durable_topic_t *topic, const trp_cursor_t *cursor)
+{
+    const trp_cursor_results_t *setting = &cursor->results;
+    const uint64_t numbers[] = {setting->id, setting->age_ms, setting->is_on};
+    const trp_view_t consumer = cursor->gauge.consumer;
+    uint8_t name[1 + TROUPE_DURABLE_NAME_SIZE_MAX] = {TRP_DURABLE_CELL_RESULTS};
+    trp_copy(name + 1, consumer.data, consumer.size);
+    return trp_durable_log_put(topic, trp_view_make(name, 1 + consumer.size), numbers,
+                               setting->id != 0 ? TRP_ARRAY_LEN(numbers) : 0,
+                               trp_view_make(NULL, 0));
+}
+
+troupe_err_t trp_results_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
+{
+    trp_cursor_t *cursor =
+        trp_cursor_find(topic, trp_view_make(row->name.data + 1, row->name.size - 1));
+    trp_view_t body = trp_durable_view(row->body);
+    if (cursor == NULL) {
+        return TROUPE_OK;
+    }
+    trp_cursor_results_t *setting = &cursor->results;
+    uint64_t *const numbers[] = {&setting->id, &setting->age_ms, &setting->is_on};
+    return trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) &&
+                   setting->age_ms <= UINT32_MAX
+               ? TROUPE_OK
+               : TROUPE_EBODY;
+}
+
+/* The results of a consumer that stores no further ones keep their age. */
+troupe_err_t trp_results_configure(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                   uint64_t age_ms)
+{
+    trp_cursor_results_t *setting = &cursor->results;
+    if (age_ms == (setting->is_on != 0 ? setting->age_ms : 0)) {
+        return TROUPE_OK;
+    }
+    setting->is_on = age_ms != 0;
+    if (age_ms != 0 && age_ms < setting->age_ms) {
+        TROUPE_TRY(results_sweep_by(topic, trp_clock_wall_ms() + RESULTS_SWEEP_PAUSE_MS));
+    }
+    if (age_ms != 0) {
+        setting->age_ms = age_ms;
+    }
+    while (setting->id == 0) {
+        TROUPE_TRY(trp_random_system(&setting->id, sizeof(setting->id)));
+        setting->id >>= 1; /* A sweep goes on at the next id. */
+    }
+    return results_save_setting(topic, cursor);
+}
+
+troupe_err_t trp_results_clear(trp_durable_topic_t *topic, trp_cursor_t *cursor)
+{
+    if (cursor->results.id == 0) {
+        return TROUPE_OK;
+    }
+    cursor->results = (trp_cursor_results_t){0};
+    TROUPE_TRY(results_save_setting(topic, cursor));
+    return results_sweep_by(topic, trp_clock_wall_ms());
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+/* UNKNOWN: the job is over, so only its cell can tell more. `cursor` may be NULL. */
+static troupe_job_state_t results_state(const trp_durable_topic_t *topic,
+                                        const trp_cursor_t *cursor, uint64_t seq)
+{
+    const bool is_in_log = seq > topic->entries.expired && seq <= topic->entries.last;
+    if (cursor == NULL) {
+        return is_in_log ? TROUPE_JOB_NO_CONSUMER : TROUPE_JOB_UNKNOWN;
+    }
+    const trp_window_t *window = &cursor->window;
+    const trp_window_slot_t *slot = trp_window_find(window, seq);
+    if (slot != NULL && trp_window_is_held(slot)) {
+        return TROUPE_JOB_RUNNING;
+    }
+    if (slot != NULL) {
+        return slot->failures > 0 ? TROUPE_JOB_RETRYING : TROUPE_JOB_WAITING;
+    }
+    if (is_in_log && trp_seq_set_has(&window->parked.retries, seq)) {
+        return TROUPE_JOB_RETRYING;
+    }
+    const bool waits = seq > window->high || trp_seq_set_has(&window->parked.blocked, seq);
+    return is_in_log && waits ? TROUPE_JOB_WAITING : TROUPE_JOB_UNKNOWN;
+}
+
+static trp_durable_outcome_t results_outcome(const results_cell_t *cell)
+{
+    if (cell->kind == RESULTS_DEAD) {
+        return (trp_durable_outcome_t){.state = TROUPE_JOB_DEAD, .error = cell->value.body};
+    }
+    trp_durable_outcome_t outcome = {.state = TROUPE_JOB_DONE,
+                                     .value = trp_durable_entry_of(&cell->value)};
+    outcome.value.seq = cell->seq;
+    outcome.value.time_ms = cell->time_ms;
+    return outcome;
+}
+
+/* This function and the next three take over a request that is in no list. */
+static troupe_err_t results_answer(trp_durable_topic_t *topic, results_request_t *request,
+                                   trp_durable_outcome_t outcome)
+{
+    const troupe_ref_t asker = request->asker;
+    trp_free(request);
+    return trp_durable_answer(
+        topic, asker, &(trp_durable_frame_t){.op = TRP_DURABLE_OUTCOME, .outcome = outcome});
+}
+
+static troupe_err_t results_refuse(const trp_durable_topic_t *topic, results_request_t *request,
+                                   troupe_err_t error)
+{
+    trp_durable_refuse(topic, request->asker, error);
+    trp_free(request);
+    return TROUPE_OK;
+}
+
+static troupe_err_t results_wake_by(trp_durable_topic_t *topic, uint64_t wake_ns);
+
+static troupe_err_t results_wait(trp_durable_topic_t *topic, results_request_t *request)
+{
+    trp_durable_results_t *results = &topic->results;
+    if (results->waiting_len == RESULTS_WAITING_MAX || !trp_multimap_reserve(&results->by_seq, 1)) {
+        return results_refuse(topic, request, TROUPE_EBUSY);
+    }
+    trp_list_push_back(&results->waiting, &request->link);
+    trp_multimap_add(&results->by_seq, &request->by_seq, request->seq);
+    results->waiting_len++;
+    return results_wake_by(topic, request->until_ns);
+}
+
+static troupe_err_t results_on_cell(troupe_actor_t *self, void *state, trp_view_t rows,
+                                    bool is_full, void *context);
+
+static troupe_err_t results_look(trp_durable_topic_t *topic, results_request_t *request)
+{
+    uint8_t name[RESULTS_NAME_SIZE];
+    const trp_cursor_t *cursor = trp_cursor_find(topic, request->consumer);
+    const troupe_job_state_t state = results_state(topic, cursor, request->seq);
+    if (state != TROUPE_JOB_UNKNOWN && troupe_now(topic->self) < request->until_ns) {
+        return results_wait(topic, request);
+    }
+    if (state != TROUPE_JOB_UNKNOWN || cursor == NULL || cursor->results.id == 0) {
+        return results_answer(topic, request, (trp_durable_outcome_t){.state = state});
+    }
+    if (topic->results.reading_len == RESULTS_READING_MAX) {
+        return results_refuse(topic, request, TROUPE_EBUSY);
+    }
+    trp_list_push_back(&topic->results.reading, &request->link);
+    topic->results.reading_len++;
+    const troupe_store_query_t query = {
+        TROUPE_STORE_CELLS, results_row(topic, cursor->results.id, request->seq, name), 1, 1};
+    return trp_journal_read_partly(topic->self, &query, results_on_cell, request);
+}
+
+static troupe_err_t results_on_cell(troupe_actor_t *self TRP_UNUSED, void *state, trp_view_t rows,
+                                    bool is_full, void *context)
+{
+    trp_durable_topic_t *topic = state;
+    results_request_t *request = context;
+    const trp_cursor_t *cursor = trp_cursor_find(topic, request->consumer);
+    const trp_durable_outcome_t unknown = {.state = TROUPE_JOB_UNKNOWN};
+    troupe_store_row_t row;
+    trp_list_remove(&request->link);
+    topic->results.reading_len--;
+    if (!trp_rows_take(&rows, &row)) {
+        return is_full ? results_refuse(topic, request, TROUPE_EBODY)
+                       : results_answer(topic, request, unknown);
+    }
+    const results_cell_t cell = results_read_cell(&row);
+    if (cursor == NULL || cell.id != cursor->results.id || cell.seq != request->seq) {
+        return results_answer(topic, request, unknown);
+    }
+    if (cell.kind == 0) {
+        return results_refuse(topic, request, TROUPE_EBODY);
+    }
+    if (cell.kind == RESULTS_RESENT) {
+        request->seq = cell.resent_seq;
+        return results_look(topic, request);
+    }
+    const bool has_expired =
+        trp_clock_add(cell.time_ms, cursor->results.age_ms) <= trp_clock_wall_ms();
+    return results_answer(topic, request, has_expired ? unknown : results_outcome(&cell));
+}
+
+troupe_err_t trp_results_receive(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
+{
+    results_request_t *request = trp_alloc(sizeof(*request) + frame->consumer.size);
+    if (request == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *request = (results_request_t){.asker = troupe_sender(topic->self),
+                                   .seq = frame->result.seq,
+                                   .until_ns = troupe_now(topic->self) +
+                                               trp_clock_from_ms(frame->result.wait_ms),
+                                   .consumer = {request->name, frame->consumer.size}};
+    trp_copy(request->name, frame->consumer.data, frame->consumer.size);
+    return results_look(topic, request);
+}
+
+/* ---- waiting --------------------------------------------------------------------------------- */
+
+static troupe_err_t results_wake_by(trp_durable_topic_t *topic, uint64_t wake_ns)
+{
+    uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
+    if (topic->results.wake_ns != 0 && topic->results.wake_ns <= wake_ns) {
+        return TROUPE_OK;
+    }
+    const trp_view_t wake =
+        trp_durable_signal(&(trp_durable_frame_t){.op = TRP_DURABLE_WAKE}, bytes);
+    topic->results.wake_ns = wake_ns;
+    return troupe_timer_once(topic->self, RESULTS_TIMER, trp_clock_left_ms(wake_ns), topic->type,
+                             wake.data, wake.size);
+}
+
+static void results_end_wait(trp_durable_results_t *results, results_request_t *request)
+{
+    trp_list_remove(&request->link);
+    trp_multimap_remove(&results->by_seq, &request->by_seq);
+    results->waiting_len--;
+}
+
+/* A job that ends without a verdict, as by a purge or a seek, is noticed here. */
+troupe_err_t trp_results_serve(trp_durable_topic_t *topic)
+{
+    trp_durable_results_t *results = &topic->results;
+    const uint64_t now = troupe_now(topic->self);
+    uint64_t wake_ns = results->wake_ns;
+    if (wake_ns == 0) {
+        return TROUPE_OK;
+    }
+    results->wake_ns = 0;
+    if (now < wake_ns) { /* The WAKE may be that of another timer. */
+        return results_wake_by(topic, wake_ns);
+    }
+    wake_ns = RESULTS_NEVER;
+    TRP_LIST_FOREACH_SAFE (link, &results->waiting) {
+        results_request_t *request = RESULTS_REQUEST_OF(link);
+        if (request->until_ns > now) {
+            wake_ns = trp_min(wake_ns, request->until_ns);
+            continue;
+        }
+        results_end_wait(results, request);
+        TROUPE_TRY(results_look(topic, request));
+    }
+    return wake_ns != RESULTS_NEVER
+               ? results_wake_by(topic, trp_max(wake_ns, now + RESULTS_WAKE_PAUSE_NS))
+               : TROUPE_OK;
+}
+
+void trp_results_init(trp_durable_topic_t *topic)
+{
+    trp_list_init(&topic->results.waiting);
+    trp_list_init(&topic->results.reading);
+}
+
+void trp_results_fini(trp_durable_topic_t *topic)
+{
+    TRP_LIST_FOREACH_SAFE (link, &topic->results.waiting) {
+        (void)!results_refuse(topic, RESULTS_REQUEST_OF(link), TROUPE_EBUSY);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &topic->results.reading) {
+        (void)!results_refuse(topic, RESULTS_REQUEST_OF(link), TROUPE_EBUSY);
+    }
+    trp_hash_table_fini(&topic->results.by_seq);
+    trp_seq_set_fini(&topic->results.written);
+}
+
+/* ---- the end of a job ------------------------------------------------------------------------ */
+
+bool trp_results_lack_room(const trp_durable_topic_t *topic, trp_view_t settlements)
+{
+    trp_durable_settlement_t settlement;
+    while (trp_journal_is_full(topic->self) &&
+           trp_durable_take_settlement(&settlements, &settlement)) {
+        if (settlement.result.size > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* During a deploy, a value may come while a worker without results has set the option. After a late acknowledgement, the
+ * job can still be with another worker, and so its requests go on waiting. */
+static troupe_err_t results_end(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                                results_cell_t *cell)
+{
+    trp_durable_results_t *results = &topic->results;
+    trp_durable_outcome_t outcome = {.state = TROUPE_JOB_UNKNOWN};
+    if (cursor->results.id != 0 && (cursor->results.is_on != 0 || cell->value.type.size > 0)) {
+        cell->time_ms = trp_clock_wall_ms();
+        TROUPE_TRY(results_write(topic, cursor, cell));
+        outcome = results_outcome(cell);
+    }
+    if (results->waiting_len == 0 ||
+        (cell->kind == RESULTS_DONE && trp_window_find(&cursor->window, cell->seq) != NULL)) {
+        return TROUPE_OK;
+    }
+    for (trp_multimap_ring_t ring = trp_multimap_find(&results->by_seq, cell->seq); ring.len > 0;
+         ring.len--) {
+        results_request_t *request = TRP_CONTAINER_OF(ring.first, results_request_t, by_seq);
+        ring.first = ring.first->next;
+        if (trp_view_equal(request->consumer, cursor->gauge.consumer)) {
+            results_end_wait(results, request);
+            TROUPE_TRY(results_answer(topic, request, outcome));
+        }
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_results_note_done(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                                   uint64_t seq, trp_view_t result)
+{
+    if (cursor->results.id == 0 && topic->results.waiting_len == 0) {
+        return TROUPE_OK;
+    }
+    results_cell_t cell = {.seq = seq, .kind = RESULTS_DONE};
+    (void)trp_durable_take_new_entry(&result, &cell.value);
+    return results_end(topic, cursor, &cell);
+}
+
+troupe_err_t trp_results_note_dead(trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                                   uint64_t seq, trp_view_t error)
+{
+    return results_end(topic, cursor,
+                       &(results_cell_t){.seq = seq, .kind = RESULTS_DEAD, .value.body = error});
+}
+
+troupe_err_t trp_results_note_resent(trp_durable_topic_t *topic, trp_view_t consumer,
+                                     uint64_t first_seq, uint64_t seq)
+{
+    const trp_cursor_t *cursor = trp_cursor_find(topic, consumer);
+    const results_cell_t cell = {.seq = first_seq,
+                                 .time_ms = trp_clock_wall_ms(),
+                                 .kind = RESULTS_RESENT,
+                                 .resent_seq = seq};
+    return cursor != NULL && cursor->results.id != 0 ? results_write(topic, cursor, &cell)
+                                                     : TROUPE_OK;
+}
+
+/* ---- the sweep ------------------------------------------------------------------------------- */
+
+static const trp_cursor_t *results_find_cursor(const trp_durable_topic_t *topic, uint64_t id)
+{
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        if (TRP_CURSOR_OF(link)->results.id == id) {
+            return TRP_CURSOR_OF(link);
+        }
+    }
+    return NULL;
+}
+
+/* The cell that leads to a resent job must outlast that job's result. So it is renewed while the job is unfinished, and
+ * then lasts for two ages. */
+static troupe_err_t results_sweep_cell(trp_durable_topic_t *topic, const troupe_store_row_t *row,
+                                       results_cell_t *cell, bool *has_deleted)
+{
+    const uint64_t now_ms = trp_clock_wall_ms();
+    const trp_cursor_t *cursor = cell->kind != 0 ? results_find_cursor(topic, cell->id) : NULL;
+    uint64_t end_ms = cursor != NULL ? trp_clock_add(cell->time_ms, cursor->results.age_ms) : 0;
+    if (cursor != NULL && cell->kind == RESULTS_RESENT && end_ms <= now_ms) {
+        if (results_state(topic, cursor, cell->resent_seq) != TROUPE_JOB_UNKNOWN) {
+            cell->time_ms = now_ms;
+            return results_write(topic, cursor, cell);
+        }
+        end_ms += cursor->results.age_ms + RESULTS_SWEEP_PAUSE_MS;
+    }
+    if (end_ms > now_ms) {
+        return results_sweep_by(topic, trp_max(end_ms, now_ms + RESULTS_SWEEP_PAUSE_MS));
+    }
+    *has_deleted = true;
+    return trp_journal_write(topic->self,
+                             &(troupe_store_row_t){TROUPE_STORE_DELETE, TRP_STORE_RESULTS_SHARD,
+                                                   row->key, .name = row->name});
+}
+
+static troupe_err_t results_sweep_page(troupe_actor_t *self, void *state, trp_view_t rows,
+                                       bool is_full, void *context);
+
+static troupe_err_t results_sweep_from(trp_durable_topic_t *topic, uint64_t id, uint64_t seq)
+{
+    uint8_t name[RESULTS_NAME_SIZE];
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS, results_row(topic, id, seq, name),
+                                        TRP_DURABLE_BATCH_LEN, 8 * TRP_DURABLE_BATCH_SIZE};
+    return trp_journal_read_partly(topic->self, &query, results_sweep_page, NULL);
+}
+
+/* A corrupt page ends the sweep, and the next one tries it again. */
+static troupe_err_t results_sweep_page(troupe_actor_t *self, void *state, trp_view_t rows,
+                                       bool is_full, void *context TRP_UNUSED)
+{
+    trp_durable_topic_t *topic = state;
+    trp_durable_results_t *results = &topic->results;
+    results_cell_t cell = {0};
+    bool has_deleted = false;
+    for (troupe_store_row_t row; trp_rows_take(&rows, &row);) {
+        cell = results_read_cell(&row);
+        if (!trp_seq_set_has(&results->written, cell.seq)) {
+            TROUPE_TRY(results_sweep_cell(topic, &row, &cell, &has_deleted));
+        } else {
+            TROUPE_TRY(results_sweep_by(topic, trp_clock_wall_ms() + RESULTS_SWEEP_PAUSE_MS));
+        }
+    }
+    trp_seq_set_fini(&results->written);
+    results->written = (trp_seq_set_t){0};
+    if (is_full && has_deleted) {
+        return results_sweep_from(topic, cell.id, cell.seq + 1);
+    }
+    if (is_full && cell.id != 0 && cell.id != UINT64_MAX) {
+        return results_sweep_from(topic, cell.id + 1, 0);
+    }
+    if (is_full) {
+        TROUPE_TRY(results_sweep_by(topic, trp_clock_wall_ms() + RESULTS_SWEEP_PAUSE_MS));
+    }
+    results->is_sweeping = false;
+    if (results->sweep_ms == RESULTS_NEVER) {
+        (void)!troupe_entity_timer_cancel(self, TRP_DURABLE_TIMER_RESULTS);
+        return TROUPE_OK;
+    }
+    return trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_RESULTS, TRP_DURABLE_EXPIRE,
+                                     results->sweep_ms);
+}
+
+/* The timer is set at once, in case the owner ends during the sweep. */
+troupe_err_t trp_results_sweep(trp_durable_topic_t *topic)
+{
+    TROUPE_TRY(trp_durable_log_signal_at(topic, TRP_DURABLE_TIMER_RESULTS, TRP_DURABLE_EXPIRE,
+                                         trp_clock_wall_ms() + RESULTS_SWEEP_PAUSE_MS));
+    if (topic->results.is_sweeping) {
+        return TROUPE_OK;
+    }
+    topic->results.is_sweeping = true;
+    topic->results.sweep_ms = RESULTS_NEVER;
+    return results_sweep_from(topic, 0, 0);
+}
