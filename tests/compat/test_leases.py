@@ -57,11 +57,14 @@ def lease_member(url):
 
 # ---- Recording ----
 
+def clock_of_the_future():
+    library, = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+    return f"LD_PRELOAD={library}", "FAKETIME=+100y", "DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"
+
+
 def node_of_the_future(store, program=(TOOL, "node")):
     """A delay ends at a time of day. The writer's clock is a century ahead, so the record does not expire."""
-    library, = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    clock = f"LD_PRELOAD={library}", "FAKETIME=+100y", "DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"
-    return Node(f"--store.url={store}", program=("env", *clock, *program))
+    return Node(f"--store.url={store}", program=("env", *clock_of_the_future(), *program))
 
 
 def write_topics(store, end):

@@ -96,6 +96,7 @@ typedef struct py_consumer {
     bool is_late; /* The incarnation has ended during a handler, and the thread stays outside. */
     uint64_t renewal; /* The last round of py_renew_leases that has seen it. */
     py_job_t job;
+    PyObject *last_value; /* A list of the worker with the result of that job, or with None. */
     bool has_result; /* py_next_job has ended the batch, and the callback must return `result`. */
     troupe_err_t result;
     const troupe_entry_t *entry; /* While the consumer is in the list of busy ones. */
@@ -151,16 +152,46 @@ static PyObject *durable_call(py_consumer_t *consumer, const troupe_entry_t *ent
     return verdict;
 }
 
-/* Takes the handler's result, which is NULL after an exception. */
-static troupe_err_t durable_take_verdict(py_job_t *job, const troupe_entry_t *entry,
+/* Inside the node. A value that cannot be encoded makes a dead letter, as one that the library refuses does. */
+static troupe_err_t durable_set_result(py_consumer_t *consumer, const troupe_entry_t *entry,
+                                       PyObject *value)
+{
+    py_body_t body;
+    if (py_body_open(consumer->node, value, &body)) {
+        const troupe_err_t err = troupe_entry_set_result_with(
+            entry, (troupe_header_list_t){body.headers, body.headers_len}, &body.message);
+        py_body_close(&body);
+        return err;
+    }
+    PyObject *parts[3];
+    PyErr_Fetch(&parts[0], &parts[1], &parts[2]);
+    PyErr_NormalizeException(&parts[0], &parts[1], &parts[2]);
+    PyObject *text = PyUnicode_FromFormat("the result cannot be stored: %S", parts[1]);
+    (void)!troupe_entry_fail(entry, text != NULL ? PyUnicode_AsUTF8AndSize(text, NULL) : NULL);
+    PyErr_Clear();
+    Py_XDECREF(text);
+    for (size_t i = 0; i < 3; i++) {
+        Py_XDECREF(parts[i]);
+    }
+    return troupe_entry_give_up(entry);
+}
+
+/* Takes the handler's verdict, which is NULL after an exception. */
+static troupe_err_t durable_take_verdict(py_consumer_t *consumer, const troupe_entry_t *entry,
                                          PyObject *verdict)
 {
+    py_job_t *job = &consumer->job;
     const char *text = NULL;
     unsigned delay_ms = 0;
     int gives_up = false;
     job->verdict = TROUPE_LEASE_DONE;
     if (verdict == Py_True) {
         return TROUPE_OK;
+    }
+    if (verdict != NULL && PyList_Check(verdict)) {
+        PyObject *value = PyList_GetItem(verdict, 0);
+        (void)PyList_SetItem(consumer->last_value, 0, Py_NewRef(value));
+        return consumer->is_late ? TROUPE_OK : durable_set_result(consumer, entry, value);
     }
     if (verdict == NULL || verdict == Py_None ||
         !PyArg_ParseTuple(verdict, "yIp", &text, &delay_ms, &gives_up)) {
@@ -181,9 +212,8 @@ static troupe_err_t durable_on_entry(const troupe_entry_t *entry, void *context)
     PyEval_RestoreThread(consumer->thread);
     consumer->has_result = false;
     PyObject *verdict = durable_call(consumer, entry);
-    const troupe_err_t err = consumer->has_result
-                                 ? consumer->result
-                                 : durable_take_verdict(&consumer->job, entry, verdict);
+    const troupe_err_t err =
+        consumer->has_result ? consumer->result : durable_take_verdict(consumer, entry, verdict);
     Py_XDECREF(verdict);
     consumer->thread = PyEval_SaveThread();
     return consumer->is_late ? TROUPE_ECANCELED : err;
@@ -208,7 +238,7 @@ PyObject *py_next_job(PyObject *object, PyObject *args)
         return py_none();
     }
     PyObject *job = NULL;
-    consumer->result = durable_take_verdict(&consumer->job, consumer->entry, verdict);
+    consumer->result = durable_take_verdict(consumer, consumer->entry, verdict);
     if (troupe_entry_next(consumer->entry, consumer->result) == TROUPE_OK) {
         job = durable_begin_job(consumer, consumer->entry);
         consumer->result = TROUPE_ECANCELED; /* Counts only if the job cannot begin. */
@@ -216,6 +246,34 @@ PyObject *py_next_job(PyObject *object, PyObject *args)
     consumer->has_result = job == NULL;
     py_node_leave(node);
     return job != NULL || PyErr_Occurred() != NULL ? job : py_none();
+}
+
+/* With the GIL, and inside that incarnation: repeats the verdict on the newest job, with its result. */
+static troupe_err_t durable_repeat_verdict(const py_consumer_t *consumer,
+                                           troupe_node_t *incarnation)
+{
+    const py_job_t *job = &consumer->job;
+    const bool has_value = consumer->options.results && job->verdict == TROUPE_LEASE_DONE;
+    py_body_t body;
+    const bool is_open =
+        has_value && py_body_open(consumer->node, PyList_GetItem(consumer->last_value, 0), &body);
+    if (has_value && !is_open) {
+        PyErr_Clear();
+    }
+    PyThreadState *thread = PyEval_SaveThread();
+    const troupe_err_t err =
+        is_open
+            ? troupe_consumer_settle_with(incarnation, &consumer->options, job->lease,
+                                          (troupe_header_list_t){body.headers, body.headers_len},
+                                          &body.message, DURABLE_SETTLE_MS)
+            : troupe_consumer_settle(incarnation, &consumer->options, job->lease,
+                                     has_value ? TROUPE_LEASE_GIVE_UP : job->verdict,
+                                     DURABLE_SETTLE_MS);
+    PyEval_RestoreThread(thread);
+    if (is_open) {
+        py_body_close(&body);
+    }
+    return err;
 }
 
 /* Gives a late verdict through the next incarnation. Otherwise a finished job would time out, and run again. False: the
@@ -229,11 +287,10 @@ static bool durable_settle(const py_consumer_t *consumer)
         const bool has_joined =
             node->is_running && troupe_node_state(node->node) > TROUPE_NODE_JOINING;
         troupe_node_t *next = has_joined && py_node_enter(node) ? node->node : NULL;
-        PyThreadState *thread = PyEval_SaveThread();
         if (next != NULL) {
-            err = troupe_consumer_settle(next, &consumer->options, consumer->job.lease,
-                                         consumer->job.verdict, DURABLE_SETTLE_MS);
+            err = durable_repeat_verdict(consumer, next);
         }
+        PyThreadState *thread = PyEval_SaveThread();
         if (err != TROUPE_OK) {
             (void)poll(NULL, 0, DURABLE_PAUSE_MS);
         }
@@ -340,8 +397,9 @@ static troupe_err_t durable_run(py_consumer_t *consumer)
 {
     py_job_t *job = &consumer->job;
     if (job->lease.id != 0 && job->told_in != consumer->stops) {
-        const troupe_err_t err = troupe_consumer_settle(
-            consumer->incarnation, &consumer->options, job->lease, job->verdict, DURABLE_SETTLE_MS);
+        PyEval_RestoreThread(consumer->thread);
+        const troupe_err_t err = durable_repeat_verdict(consumer, consumer->incarnation);
+        consumer->thread = PyEval_SaveThread();
         if (err == TROUPE_ETIMEOUT || err == TROUPE_ESTOPPED) {
             return err;
         }
@@ -381,10 +439,11 @@ PyObject *py_consume(PyObject *node, PyObject *args)
     troupe_consumer_options_t *options = &consumer.options;
     PyObject *last_job = NULL;
     unsigned long long start_seq = 0;
-    if (!PyArg_ParseTuple(args, "ssIIIIIKOOY", &options->topic, &options->name, &options->batch_len,
-                          &options->tries_max, &options->ack_timeout_ms, &options->window,
-                          &options->backoff_ms, &start_seq, &consumer.handler, &consumer.on_start,
-                          &last_job) ||
+    if (!PyArg_ParseTuple(args, "ssIIIIIKIOOYO!", &options->topic, &options->name,
+                          &options->batch_len, &options->tries_max, &options->ack_timeout_ms,
+                          &options->window, &options->backoff_ms, &start_seq,
+                          &options->result_age_ms, &consumer.handler, &consumer.on_start, &last_job,
+                          &PyList_Type, &consumer.last_value) ||
         !py_node_enter(consumer.node)) {
         return NULL;
     }
@@ -392,6 +451,7 @@ PyObject *py_consume(PyObject *node, PyObject *args)
         memcpy(&consumer.job, PyByteArray_AsString(last_job), sizeof(consumer.job));
     }
     options->start_seq = start_seq;
+    options->results = options->result_age_ms != 0;
     consumer.incarnation = consumer.node->node;
     consumer.stops = consumer.node->stops;
     troupe_err_t err = durable_open_inbox(&consumer);

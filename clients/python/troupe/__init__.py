@@ -23,11 +23,12 @@ from ._blocking import Actor, Node, Ref, Subscription
 from ._consumer import Consumer
 from ._errors import Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout
 from ._feeds import escape, unescape
+from ._jobs import DeadLetter, Schedule
 from ._message import Entry, Message, Outage, State, StatePage
 
-__all__ = ["Actor", "Consumer", "Duplicate", "Entry", "Error", "Failed", "IdInUse", "Invalid", "Message", "Node",
-           "NotFound", "Outage", "Ref", "Retry", "State", "StatePage", "Stopped", "Subscription", "Timeout", "escape",
-           "unescape"]
+__all__ = ["Actor", "Consumer", "DeadLetter", "Duplicate", "Entry", "Error", "Failed", "IdInUse", "Invalid", "Message",
+           "Node", "NotFound", "Outage", "Ref", "Retry", "Schedule", "State", "StatePage", "Stopped", "Subscription",
+           "Timeout", "escape", "unescape"]
 __version__ = _native.version
 
 for _error in Duplicate, Error, Failed, IdInUse, Invalid, NotFound, Retry, Stopped, Timeout:

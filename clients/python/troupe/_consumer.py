@@ -14,18 +14,19 @@ from typing import TYPE_CHECKING, Any, Literal, Self, cast
 from ._errors import (GRACE, Error, Invalid, Retry, Stopped, check_integer, check_key, check_milliseconds, check_name,
                       check_timeout, wrong_type)
 from ._handlers import check_handler, check_result, log
-from ._message import END, Entry
+from ._message import EMPTY, END, Body, Entry, encode
 
 if TYPE_CHECKING:
     from ._node import BaseNode
 
 WINDOW_MAX = 1024  # TROUPE_CONSUMER_WINDOW_MAX, which also bounds a consumer's waiting workers.
+RESULT_AGE_MS = 86400 * 1000
 TRIES_MAX, TRIES_UNLIMITED = 254, 2**32 - 1
 
 Start = int | Literal["end"]
 Job = tuple[Entry, int, int, str, int, int]  # The entry, its seq, failures, id and missed, and the id of its lease.
 Failure = tuple[bytes, int, bool]  # The text, the delay in milliseconds or 0, and whether the entry is given up.
-Verdict = Failure | bool | None  # True acknowledges the entry, and None gives it back.
+Verdict = Failure | list[Body] | bool | None  # True or its result acknowledges the entry, and None gives it back.
 
 
 def check_tries(tries: float) -> int:
@@ -44,11 +45,17 @@ def check_start(start: Start) -> int:
     return END
 
 
+def check_results(results: float) -> int:
+    """Returns their age in milliseconds, or 0 for none."""
+    return RESULT_AGE_MS if results is True else check_milliseconds("results", results, 2**32 - 1)
+
+
 class Consumer:
     """The workers of a durable topic, from `Node.consume`. They run until this or their node is closed."""
 
     def __init__(self, node: BaseNode, topic: str, name: str, handler: Callable[[Entry], Any], *, workers: int,
-                 batch: int, tries: float, timeout: float, window: int, backoff: float, start: Start) -> None:
+                 batch: int, tries: float, timeout: float, window: int, backoff: float, start: Start,
+                 results: float) -> None:
         for what, value in ("topic", topic), ("name", name):
             check_key(what, check_name(what, value))
         check_handler(handler)
@@ -58,7 +65,8 @@ class Consumer:
             raise Invalid(f"window must be at most {WINDOW_MAX}, not {window}")
         self._options = (check_integer("batch", batch, 32), check_tries(tries),
                          math.ceil(check_timeout(timeout) * 1000), window,
-                         check_milliseconds("backoff", backoff, 2**32 - 1), check_start(start))
+                         check_milliseconds("backoff", backoff, 2**32 - 1), check_start(start), check_results(results))
+        self._has_results = bool(results)
         node._native.check()
         self._node, self._topic, self._name, self._handler = node, topic, name, handler
         self._is_closed = False
@@ -76,10 +84,10 @@ class Consumer:
     def _handle(self, worker: Worker, job: Job) -> Verdict:
         entry = self._entry_of(job)
         try:
-            check_result(self._handler(entry))
+            check_result(value := self._handler(entry))
         except BaseException as error:
             return self._judge(entry, error)
-        return self._judge(entry)
+        return self._accept(entry, value)
 
     def _entry_of(self, job: Job) -> Entry:
         entry = job[0]
@@ -87,10 +95,18 @@ class Consumer:
         entry._given_up, entry._progress = None, functools.partial(self._node._native.progress, lease, entry.seq)
         return entry
 
+    def _accept(self, entry: Entry, value: Any) -> Verdict:
+        """The verdict on an entry whose handler has returned. Another try would not mend a wrong value."""
+        if entry._given_up is not None:
+            return self._judge(entry)
+        try:
+            return [encode(value, None, None)] if self._has_results else True
+        except Exception as error:
+            entry.give_up(f"the result cannot be stored: {error}")
+            return self._judge(entry, error)
+
     def _judge(self, entry: Entry, error: BaseException | None = None) -> Verdict:
-        """The verdict on an entry whose handler has returned, or has raised `error`."""
-        if error is None and entry._given_up is None:
-            return True
+        """The verdict on an entry whose handler has given up, or has raised `error`."""
         text, delay_ms = "", 0
         if isinstance(error, Retry):
             text, delay_ms = str(error), max(error._delay_ms, 1)
@@ -127,11 +143,11 @@ class Worker:
         self.inbox = b""  # The reference of the inbox in which the thread waits.
 
     def run(self) -> None:
-        consumer, node, last_job = self.consumer, self.consumer._node, bytearray()
+        consumer, node, last_job, last_value = self.consumer, self.consumer._node, bytearray(), [EMPTY]
         while not consumer._is_over():
             try:
                 if seq := node._native.consume(consumer._topic, consumer._name, *consumer._options, self.handle,
-                                               self.note_inbox, last_job):
+                                               self.note_inbox, last_job, last_value):
                     node._has_lost_verdict = True
                     log.warning("consumer.unacknowledged: the consumer %s of %s stops without a server, so entry %d "
                                 "may run again", consumer._name, consumer._topic, seq)

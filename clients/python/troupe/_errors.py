@@ -13,7 +13,7 @@ from . import _native
 # The numbers of <troupe/error.h>.
 EINVAL, ENOENT, EEXIST, EFULL, ETOOBIG, ETIMEOUT, ENOACTOR, ENODE, EUNREACHABLE = 1, 2, 3, 4, 6, 7, 8, 9, 10
 EREFUSED, ETYPE, EBODY, ESTOPPED, EVERSION, ENOSUBSCRIBER, ECONFIG, EFAILED = 11, 12, 13, 14, 19, 22, 23, 25
-ERAISED, EMETHOD = 29, 30
+EOVERLOAD, EBUSY, ERAISED, EMETHOD = 5, 16, 29, 30
 
 TIMEOUT_MAX = 86400.0
 GRACE = 1  # The seconds by which the library may be late. Its own timeout comes first, and says more.
@@ -21,9 +21,14 @@ KEY_SIZE_MAX = 255
 
 
 class Error(Exception):
-    """The base of all errors. `code` is the number that <troupe/error.h> has for it."""
+    """The base of all errors. `code` is the number that <troupe/error.h> has for it.
+
+    If `Node.result` has raised it, `state` is the job's: "no_consumer", "waiting", "running" or "retrying" in a
+    Timeout, "dead" in Failed, and "unknown" in NotFound. It is empty if the topic has not answered.
+    """
 
     code = 0
+    state = ""
 
 
 class Timeout(Error, TimeoutError):
