@@ -26,7 +26,7 @@ enum {
     TRP_CELL_HELD = 1 << 4,        /* Takes replies, results and signals only. */
     TRP_CELL_SUSPENDED = 1 << 5,   /* It or a sibling has failed; waits for its supervisor. */
     TRP_CELL_RESTARTING = 1 << 6,  /* Waits for its children to end, or for its back-off. */
-    TRP_CELL_STOPPING = 1 << 7,    /* Takes no more mail; waits for its children to end. */
+    TRP_CELL_ENTITY = 1 << 7,      /* See trp_entity_hooks_t. */
     TRP_CELL_BOUNDED = 1 << 8,     /* Has mailbox limits of its own in `extra`. */
     TRP_CELL_FULL = 1 << 9,        /* Its mailbox has overflowed, and has not drained since. */
     TRP_CELL_IDLE_TIMER = 1 << 10, /* Has a receive timeout. */
@@ -43,7 +43,7 @@ enum {
     TRP_CELL_CONGESTED = 1 << 21,  /* Has so much mail that it may limit its senders. */
     TRP_CELL_PAUSED = 1 << 22,     /* Waits for credit of a congested receiver. */
     TRP_CELL_UNPAUSABLE = 1 << 23, /* See trp_cell_never_pause. */
-    TRP_CELL_ENTITY = 1 << 24,     /* See trp_entity_hooks_t. */
+    TRP_CELL_STOPPING = 1 << 24,   /* Takes no more mail; waits for its children to end. */
     TRP_CELL_ATTACHED = 1 << 25,   /* See trp_cell_attach. */
     TRP_CELL_INDEXED = 1 << 30,    /* Must report each message that leaves its mailbox. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
@@ -368,6 +368,12 @@ static TRP_ALWAYS_INLINE bool trp_cell_is_stateful(const troupe_actor_t *cell)
     /* With a mask, gcc keeps the result in a register, and troupe_tell then needs a stack frame. */
     static_assert(TRP_CELL_STATEFUL == 1 << 15, "the sign bit of the low half");
     return TRP_UNLIKELY((int16_t)cell->flags < 0);
+}
+
+static TRP_ALWAYS_INLINE bool trp_cell_is_entity(const troupe_actor_t *cell)
+{
+    static_assert(TRP_CELL_ENTITY == 1 << 7, "the sign bit of the low byte, for the same reason");
+    return TRP_UNLIKELY((int8_t)cell->flags < 0);
 }
 
 /* Requests a call of the hook `settle` when the current callback returns. */

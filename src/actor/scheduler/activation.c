@@ -220,6 +220,17 @@ static TRP_NOINLINE void activation_ask_entity(trp_dispatcher_t *d, troupe_actor
     trp_message_free(&d->pool, message);
 }
 
+/* Returns false if the question is dealt with already. */
+static TRP_NOINLINE bool activation_admit_question(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                   trp_message_t *message)
+{
+    if (trp_cell_is_entity(cell)) {
+        activation_ask_entity(d, cell, message);
+        return false;
+    }
+    return !activation_skip(d, cell, message);
+}
+
 /* Short local messages have their own branch, in which the compiler folds away half of the work. */
 static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
                                               trp_message_t *message)
@@ -232,11 +243,8 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
         }
     } else if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0) {
         activation_take_other(d, cell, message);
-    } else if ((message->flags & TRP_MESSAGE_DEADLINE) != 0 &&
-               TRP_UNLIKELY((cell->flags & TRP_CELL_ENTITY) != 0)) {
-        activation_ask_entity(d, cell, message);
     } else if (((message->flags & TRP_MESSAGE_DEADLINE) == 0 ||
-                !activation_skip(d, cell, message)) &&
+                activation_admit_question(d, cell, message)) &&
                activation_receive(d, cell, message)) {
         trp_message_free(&d->pool, message);
     }
