@@ -86,7 +86,7 @@ void schedules(troupe_sim_t *sim, troupe::node &node)
 
 } // namespace
 
-int main()
+int main() // NOLINT(bugprone-exception-escape): an exception fails the test.
 {
     troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
     troupe_sim_t *sim = nullptr;

@@ -22,7 +22,7 @@ typedef enum tool_exit {
     TOOL_DOWNED = TRP_EXIT_DOWNED,   /* The cluster downed the node, and it was not to come back. */
 } tool_exit_t;
 
-#define TOOL_FLAGS_MAX 16
+#define TOOL_FLAGS_MAX 24
 #define TOOL_ARGS_MAX 64
 
 typedef enum tool_flag_kind {

@@ -4,6 +4,7 @@
 /* The functions of <troupe/job.h>: a handler gives its job's result, and any thread or actor waits for it. */
 
 #include <troupe/job.h>
+#include <troupe/messages.h>
 
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
