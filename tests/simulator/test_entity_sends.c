@@ -36,6 +36,7 @@ typedef enum form {
     FORMS,
     POISON,
     TWO_HANDLERS,
+    IN_STOP,
 } form_t;
 
 static struct sends_seen {
@@ -219,12 +220,22 @@ static void open_hub(troupe_node_t *node)
     }
 }
 
+static void payer_stop(troupe_actor_t *self, void *state, troupe_err_t reason TRP_UNUSED)
+{
+    if (seen.form == IN_STOP) {
+        CHECK_OK(counter_add(self, state));
+        CHECK_OK(troupe_publish(self, seen.topic, TROUPE_TYPE_TEXT, "paid", 4));
+    }
+}
+
 /* ---- the cases ------------------------------------------------------------------------------- */
 
 static void begin(form_t form)
 {
-    static const troupe_behavior_t payer = {
-        .size = sizeof(payer), .state_size = sizeof(uint64_t), .receive = payer_receive};
+    static const troupe_behavior_t payer = {.size = sizeof(payer),
+                                            .state_size = sizeof(uint64_t),
+                                            .receive = payer_receive,
+                                            .stop = payer_stop};
     static const troupe_behavior_t listener = {.size = sizeof(listener),
                                                .init = listener_init,
                                                .receive = listener_receive,
@@ -283,6 +294,14 @@ static void every_form_of_send_waits_for_the_commit(void)
     }
 }
 
+static void a_publish_beside_a_last_save_reaches_the_actors_of_a_stopping_node(void)
+{
+    begin(IN_STOP);
+    CHECK_OK(troupe_node_stop(troupe_sim_node(scene.sim, 0), TROUPE_STOP_DEFAULT));
+    CHECK_EQ_U64(seen.news, 1);
+    scene_end();
+}
+
 static void no_form_of_send_tells_of_a_write_that_was_discarded(void)
 {
     for (form_t form = 0; form < FORMS; form++) {
@@ -334,6 +353,7 @@ static void a_failure_after_the_end_of_a_handler_discards_only_what_follows(void
 
 static const check_case_t cases[] = {
     CHECK_CASE(every_form_of_send_waits_for_the_commit),
+    CHECK_CASE(a_publish_beside_a_last_save_reaches_the_actors_of_a_stopping_node),
     CHECK_CASE(no_form_of_send_tells_of_a_write_that_was_discarded),
     CHECK_CASE(no_form_of_send_tells_of_a_write_that_the_store_has_refused),
     CHECK_CASE(a_poison_stays_behind_the_entitys_tells),

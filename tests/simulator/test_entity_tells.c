@@ -120,6 +120,29 @@ static void tells_wait_through_a_long_outage_of_the_database(void)
     }
 }
 
+static void tells_that_fill_the_space_in_an_outage_stay(void)
+{
+    static const char large[1024 * 1024];
+    prepare(1);
+    scene_begin();
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, TROUPE_SIM_ALL, true));
+    troupe_sim_sleep(scene.sim, 20000);
+    tell_each_key(0, "add");
+    troupe_kind_t *kind = NULL;
+    REQUIRE_OK(troupe_kind_open(troupe_sim_node(scene.sim, 0), KIND, &kind));
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; i < 100 && err == TROUPE_OK; i++) {
+        err = troupe_inbox_entity_tell(scene.inboxes[0], troupe_entity(kind, "large"),
+                                       TROUPE_TYPE_BLOB, large, sizeof(large), 1000);
+    }
+    CHECK(err != TROUPE_OK);
+    troupe_sim_sleep(scene.sim, 100000);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, TROUPE_SIM_ALL, false));
+    troupe_sim_sleep(scene.sim, 10000);
+    CHECK_EQ_U64(sum_of_keys(0), KEYS);
+    scene_end();
+}
+
 static void tells_to_a_mistyped_kind_give_way_when_the_space_is_used_up(void)
 {
     static const char large[1024 * 1024];
@@ -257,6 +280,7 @@ static void on_the_last_server_a_tell_from_a_stop_callback_returns_an_error(void
 
 static const check_case_t cases[] = {
     CHECK_CASE(tells_wait_through_a_long_outage_of_the_database),
+    CHECK_CASE(tells_that_fill_the_space_in_an_outage_stay),
     CHECK_CASE(tells_to_a_mistyped_kind_give_way_when_the_space_is_used_up),
     CHECK_CASE(an_early_stop_waits_for_the_nodes_own_kinds),
     CHECK_CASE(the_last_server_lets_its_entities_finish_their_tells_to_each_other),

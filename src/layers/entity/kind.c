@@ -164,6 +164,14 @@ bool trp_kind_is_over(troupe_kind_t *kind)
     return !is_offered;
 }
 
+bool trp_kind_has_offers(troupe_kind_t *kind)
+{
+    pthread_mutex_lock(&kind->entities->mutex);
+    const bool has_offers = kind->config != NULL || kind->offers.size > 0;
+    pthread_mutex_unlock(&kind->entities->mutex);
+    return has_offers;
+}
+
 troupe_kind_info_t trp_kind_describe(troupe_kind_t *kind)
 {
     troupe_kind_info_t info = {.name = kind->name,
