@@ -38,7 +38,7 @@ TROUPE_API troupe_err_t troupe_presence_list(troupe_node_t *node, const char *pa
 
 /* Sends the caller a message for each present topic that matches, then the marker of <troupe/caught_up.h>, and then a
  * message whenever the count of such a topic changes. A slow caller gets only each topic's latest count, so its view
- * always comes to equal the list.
+ * always comes to equal the list. If the node has yet to join, or is away, the messages begin once it is up.
  *
  * A child of the caller, the *watcher*, sends the messages. It ends when the caller ends or restarts, or by troupe_kill,
  * and takes its unread messages along. `ret_watcher` may be NULL. Also the errors of troupe_spawn. */

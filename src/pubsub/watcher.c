@@ -18,12 +18,14 @@
 #define WATCHER_SLICES_MAX 8u /* Of a scan, in one callback. */
 /* The directory's lock is not fair, so a scan without rests would keep other threads out until its end. */
 #define WATCHER_REST_MS 1u
+#define WATCHER_JOIN_LOOK_MS 20u
 
 typedef struct topic_watcher {
     trp_pubsub_t *pubsub;
     trp_presence_watch_t *watch;
     trp_presence_news_t news; /* Taken from the watch, and not sent yet. */
     trp_feed_t feed;
+    bool has_joined; /* Before that, the marker would come ahead of the other nodes' topics. */
 } watcher_t;
 
 static troupe_err_t watcher_type(troupe_node_t *node, troupe_type_t *ret_type)
@@ -59,6 +61,10 @@ static troupe_err_t watcher_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message TRP_UNUSED)
 {
     watcher_t *watcher = state;
+    if (!watcher->has_joined && atomic_load(&watcher->pubsub->is_joining)) {
+        return troupe_timer_once(self, 0, WATCHER_JOIN_LOOK_MS, TROUPE_TYPE_BYTES, NULL, 0);
+    }
+    watcher->has_joined = true;
     for (uint32_t slices = 0; !atomic_load(&watcher->pubsub->is_stopping);) {
         if (watcher_send(self, watcher) != TROUPE_OK) {
             return trp_feed_pause(self, &watcher->feed);

@@ -294,6 +294,21 @@ static void an_actor_that_restarts_hears_nothing_from_its_old_watcher(void)
     stage_end();
 }
 
+static void the_marker_waits_until_the_node_has_joined(void)
+{
+    begin(TROUPE_SPLIT_DEFAULT);
+    come(0, 0, 100);
+    REQUIRE_OK(troupe_sim_stop(stage.sim, 2));
+    stage_sleep(5000);
+    REQUIRE_OK(troupe_sim_start(stage.sim, 2));
+    REQUIRE(!troupe_node_is_up(stage_node(2)));
+    watch(2);
+    stage_sleep(10000);
+    check_view(2, 100);
+    CHECK_EQ_U64(view.len_at_marker, 100);
+    stage_end();
+}
+
 static void the_names_of_a_closed_watch_are_freed(void)
 {
     troupe_pubsub_stats_t stats = {.size = sizeof(stats)};
@@ -385,6 +400,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_slow_watcher_gets_only_the_latest_state),
     CHECK_CASE(a_small_mailbox_loses_no_change),
     CHECK_CASE(an_actor_that_restarts_hears_nothing_from_its_old_watcher),
+    CHECK_CASE(the_marker_waits_until_the_node_has_joined),
     CHECK_CASE(the_names_of_a_closed_watch_are_freed),
     CHECK_CASE(a_thread_watches_through_an_inbox),
     CHECK_CASE(a_malformed_pattern_is_refused),
