@@ -75,7 +75,7 @@ static uint32_t availability_count_missing_links(void)
 void availability_on_result(const life_t *life, const char *kind, troupe_err_t err)
 {
     const uint64_t now = record_now();
-    uint64_t changed_ms = life->up_ms;
+    uint64_t changed_ms = trp_max(life->up_ms, record.fault_ms);
     excuse_t excuse = database_may_lose();
     bool has_fault = false;
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {

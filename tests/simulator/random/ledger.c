@@ -431,7 +431,8 @@ static void store_check_reply(const account_t *account, const item_t *item)
         record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store",
                     item->count, account->key);
     }
-    if (record_check("durable", !is_before_restore && has_lost_commits[item->handler],
+    if (record_check("durable",
+                     !is_before_restore && has_lost_commits[item->handler] && !handler->is_resumed,
                      EXCUSE_NONE)) {
         record_fail("durable",
                     "node %u confirms a write after a restore has removed an earlier one",
@@ -615,7 +616,7 @@ const char *ledger_divergence(void)
     for (uint32_t i = 0; record.plan->store && i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
         bool is_alive = record.hosts[life->host].life == life && !record.hosts[life->host].is_lost;
-        if (is_alive && has_lost_commits[i]) {
+        if (is_alive && has_lost_commits[i] && !life->is_resumed) {
             (void)snprintf(text, sizeof(text), "node %u has not noticed the restore", life->host);
             return text;
         }

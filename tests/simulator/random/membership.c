@@ -588,6 +588,7 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     }
     life->is_removed |= !life->is_guest && strcmp(line->event, "cluster.event") == 0 &&
                         strcmp(line->fields[0].value, "self_removed") == 0;
+    life->is_resumed |= strcmp(line->event, "store.resumed") == 0;
     life->has_lost_servers |= strcmp(line->event, "node.servers_lost") == 0;
     life->has_joined |= strcmp(line->event, "cluster.event") == 0;
     life->doubts_store |= strcmp(line->event, "cluster.waiting") == 0 &&

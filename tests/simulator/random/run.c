@@ -313,6 +313,7 @@ static void run_on_begin(const trp_fault_t *fault)
         plan_print_fault(fault, stdout);
         printf("\n");
     }
+    record.fault_ms = record_now();
     database_on_begin(fault);
     for (uint32_t from = 0; from < record.plan->nodes; from++) {
         if (has(fault->from, from) &&

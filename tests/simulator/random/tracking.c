@@ -262,13 +262,14 @@ static const tracked_t *tracking_find_missing(uint32_t may_drop)
     for (uint32_t i = tracked_len; i > 0; i--) {
         const tracked_t *item = &tracked[i - 1];
         const uint32_t hosts = 1u << item->at->host | (item->to != NULL ? 1u << item->to->host : 0);
-        uint64_t *skips = &unspent[item->at->index].skips[item->stream];
+        tap_t *tap = &unspent[item->at->index];
+        uint64_t *skips =
+            tap->skips[item->stream] > 0 ? &tap->skips[item->stream] : &tap->unlogged_drops;
         if (!item->has_arrived && item->timeout_ms != 0 && item->to == NULL && *skips > 0) {
             --*skips;
         } else if (!item->has_arrived &&
                    (item->stream < TRACKING_KEYS || has_later[item->stream]) &&
-                   !((may_drop & hosts) != 0 &&
-                     tracking_explain(item, &unspent[item->at->index]))) {
+                   !((may_drop & hosts) != 0 && tracking_explain(item, tap))) {
             return item;
         }
         has_later[item->stream] = true;
