@@ -21,8 +21,9 @@ TROUPE_BEGIN_DECLS
 typedef struct troupe_follow_options {
     size_t size; /* sizeof(troupe_follow_options_t) */
     const char *topic;
-    uint64_t last;      /* Begins with up to so many of the stored entries. */
-    uint64_t after_seq; /* Not 0: begins after this number instead. */
+    uint64_t last; /* Begins with up to so many of the stored entries. */
+    uint64_t
+        first_seq; /* Not 0: begins with this number instead. To resume, add 1 to a saved `seq`. */
 } troupe_follow_options_t;
 
 #define TROUPE_FOLLOW_OPTIONS_INIT                                                                 \

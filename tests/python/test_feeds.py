@@ -72,6 +72,8 @@ def a_follower_gets_each_entry_once_through_a_restart_and_its_own_failure():
             assert take(events, 2) == [(3, 3, {}), (4, 4, {})]
         node.follow("flags", lambda entry: events.put(entry.seq), after=2)
         assert take(events, 2) == [3, 4] and events.empty()
+        node.follow("flags", lambda entry: events.put(entry.seq), after=0)
+        assert take(events, 4) == [1, 2, 3, 4]
 
 
 @case

@@ -13,14 +13,14 @@ static troupe_caught_up_t marker;
 static uint32_t markers;
 static uint32_t len_at_marker;
 
-static void follow(troupe_node_t *node, uint64_t last, uint64_t after_seq)
+static void follow(troupe_node_t *node, uint64_t last, uint64_t first_seq)
 {
     troupe_inbox_close(&inbox);
     memset(&seen, 0, sizeof(seen));
     markers = 0;
     REQUIRE_OK(troupe_inbox_open(node, NULL, &inbox));
     REQUIRE_OK(troupe_inbox_durable_follow(
-        inbox, TROUPE_WITH(follow, .topic = TOPIC, .last = last, .after_seq = after_seq), NULL));
+        inbox, TROUPE_WITH(follow, .topic = TOPIC, .last = last, .first_seq = first_seq), NULL));
 }
 
 static void take(troupe_node_t *node, const troupe_message_t *message)
@@ -76,11 +76,11 @@ static void it_begins_after_a_saved_number_and_reports_what_has_expired(void)
 {
     troupe_node_t *node = begin(check_seed());
     publish(node, 1, 10);
-    follow(node, 1, 7);
+    follow(node, 1, 8);
     read_all(node, 1000);
     check_run(&seen, 8, 10);
     REQUIRE_OK(troupe_durable_purge(node, TOPIC, 6, PATIENCE_MS));
-    follow(node, 0, 2);
+    follow(node, 0, 3);
     read_all(node, 1000);
     check_run(&seen, 7, 10);
     CHECK(seen.missed == 4 && marker.missed == 0);
@@ -88,7 +88,7 @@ static void it_begins_after_a_saved_number_and_reports_what_has_expired(void)
     read_all(node, 1000);
     CHECK(seen.len == 4 && seen.missed == 0);
     REQUIRE_OK(troupe_durable_purge(node, TOPIC, 10, PATIENCE_MS));
-    follow(node, 0, 7);
+    follow(node, 0, 8);
     read_all(node, 1000);
     CHECK(seen.len == 0 && markers == 1 && marker.seq == 10 && marker.missed == 3);
     publish(node, 11, 11);
@@ -192,7 +192,7 @@ static void it_gets_new_entries_and_waits_without_reading_the_log(void)
 
 static void after_a_restore_it_gets_the_value_that_the_database_has(void)
 {
-    for (uint64_t last = 2; last <= 3; last++) {
+    for (uint64_t last = 2; last <= 5; last++) {
         troupe_node_t *node = begin(check_seed());
         publish(node, 1, 2);
         REQUIRE_OK(troupe_sim_store_backup(sim));
@@ -203,12 +203,25 @@ static void after_a_restore_it_gets_the_value_that_the_database_has(void)
         REQUIRE_OK(troupe_sim_store_restore(sim));
         REQUIRE_OK(troupe_sim_pause(sim, CLIENT, false));
         troupe_sim_sleep(sim, 10000);
+        REQUIRE_OK(troupe_sim_pause(sim, CLIENT, true));
         REQUIRE_OK(troupe_store_resume(troupe_sim_node(sim, 0)));
-        if (last == 3) {
-            publish(troupe_sim_node(sim, 0), 3, 3);
+        if (last == 5) { /* With another follower, the topic keeps its new entries in memory. */
+            troupe_inbox_t *other = NULL;
+            REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 0), NULL, &other));
+            REQUIRE_OK(
+                troupe_inbox_durable_follow(other, TROUPE_WITH(follow, .topic = TOPIC), NULL));
+            troupe_letter_t *letter = NULL;
+            REQUIRE_OK(troupe_inbox_receive(other, 5000, &letter));
+            troupe_letter_free(&letter);
+            troupe_inbox_close(&other);
         }
+        if (last > 2) {
+            publish(troupe_sim_node(sim, 0), 3, last);
+        }
+        REQUIRE_OK(troupe_sim_pause(sim, CLIENT, false));
         read_all(node, 30000);
-        CHECK(seen.len > 1 && seen.last.seq == last && markers == 1);
+        CHECK_EQ_U64(seen.len, 2);
+        CHECK(seen.last.seq == last && markers == 1);
         end();
     }
 }
@@ -221,7 +234,7 @@ static void wrong_options_are_refused(void)
     CHECK_ERR(troupe_inbox_durable_follow(inbox, TROUPE_WITH(follow, .topic = ""), NULL),
               TROUPE_EINVAL);
     CHECK_ERR(troupe_inbox_durable_follow(
-                  inbox, TROUPE_WITH(follow, .topic = TOPIC, .after_seq = UINT64_MAX), NULL),
+                  inbox, TROUPE_WITH(follow, .topic = TOPIC, .first_seq = UINT64_MAX), NULL),
               TROUPE_EINVAL);
     CHECK_ERR(troupe_follower_receive(node, NULL, note, NULL), TROUPE_EINVAL);
     end();

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _native
 from ._errors import check_integer, check_key, check_name, check_text
-from ._message import END, Entry, Message
+from ._message import Entry, Message
 
 if TYPE_CHECKING:
     from ._node import BaseNode
@@ -88,11 +88,12 @@ class PresenceFeed(Feed):
 
 
 class FollowFeed(Feed):
-    def __init__(self, node: BaseNode, topic: str, handler: Callable[[Entry], Any], last: int, after: int,
+    def __init__(self, node: BaseNode, topic: str, handler: Callable[[Entry], Any], last: int, after: int | None,
                  on_caught_up: Callable[[int, int], Any] | None, timeout: float) -> None:
         super().__init__(handler, on_caught_up)
         self.node, self.topic = node, check_key("topic", check_name("topic", topic))
-        self.last, self.after = check_integer("last", last, 64), check_integer("after", after, 63)
+        self.last = check_integer("last", last, 64)
+        self.first = 0 if after is None else check_integer("after", after, 62) + 1
         self.timeout: float | None = timeout
 
     def begin(self, inbox: _native.Handle) -> None:
@@ -100,17 +101,15 @@ class FollowFeed(Feed):
         timeout, self.timeout = self.timeout, None
         if timeout is not None:
             self.node._read_lag(self.topic, timeout)
-        inbox.follow(self.topic, self.last, self.after)
+        inbox.follow(self.topic, self.last, self.first)
 
     def calls(self, message: Message) -> Iterator[Call]:
         fields: Any = message._fields
         if message.type == CAUGHT_UP:
-            self.after = fields[0]
-            if self.after == 0:  # The topic is new, so the next follower must begin with its first entry.
-                self.last = END
+            self.first = fields[0] + 1
             yield from self.mark(*fields)
         elif fields is not None:
-            entry, self.after = fields[:2]
+            entry, self.first = fields[0], fields[1] + 1
             entry.seq, entry.id, entry.missed = fields[1:]
             entry.failures, entry._given_up, entry._progress = 0, None, lambda: None
             yield self.handler, (entry,)

@@ -27,11 +27,11 @@ struct caught_up {
 /* As troupe_follow_options_t, but it begins with the last entry by default. */
 struct follow_options {
     uint64_t last = 1;
-    uint64_t after_seq = 0;
+    uint64_t first_seq = 0;
 
     troupe_follow_options_t raw(const std::string &topic) const
     {
-        return {sizeof(troupe_follow_options_t), topic.c_str(), last, after_seq};
+        return {sizeof(troupe_follow_options_t), topic.c_str(), last, first_seq};
     }
 };
 

@@ -191,11 +191,8 @@ troupe_err_t troupe_durable_follow(troupe_actor_t *self, const troupe_follow_opt
         return trp_here_error(self);
     }
     TRP_REFUSE_IF(self, !TRP_SIZED_IS_VALID(options), TRP_RULE_SIZED(options));
-    follower_t follower = {.position.last_len = options->last};
-    if (options->after_seq != 0) {
-        TRP_REFUSE_IF(self, options->after_seq > INT64_MAX, "after_seq is no entry's number");
-        follower.position.next_seq = options->after_seq + 1;
-    }
+    TRP_REFUSE_IF(self, options->first_seq > INT64_MAX, "first_seq is no entry's number");
+    follower_t follower = {.position = {.next_seq = options->first_seq, .last_len = options->last}};
     TROUPE_TRY(trp_durable_client_init(&follower.client, troupe_actor_node(self), options->topic));
     return trp_feed_spawn(self, &follower_behavior, trp_view_make(&follower, sizeof(follower)),
                           ret_follower);

@@ -39,9 +39,10 @@ static void append_log_id(trp_durable_topic_t *topic, const char *event, trp_dur
 static troupe_err_t append_to_log(trp_durable_topic_t *topic, trp_durable_entry_t entry,
                                   const trp_ids_record_t *id, uint64_t now_ms, bool is_moved)
 {
+    const uint64_t before_ms = topic->last_ms;
     TROUPE_TRY(trp_durable_log_append(topic, now_ms, is_moved, &entry));
     TROUPE_TRY(trp_ids_add(topic, *id, entry.seq));
-    trp_followers_offer(topic, &entry);
+    trp_followers_offer(topic, &entry, before_ms);
     return trp_durable_cursors_offer(topic, &entry);
 }
 

@@ -18,48 +18,94 @@ typedef struct trp_durable_waiting_follower {
     uint64_t next_seq;
 } trp_durable_waiting_follower_t;
 
-/* A follower that is ahead of the log, or has had another last entry, has seen commits that the database has lost. */
-static uint64_t followers_place(const trp_durable_topic_t *topic,
-                                const trp_durable_follow_t *follow)
+static uint64_t followers_start(const trp_durable_topic_t *topic, uint64_t last_len)
 {
     const trp_durable_log_t *log = &topic->entries;
-    const bool has_other_last = follow->next_seq == log->last + 1 && follow->seen_ms != 0 &&
-                                follow->seen_ms != topic->last_ms;
-    if (follow->next_seq != 0 && follow->next_seq <= log->last + 1 && !has_other_last) {
-        return follow->next_seq;
-    }
-    return log->last + 1 - trp_min(follow->last_len, log->last - log->expired);
+    return log->last + 1 - trp_min(last_len, log->last - log->expired);
 }
 
-static troupe_err_t followers_on_page(trp_durable_topic_t *topic,
-                                      const trp_durable_pending_read_t *read, trp_view_t rows)
+/* The entries in memory from this number on. It must be one of theirs, or the next. */
+static trp_view_t followers_newest(const trp_durable_topic_t *topic, uint64_t first,
+                                   uint64_t *ret_before_ms)
 {
-    const uint64_t next_seq = read->frame.follow.next_seq;
-    const trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED,
-                                        .followed = {.next_seq = next_seq, .last_seq = read->last}};
-    return trp_durable_log_send_page(topic, read, next_seq, &answer, rows);
+    const trp_durable_followers_t *followers = &topic->followers;
+    if (first > topic->entries.last) {
+        *ret_before_ms = topic->last_ms;
+        return trp_view_make(NULL, 0);
+    }
+    trp_view_t entries = trp_buf_view(&followers->newest);
+    trp_durable_entry_t entry = {.time_ms = followers->before_ms};
+    for (uint64_t seq = topic->entries.last + 1 - followers->newest_len; seq < first; seq++) {
+        (void)trp_durable_take_entry(&entries, &entry);
+    }
+    *ret_before_ms = entry.time_ms;
+    return entries;
+}
+
+static bool followers_needs_store(const trp_durable_topic_t *topic, uint64_t first)
+{
+    return first < topic->entries.last + 1 - topic->followers.newest_len;
 }
 
 static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t asker,
-                                     uint64_t next_seq)
+                                     trp_durable_follow_t follow);
+
+/* With `seen_ms`, the page begins with the follower's last entry. */
+static troupe_err_t followers_on_page(trp_durable_topic_t *topic,
+                                      const trp_durable_pending_read_t *read, trp_view_t rows)
+{
+    trp_durable_follow_t follow = read->frame.follow;
+    trp_view_t rest = rows;
+    trp_durable_entry_t seen;
+    if (follow.seen_ms != 0 && trp_durable_log_take(&rest, &seen) && seen.seq < follow.next_seq) {
+        if (seen.time_ms != follow.seen_ms) {
+            return followers_answer(
+                topic, read->asker,
+                (trp_durable_follow_t){.next_seq = followers_start(topic, follow.last_len)});
+        }
+        if (rest.size == 0) { /* That entry has filled the page. */
+            follow.seen_ms = 0;
+            return followers_answer(topic, read->asker, follow);
+        }
+        rows = rest;
+    }
+    const trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED,
+                                        .followed = {follow.next_seq, read->last}};
+    return trp_durable_log_send_page(topic, read, follow.next_seq, &answer, rows);
+}
+
+static troupe_err_t followers_answer(trp_durable_topic_t *topic, troupe_ref_t asker,
+                                     trp_durable_follow_t follow)
 {
     const trp_durable_log_t *log = &topic->entries;
-    const trp_durable_followers_t *followers = &topic->followers;
-    const uint64_t first = trp_max(next_seq, log->expired + 1);
-    uint64_t seq = log->last + 1 - followers->newest_len;
-    if (first < seq) {
-        const trp_durable_frame_t frame = {.op = TRP_DURABLE_FOLLOW, .follow.next_seq = next_seq};
-        return trp_durable_log_ask(topic, asker, &frame, first, TRP_DURABLE_BATCH_LEN,
-                                   followers_on_page);
+    const uint64_t first = trp_max(follow.next_seq, log->expired + 1);
+    if (followers_needs_store(topic, first)) {
+        const trp_durable_frame_t frame = {.op = TRP_DURABLE_FOLLOW, .follow = follow};
+        const bool can_compare = follow.seen_ms != 0 && first > log->expired + 1;
+        return trp_durable_log_ask(topic, asker, &frame, can_compare ? first - 1 : first,
+                                   TRP_DURABLE_BATCH_LEN, followers_on_page);
     }
-    trp_durable_frame_t answer = {.op = TRP_DURABLE_FOLLOWED, .followed = {next_seq, log->last}};
-    if (first <= log->last) {
-        answer.followed.entries = trp_buf_view(&followers->newest);
-        for (trp_durable_entry_t entry; seq < first; seq++) {
-            (void)trp_durable_take_entry(&answer.followed.entries, &entry);
-        }
-    }
+    uint64_t before_ms = 0;
+    const trp_durable_frame_t answer = {
+        .op = TRP_DURABLE_FOLLOWED,
+        .followed = {follow.next_seq, log->last, followers_newest(topic, first, &before_ms)}};
     return trp_durable_answer(topic, asker, &answer);
+}
+
+/* A follower that is ahead of the log, or has had another entry under its last number, has seen commits that the database
+ * has lost. If only the store has that entry, followers_on_page compares it. */
+static bool followers_has_lost_place(const trp_durable_topic_t *topic,
+                                     const trp_durable_follow_t *follow)
+{
+    uint64_t before_ms = 0;
+    if (follow->next_seq > topic->entries.last + 1) {
+        return true;
+    }
+    if (follow->seen_ms == 0 || followers_needs_store(topic, follow->next_seq)) {
+        return false;
+    }
+    (void)followers_newest(topic, follow->next_seq, &before_ms);
+    return before_ms != follow->seen_ms;
 }
 
 /* All waits end together, so that one timer is enough. */
@@ -93,15 +139,20 @@ static bool followers_is_at_end(const trp_durable_topic_t *topic, uint64_t next_
 troupe_err_t trp_followers_receive(trp_durable_topic_t *topic, const trp_durable_follow_t *follow)
 {
     const troupe_ref_t asker = troupe_sender(topic->self);
-    const uint64_t next_seq = followers_place(topic, follow);
     topic->followers.are_known = true;
-    return follow->may_wait && next_seq == follow->next_seq && followers_is_at_end(topic, next_seq)
-               ? followers_wait(topic, asker, next_seq)
-               : followers_answer(topic, asker, next_seq);
+    if (follow->next_seq == 0 || followers_has_lost_place(topic, follow)) {
+        return followers_answer(
+            topic, asker,
+            (trp_durable_follow_t){.next_seq = followers_start(topic, follow->last_len)});
+    }
+    return follow->may_wait && followers_is_at_end(topic, follow->next_seq)
+               ? followers_wait(topic, asker, follow->next_seq)
+               : followers_answer(topic, asker, *follow);
 }
 
 /* The newest entries always fit one answer. Without memory, the followers get them from the store. */
-void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry)
+void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry,
+                         uint64_t before_ms)
 {
     trp_durable_followers_t *followers = &topic->followers;
     if (!followers->are_known) {
@@ -111,6 +162,7 @@ void trp_followers_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *
         followers->newest.size >= TRP_DURABLE_BATCH_SIZE) {
         trp_buf_clear(&followers->newest);
         followers->newest_len = 0;
+        followers->before_ms = before_ms;
     }
     const bool is_kept = trp_durable_put_entry(&followers->newest, entry) == TROUPE_OK;
     followers->newest_len = is_kept ? followers->newest_len + 1 : 0;
@@ -125,7 +177,8 @@ troupe_err_t trp_followers_serve(trp_durable_topic_t *topic)
     }
     while (followers->len > 0) {
         const trp_durable_waiting_follower_t *follower = &followers->waiting[--followers->len];
-        TROUPE_TRY(followers_answer(topic, follower->asker, follower->next_seq));
+        TROUPE_TRY(followers_answer(topic, follower->asker,
+                                    (trp_durable_follow_t){.next_seq = follower->next_seq}));
     }
     return TROUPE_OK;
 }
