@@ -192,7 +192,7 @@ static void it_gets_new_entries_and_waits_without_reading_the_log(void)
 
 static void after_a_restore_it_gets_the_value_that_the_database_has(void)
 {
-    for (uint64_t last = 2; last <= 5; last++) {
+    for (uint64_t last = 2; last <= 6; last++) {
         troupe_node_t *node = begin(check_seed());
         publish(node, 1, 2);
         REQUIRE_OK(troupe_sim_store_backup(sim));
@@ -205,7 +205,7 @@ static void after_a_restore_it_gets_the_value_that_the_database_has(void)
         troupe_sim_sleep(sim, 10000);
         REQUIRE_OK(troupe_sim_pause(sim, CLIENT, true));
         REQUIRE_OK(troupe_store_resume(troupe_sim_node(sim, 0)));
-        if (last == 5) { /* With another follower, the topic keeps its new entries in memory. */
+        if (last == 6) { /* With another follower, the topic keeps its new entries in memory. */
             troupe_inbox_t *other = NULL;
             REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 0), NULL, &other));
             REQUIRE_OK(
