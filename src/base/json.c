@@ -329,11 +329,24 @@ TRP_FLATTEN size_t trp_json_quote(char *out, trp_view_t text, unsigned style)
 TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text, unsigned style)
 {
     char escaped[TRP_JSON_ESCAPE_SIZE_MAX];
-    size_t size = 2;
-    for (size_t i = 0; i < text.size; i++) {
+    size_t plain_size = trp_text_skip_ascii(text.data, text.size);
+    if (plain_size > 0 && (memchr(text.data, '"', plain_size) != NULL ||
+                           memchr(text.data, '\\', plain_size) != NULL)) {
+        plain_size = 0;
+    }
+    size_t size = 2 + plain_size;
+    for (size_t i = plain_size; i < text.size; i++) {
         size += trp_json_escape(escaped, (char)text.data[i], style);
     }
     TROUPE_TRY(trp_buf_reserve(out, size));
-    out->size += trp_json_quote((char *)out->data + out->size, text, style);
+    char *at = (char *)out->data + out->size;
+    if (size == 2 + text.size && text.size > 0) { /* Nothing needs an escape. */
+        at[0] = '"';
+        memcpy(at + 1, text.data, text.size);
+        at[size - 1] = '"';
+    } else {
+        (void)trp_json_quote(at, text, style);
+    }
+    out->size += size;
     return TROUPE_OK;
 }

@@ -128,9 +128,13 @@ void trp_json_text(trp_json_t *json, const char *key, const char *text)
 void trp_json_u64(trp_json_t *json, const char *key, uint64_t number)
 {
     char text[24];
-    size_t size = trp_text_format(text, sizeof(text), "%" PRIu64, number);
+    char *at = text + sizeof(text);
+    do { /* printf would take longer than the rest of a row. */
+        *--at = (char)('0' + number % 10);
+        number /= 10;
+    } while (number > 0);
     json_put_key(json, key, "");
-    json_put(json, text, size);
+    json_put(json, at, (size_t)(text + sizeof(text) - at));
 }
 
 void trp_json_uid(trp_json_t *json, const char *key, uint64_t uid)
@@ -151,6 +155,11 @@ void trp_json_raw(trp_json_t *json, const char *key, trp_view_t value)
 {
     json_put_key(json, key, "");
     json_put(json, value.data, value.size);
+}
+
+void trp_json_end_line(trp_json_t *json)
+{
+    json_put_string(json, "\n");
 }
 
 troupe_err_t trp_json_finish(const trp_json_t *json)

@@ -46,6 +46,8 @@ void trp_json_uid(trp_json_t *json, const char *key, uint64_t uid);
 void trp_json_bool(trp_json_t *json, const char *key, bool is_true);
 /* A value that is JSON already. */
 void trp_json_raw(trp_json_t *json, const char *key, trp_view_t value);
+/* Adds a line break after a value, which is white space to a parser. */
+void trp_json_end_line(trp_json_t *json);
 
 /* OK when all was written and every begin has its end; the writer's error otherwise. */
 troupe_err_t trp_json_finish(const trp_json_t *json);

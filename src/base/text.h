@@ -47,6 +47,9 @@ troupe_err_t trp_text_parse_setting(const char *name, const char *text, uint64_t
  * Always zero-terminated; returns `out`, so that it can stand in an argument list. */
 const char *trp_text_escape(char *out, size_t capacity, const void *data, size_t size);
 
+/* The number of printable ASCII bytes at the start, rounded down to whole words. Most text can be passed over so. */
+size_t trp_text_skip_ascii(const void *data, size_t size);
+
 /* Whether the bytes are well-formed UTF-8 (no surrogates, no overlong forms). */
 bool trp_text_is_utf8(const void *data, size_t size);
 

@@ -228,7 +228,22 @@ static void misuse_is_noticed(void)
     CHECK_ABORTS((void)trp_text_distance(NULL, "x"));
 }
 
+static void only_whole_words_of_printable_ascii_are_skipped(void)
+{
+    for (size_t at = 0; at < 19; at++) {
+        for (unsigned byte = 0; byte <= UINT8_MAX; byte++) {
+            uint8_t text[19];
+            memset(text, at % 2 == 0 ? ' ' : '~', sizeof(text));
+            text[at] = (uint8_t)byte;
+            CHECK_EQ_U64(trp_text_skip_ascii(text, sizeof(text)),
+                         byte >= ' ' && byte <= '~' ? 16 : at / 8 * 8);
+            CHECK(trp_text_is_utf8(text, sizeof(text)) == (byte < 0x80));
+        }
+    }
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(only_whole_words_of_printable_ascii_are_skipped),
     CHECK_CASE(formatting_is_cut_off_to_fit),
     CHECK_CASE(errors_of_the_system_have_a_text),
     CHECK_CASE(numbers_are_read_whole_or_not_at_all),
