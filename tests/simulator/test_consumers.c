@@ -163,7 +163,7 @@ static void a_worker_without_options_resets_all_but_the_window(void)
     consume(node, 1, 1);
     CHECK_OK(troupe_consumer_seek(node, TOPIC, "billing", 1, PATIENCE_MS));
     move_topic();
-    CHECK_OK(trp_worker_run_as_stored(node, &visitor, 1000, fail_often, NULL));
+    CHECK_OK(trp_worker_run_as_stored(node, &visitor, 1000, fail_often, NULL, NULL));
     CHECK_EQ_U64(describe(node).dead_letters, 0);
     CHECK(described.window == 1 && described.lag == 2 && described.retrying == 0);
     consumer = visitor;

@@ -169,12 +169,11 @@ static troupe_err_t replay_row(void *user, const troupe_store_row_t *row)
     return TROUPE_OK;
 }
 
-static void an_export_gives_each_state_and_the_events_after_it(void)
+static void check_export(void)
 {
     export_t all = {0};
     export_t one = {.compacts = true};
     char key[4];
-    scene_prepare(2, true);
     scene_begin();
     for (uint32_t i = 0; i < 100; i++) {
         (void)snprintf(key, sizeof(key), "%u", i);
@@ -206,6 +205,32 @@ static void an_export_gives_each_state_and_the_events_after_it(void)
     scene_end();
 }
 
+static void an_export_gives_each_state_and_the_events_after_it(void)
+{
+    scene_prepare(2, true);
+    check_export();
+}
+
+static troupe_err_t create_with_few_ranges(const char *url, troupe_store_t **ret_store)
+{
+    REQUIRE_OK(trp_store_client_create(url, ret_store));
+    (*ret_store)->range_max = TROUPE_STORE_KEYS;
+    return TROUPE_OK;
+}
+
+static void configure_few_ranges(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->store_create = create_with_few_ranges;
+}
+
+static void an_export_works_on_an_engine_without_ranges_of_many_keys(void)
+{
+    scene_prepare(2, true);
+    scene.options.configure = configure_few_ranges;
+    check_export();
+}
+
 static troupe_err_t compact_meanwhile(void *last, const troupe_store_row_t *row)
 {
     if (row->op == TROUPE_STORE_APPEND && row->seq == 1) {
@@ -220,13 +245,13 @@ static void an_export_ends_with_the_state_that_has_replaced_its_events(void)
     uint64_t last = 0;
     scene_prepare(1, true);
     scene_begin();
-    for (uint32_t i = 0; i < 20; i++) {
+    for (uint32_t i = 0; i < 300; i++) { /* More than a page. */
         (void)scene_do(0, "ann", "add?");
     }
     CHECK_OK(trp_inspect(&(trp_inspection_t){TRP_INSPECT_STATES, troupe_entity(scene.kinds[0], ""),
                                              PATIENCE_MS, compact_meanwhile, &last},
                          NULL));
-    CHECK_EQ_U64(last, 20);
+    CHECK_EQ_U64(last, 300);
     scene_end();
 }
 
@@ -288,6 +313,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_rejoins_while_its_password_is_rotated),
     CHECK_CASE(large_states_after_many_small_ones_are_loaded_in_steps),
     CHECK_CASE(an_export_gives_each_state_and_the_events_after_it),
+    CHECK_CASE(an_export_works_on_an_engine_without_ranges_of_many_keys),
     CHECK_CASE(an_export_ends_with_the_state_that_has_replaced_its_events),
     CHECK_CASE(a_short_trim_that_times_out_outlives_its_node),
 };

@@ -398,6 +398,38 @@ void keys_come_once_by_shard_and_prefix(void)
     store->destroy(store);
 }
 
+void the_rows_of_many_keys_come_by_shard_and_prefix(void)
+{
+    troupe_store_t *store = engine_create_empty();
+    writer_t writer = writer_open(store, 1);
+    const troupe_text_t a = TEXT("a");
+    const troupe_text_t ab = TEXT("ab");
+    const troupe_text_t high = TEXT("ab\xff\xff");
+    CHECK_STR(show_page(store, QUERY(ALL_LOGS, .seq = 1023)), "");
+    CHECK_OK(writer_commit(
+        &writer,
+        ROWS(ROW(PUT, .shard = 1, .key = ab, .name = a),
+             ROW(PUT, .shard = 1, .key = ab, .body = ab), ROW(PUT, .shard = 1, .key = a, .body = a),
+             ROW(PUT, .shard = 1, .key = TEXT("b")), ROW(PUT, .shard = 2, .key = TEXT("ac")),
+             ROW(PUT, .shard = 4, .key = a), ROW(PUT, .shard = 4, .key = high),
+             ROW(PUT, .shard = 5, .key = ab), ROW(APPEND, .shard = 1, .key = ab, .seq = 2),
+             ROW(APPEND, .shard = 1, .key = ab, .seq = 1),
+             ROW(APPEND, .shard = 3, .key = a, .seq = 7))));
+    CHECK_STR(show_page(store, QUERY(ALL_CELLS, .seq = 2)), "a/#0=a ab/#0=ab ab/a#0= b/#0= ac/#0=");
+    CHECK_STR(show_page(store, QUERY(ALL_CELLS, .shard = 1, .key = TEXT("b"), .seq = 2)),
+              "b/#0= ac/#0=");
+    check_page(store, QUERY(ALL_CELLS, .name = ab, .seq = 4),
+               ROWS(ROW(PUT, .shard = 1, .key = ab, .body = ab),
+                    ROW(PUT, .shard = 1, .key = ab, .name = a), ROW(PUT, .shard = 4, .key = high)));
+    CHECK_STR(show_page(store, QUERY(ALL_LOGS, .seq = 1023)), "ab/#1= ab/#2= a/#7=");
+    CHECK_STR(show_page(store, QUERY(ALL_LOGS, .name = ab, .seq = 1023)), "ab/#1= ab/#2=");
+    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_ALL_LOGS, {.seq = 9}, 1, 9}),
+              "ab/#1=");
+    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_ALL_CELLS, {.seq = 9}, 9, 2}),
+              "a/#0=a ab/#0=ab");
+    store->destroy(store);
+}
+
 void many_queries_are_answered_in_order(void)
 {
     static uint32_t keys[KEYS_LEN];

@@ -63,6 +63,7 @@ const char *read_fixture(const char *name);
     X(due_cells_come_by_time)                                                                      \
     X(a_claim_needs_a_free_shard_and_its_epoch)                                                    \
     X(a_claim_raises_the_epoch_to_its_time)                                                        \
+    X(the_rows_of_many_keys_come_by_shard_and_prefix)                                              \
     X(keys_come_once_by_shard_and_prefix)                                                          \
     X(look_keeps_to_its_range)                                                                     \
     X(a_bounded_read_answers_the_first_queries)                                                    \

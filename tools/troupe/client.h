@@ -14,11 +14,16 @@
 #include "base/buf.h"
 #include "tool.h"
 
+/* So many bytes fit a request in hexadecimal, beside a topic and headers. */
+#define TOOL_REQUEST_BODY_SIZE_MAX (96u * 1024u)
+
 typedef struct tool_client {
     const tool_args_t *args;
     int fd;
-    int pid; /* The node's; 0 if it is outside our PID namespace. */
-    trp_buf_t in;
+    int pid;           /* The node's; 0 if it is outside our PID namespace. */
+    trp_buf_t in;      /* The bytes that were read ahead, */
+    size_t taken_size; /* of which so many have been given out. */
+    trp_view_t frame;  /* The text of the last answer, until the next is taken. */
 } tool_client_t;
 
 /* Connects. UNREACHABLE; TIMEOUT: it takes no more clients for now. Says nothing: see tool_client_complain. */
@@ -37,6 +42,10 @@ tool_exit_t tool_client_begin(tool_client_t *client, const tool_args_t *args, cJ
 uint64_t tool_client_deadline(uint32_t timeout_ms);
 /* Takes the node's next answer, for cJSON_Delete, be it a refusal. NULL unless TOOL_OK is returned. Says nothing. */
 tool_exit_t tool_client_take(tool_client_t *client, uint64_t deadline_ns, cJSON **ret_answer);
+/* As tool_client_take, but leaves the answer in `frame`. */
+tool_exit_t tool_client_take_frame(tool_client_t *client, uint64_t deadline_ns);
+/* Whether the next answer has been read ahead, so that taking it does not wait. */
+bool tool_client_has_answer(const tool_client_t *client);
 /* Puts a refusal into words on standard error, and returns the exit code for it. */
 tool_exit_t tool_client_judge(const cJSON *answer);
 /* The error of the last refusal that was judged, or OK. */

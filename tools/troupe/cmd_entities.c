@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "allocation.h"
 #include "base/attr.h"
 #include "client.h"
 #include "print.h"
@@ -62,19 +63,30 @@ static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
     }
 }
 
-/* A contract's message is the node's own text, because cJSON would round its large numbers. */
-static void entities_print_state(cJSON *row)
+/* Prints up to `*left` rows of a page, as the node has written them: parsing them would take most of the time, and
+ * would round large numbers. Each row ends a line. Returns the page without its rows, or NULL if that is no JSON. */
+static cJSON *entities_print_page(trp_view_t frame, uint64_t *left)
 {
-    cJSON *json = cJSON_GetObjectItemCaseSensitive(row, "json");
-    if (cJSON_IsString(json)) {
-        json->type = cJSON_Raw;
+    const char *text = (const char *)frame.data;
+    const char *last = memrchr(text, '\n', frame.size);
+    const char *array = last != NULL ? memchr(text, '[', (size_t)(last - text)) : NULL;
+    if (array == NULL) {
+        return cJSON_ParseWithLength(text, frame.size);
     }
-    if (cJSON_HasObjectItem(row, "version_hash")) {
-        cJSON_DeleteItemFromObjectCaseSensitive(row, "version");
+    for (const char *row = array + 1; row<last && * left> 0; --*left) {
+        const char *end = memchr(row, '\n', (size_t)(last + 1 - row));
+        print_json_text(row, (size_t)(end - row));
+        putchar('\n');
+        row = end + strlen("\n,");
     }
-    cJSON_DeleteItemFromObjectCaseSensitive(row, "name");
-    cJSON_DeleteItemFromObjectCaseSensitive(row, "size");
-    print_json(row);
+    const size_t head_size = (size_t)(array + 1 - text);
+    const size_t tail_size = (size_t)(text + frame.size - last);
+    char *rest = tool_alloc(head_size + tail_size);
+    memcpy(rest, text, head_size);
+    memcpy(rest + head_size, last, tail_size);
+    cJSON *page = cJSON_ParseWithLength(rest, head_size + tail_size);
+    free(rest);
+    return page;
 }
 
 /* Prints each page before it takes the next, so the node reads only as fast as the output is taken. */
@@ -83,24 +95,17 @@ static tool_exit_t entities_print_states(const tool_args_t *args, cJSON *request
     const uint32_t limit = tool_flag_number(args, "limit", 0);
     uint64_t left = limit != 0 ? limit : UINT64_MAX;
     tool_client_t client;
+    cJSON_AddBoolToObject(request, "by_line", true);
     tool_exit_t code = tool_client_begin(&client, args, request);
-    if (code != TOOL_OK) {
-        return code;
-    }
-    for (bool has_more = true; has_more && left > 0 && ferror(stdout) == 0;) {
-        cJSON *page = NULL;
-        cJSON *row = NULL;
-        code = tool_client_receive(&client, args->timeout_ms, &page);
-        const cJSON *rows = cJSON_GetObjectItemCaseSensitive(page, "rows");
-        cJSON_ArrayForEach(row, rows)
-        {
-            const char *name = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(row, "row"));
-            if (left > 0 && name != NULL && strcmp(name, "deleted") != 0) {
-                entities_print_state(row);
-                left--;
-            }
+    for (bool has_more = code == TOOL_OK; has_more && left > 0 && ferror(stdout) == 0;) {
+        code = tool_client_take_frame(&client, tool_client_deadline(args->timeout_ms));
+        if (code != TOOL_OK) {
+            tool_client_complain(&client);
+            break;
         }
-        has_more = cJSON_HasObjectItem(page, "more");
+        cJSON *page = entities_print_page(client.frame, &left);
+        code = tool_client_judge(page);
+        has_more = code == TOOL_OK && cJSON_HasObjectItem(page, "more");
         cJSON_Delete(page);
     }
     tool_client_close(&client);

@@ -21,7 +21,7 @@
 /* The number of printable bytes at the start. */
 static size_t print_printable_run(const char *text, size_t size)
 {
-    size_t run = 0;
+    size_t run = trp_text_skip_ascii(text, size);
     for (size_t step = 1; run < size && step > 0; run += step) {
         step = trp_text_printable_size(text + run, size - run);
     }
@@ -88,10 +88,16 @@ char *print_escaped(const char *text)
 
 static const char *print_hex_of(const cJSON *row, const char *key)
 {
-    char name[48];
-    snprintf(name, sizeof(name), "%s_hex", key);
-    const cJSON *item = cJSON_GetObjectItemCaseSensitive(row, name);
-    return cJSON_IsString(item) ? item->valuestring : NULL;
+    const size_t size = strlen(key);
+    const cJSON *item = NULL;
+    cJSON_ArrayForEach(item, row)
+    {
+        if (item->string != NULL && strncmp(item->string, key, size) == 0 &&
+            strcmp(item->string + size, "_hex") == 0) {
+            return cJSON_GetStringValue(item);
+        }
+    }
+    return NULL;
 }
 
 static int print_digit(char c)
@@ -150,7 +156,8 @@ static const cJSON *print_member(const cJSON *row, const char *key)
     const char *other = strcmp(key, "body") == 0      ? "json"
                         : strcmp(key, "version") == 0 ? "version_hash"
                                                       : key;
-    return cJSON_GetObjectItemCaseSensitive(row, cJSON_HasObjectItem(row, other) ? other : key);
+    const cJSON *item = other != key ? cJSON_GetObjectItemCaseSensitive(row, other) : NULL;
+    return item != NULL ? item : cJSON_GetObjectItemCaseSensitive(row, key);
 }
 
 char *print_cell(const cJSON *row, const char *key)
@@ -202,7 +209,7 @@ void print_raw(const cJSON *row, const char *key)
     static int is_terminal = -1; /* Asked once, because `sub --raw` prints many bodies. */
     is_terminal = is_terminal < 0 ? isatty(STDOUT_FILENO) : is_terminal;
     const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(row, key));
-    const char *hex = print_hex_of(row, key);
+    const char *hex = text == NULL ? print_hex_of(row, key) : NULL;
     if (text != NULL && !is_terminal) {
         fputs(text, stdout);
     } else if (text != NULL) {

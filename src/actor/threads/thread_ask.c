@@ -213,7 +213,8 @@ static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
 /* Returns the error for an ask that is not settled by then. */
 static troupe_err_t asker_wait(ask_wait_t *asker, const trp_thread_ask_t *ask)
 {
-    while (trp_clock_now() + TRP_HANDLE_CHECK_NS < ask->deadline_ns &&
+    while (!ask->handle->sleeps_through &&
+           trp_clock_now() + TRP_HANDLE_CHECK_NS < ask->deadline_ns &&
            !trp_latch_wait(&asker->latch, trp_clock_now() + TRP_HANDLE_CHECK_NS)) {
         if (trp_handle_is_closed(ask->handle)) {
             return TROUPE_ESTOPPED;

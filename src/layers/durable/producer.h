@@ -24,6 +24,7 @@ struct troupe_producer {
     uint32_t in_flight;
     size_t sent_size; /* Bytes sent since the producer last had nothing in flight. */
     uint64_t last;
+    uint64_t *seqs; /* Unless NULL: gets the number of each stored entry, and is moved on. */
     uint64_t duplicates;
     uint64_t refused_len;  /* Entries whose ids were in use: those that the next flush reports, */
     uint64_t reported_len; /* and those that earlier ones have reported. */

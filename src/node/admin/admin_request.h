@@ -94,9 +94,10 @@ typedef struct trp_admin_request {
     const char *principal;        /* The caller's identity. */
     troupe_string_list_t headers; /* Each "name=value". */
     trp_view_t packed_headers;    /* Further ones, of any bytes, as in pubsub/publish/headers.h. */
-    const char *node;             /* Address or uid of a member. */
-    const char *type;             /* Name of a registered message type; NULL: text. */
-    const char *level;            /* A log level. */
+    trp_view_t packed_messages;
+    const char *node;  /* Address or uid of a member. */
+    const char *type;  /* Name of a registered message type; NULL: text. */
+    const char *level; /* A log level. */
     const char *room;
     const char *error;    /* The name of the error that `reply` answers with. */
     const char *consumer; /* A durable topic's consumer. */

@@ -17,7 +17,10 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "node/module.h"
+
+#define ADMIN_FIRST_WRITE_SIZE 1024u /* A frame of up to this size takes one write. */
 
 static uint64_t session_deadline(uint32_t timeout_ms)
 {
@@ -34,12 +37,41 @@ void trp_admin_reply_begin(trp_admin_session_t *session)
     trp_json_bool(&session->json, "ok", true);
 }
 
-static troupe_err_t session_write(trp_admin_session_t *session)
+static troupe_err_t admin_write_all(int fd, int stop_fd, uint64_t deadline_ns, const uint8_t *data,
+                                    size_t size);
+
+static uint64_t session_write_deadline(const trp_admin_session_t *session)
 {
-    return trp_admin_frame_write(session->fd, session->stop_fd,
-                                 session->is_patient ? TRP_CLOCK_NEVER
-                                                     : session_deadline(TRP_ADMIN_WRITE_MS),
-                                 session->out.data, session->out.size);
+    return session->is_patient ? TRP_CLOCK_NEVER : session_deadline(TRP_ADMIN_WRITE_MS);
+}
+
+troupe_err_t trp_admin_flush(trp_admin_session_t *session)
+{
+    trp_buf_t *held = &session->held;
+    if (held->size == 0) {
+        return TROUPE_OK;
+    }
+    const troupe_err_t err = admin_write_all(
+        session->fd, session->stop_fd, session_write_deadline(session), held->data, held->size);
+    trp_buf_clear(held);
+    return err;
+}
+
+/* Puts the reply behind those that are held, and writes them unless they may wait. Holding needs no memory to succeed. */
+static troupe_err_t session_write(trp_admin_session_t *session, bool may_wait)
+{
+    const trp_buf_t *out = &session->out;
+    trp_buf_t *held = &session->held;
+    if (out->size >= TRP_ADMIN_PAGE_SIZE ||
+        trp_buf_reserve(held, sizeof(uint32_t) + out->size) != TROUPE_OK) {
+        TROUPE_TRY(trp_admin_flush(session));
+        return trp_admin_frame_write(session->fd, session->stop_fd, session_write_deadline(session),
+                                     out->data, out->size);
+    }
+    trp_store_le32(held->data + held->size, (uint32_t)out->size);
+    memcpy(held->data + held->size + sizeof(uint32_t), out->data, out->size);
+    held->size += sizeof(uint32_t) + out->size;
+    return may_wait && held->size < TRP_ADMIN_PAGE_SIZE ? TROUPE_OK : trp_admin_flush(session);
 }
 
 /* A session sends one notice at most, because it may take thousands of lines. */
@@ -52,14 +84,25 @@ static void session_end_answer(trp_admin_session_t *session)
     trp_json_object_end(&session->json);
 }
 
-troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more)
+static troupe_err_t session_reply(trp_admin_session_t *session, bool has_more, bool may_wait)
 {
     if (has_more) {
         trp_json_bool(&session->json, "more", true);
     }
     session_end_answer(session);
     troupe_err_t err = trp_json_finish(&session->json);
-    return err == TROUPE_OK ? session_write(session) : trp_admin_refuse(session, err, NULL);
+    return err == TROUPE_OK ? session_write(session, may_wait)
+                            : trp_admin_refuse(session, err, NULL);
+}
+
+troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more)
+{
+    return session_reply(session, has_more, false);
+}
+
+troupe_err_t trp_admin_reply_hold(trp_admin_session_t *session)
+{
+    return session_reply(session, true, true);
 }
 
 troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, const char *text)
@@ -73,7 +116,7 @@ troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, co
     trp_json_text(&session->json, "text", text != NULL ? text : troupe_err_text(err));
     session_end_answer(session);
     troupe_err_t written = trp_json_finish(&session->json);
-    return written == TROUPE_OK ? session_write(session) : written;
+    return written == TROUPE_OK ? session_write(session, false) : written;
 }
 
 troupe_err_t trp_admin_reply_caught_up(trp_admin_session_t *session, uint64_t missed)
@@ -107,9 +150,12 @@ void trp_admin_rows_begin(trp_admin_session_t *session, const char *key)
 
 troupe_err_t trp_admin_rows_next(trp_admin_session_t *session, const char *key)
 {
-    if (session->out.size < TRP_ADMIN_PAGE_SIZE) {
-        return session->json.error;
-    }
+    return session->out.size < TRP_ADMIN_PAGE_SIZE ? session->json.error
+                                                   : trp_admin_rows_send(session, key);
+}
+
+troupe_err_t trp_admin_rows_send(trp_admin_session_t *session, const char *key)
+{
     trp_json_array_end(&session->json);
     troupe_err_t err = trp_admin_reply_send(session, true);
     trp_admin_rows_begin(session, key);
@@ -251,11 +297,12 @@ bool trp_admin_is_over(troupe_err_t err)
     return err == TROUPE_ECANCELED;
 }
 
-troupe_err_t trp_admin_receive(const trp_admin_session_t *session, troupe_inbox_t *inbox,
+troupe_err_t trp_admin_receive(trp_admin_session_t *session, troupe_inbox_t *inbox,
                                troupe_letter_t **ret_letter)
 {
     troupe_err_t err = troupe_inbox_receive(inbox, 0, ret_letter);
     while (err == TROUPE_EAGAIN) {
+        TROUPE_TRY(trp_admin_flush(session));
         TROUPE_TRY(trp_admin_poll(session, inbox, TRP_CLOCK_NEVER));
         err = troupe_inbox_receive(inbox, 0, ret_letter);
     }
@@ -375,8 +422,11 @@ troupe_err_t trp_admin_frame_write(int fd, int stop_fd, uint64_t deadline_ns, co
 {
     TRP_ASSERT(data != NULL);
     TRP_ASSERT(size > 0 && size <= UINT32_MAX);
-    uint8_t head[sizeof(uint32_t)];
+    uint8_t head[ADMIN_FIRST_WRITE_SIZE];
+    const size_t first_size = trp_min(size, sizeof(head) - sizeof(uint32_t));
     trp_store_le32(head, (uint32_t)size);
-    TROUPE_TRY(admin_write_all(fd, stop_fd, deadline_ns, head, sizeof(head)));
-    return admin_write_all(fd, stop_fd, deadline_ns, data, size);
+    memcpy(head + sizeof(uint32_t), data, first_size);
+    TROUPE_TRY(admin_write_all(fd, stop_fd, deadline_ns, head, sizeof(uint32_t) + first_size));
+    return admin_write_all(fd, stop_fd, deadline_ns, (const uint8_t *)data + first_size,
+                           size - first_size);
 }

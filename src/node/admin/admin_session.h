@@ -34,14 +34,17 @@ typedef struct trp_admin_session {
     int stop_fd; /* Readable when the node stops. */
     trp_buf_t in;
     trp_buf_t out;
+    trp_buf_t held; /* Frames that wait to share a write. */
     trp_json_t json;
     troupe_ref_t sender; /* The actor in whose name it tells and asks. Spawned when first needed. */
     troupe_port_t *port; /* Made when first needed. */
     trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
-    const troupe_message_t *entry; /* While `pub`, `tell` or `ask` runs a module. */
+    const troupe_message_t
+        *entry; /* While `pub`, `tell` or `ask` runs a module. `pub` leaves its body unread. */
     trp_map_t fetched;  /* Hashes of the types that the session has asked the members for. */
     const char *notice; /* For the next answer. Static, or NULL. */
     bool has_sent_notice;
+    bool nests_json; /* A message's `json` is written as a value, and not as a string. */
     bool is_patient; /* The client may take any time to read. */
 } trp_admin_session_t;
 
@@ -55,6 +58,10 @@ troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_
 void trp_admin_reply_begin(trp_admin_session_t *session);
 /* Ends the object and sends it; `has_more`: further replies follow. */
 troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more);
+/* As trp_admin_reply_send with `has_more`, but the reply may wait to share a write with the next ones. Before the
+ * operation waits for anything, it must send a reply or flush. */
+troupe_err_t trp_admin_reply_hold(trp_admin_session_t *session);
+troupe_err_t trp_admin_flush(trp_admin_session_t *session);
 /* Sends an error. If `text` is NULL, the error's standard text is used. */
 troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, const char *text);
 
@@ -67,6 +74,8 @@ troupe_err_t trp_admin_reply_caught_up(trp_admin_session_t *session, uint64_t mi
 void trp_admin_rows_begin(trp_admin_session_t *session, const char *key);
 /* Between two rows: sends a page when it is full. */
 troupe_err_t trp_admin_rows_next(trp_admin_session_t *session, const char *key);
+/* The same, however few rows the page has. */
+troupe_err_t trp_admin_rows_send(trp_admin_session_t *session, const char *key);
 troupe_err_t trp_admin_rows_end(trp_admin_session_t *session, bool is_cut);
 
 /* ---- messages -------------------------------------------------------------------------------- */
@@ -94,8 +103,8 @@ troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
 /* Waits until the inbox has something. ETIMEOUT; ECANCELED: the node stops, or the client has gone. */
 troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
                             uint64_t deadline_ns);
-/* Takes the inbox's next letter, however long that takes. ECANCELED as above; ESTOPPED. */
-troupe_err_t trp_admin_receive(const trp_admin_session_t *session, troupe_inbox_t *inbox,
+/* Takes the inbox's next letter, however long that takes, and flushes before it waits. ECANCELED as above; ESTOPPED. */
+troupe_err_t trp_admin_receive(trp_admin_session_t *session, troupe_inbox_t *inbox,
                                troupe_letter_t **ret_letter);
 /* Whether the client has gone, or the node stops. It has the signature of trp_wait_cancel_t. */
 bool trp_admin_is_deserted(const void *session);

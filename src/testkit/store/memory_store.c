@@ -428,6 +428,32 @@ static const troupe_store_row_t *memory_next_key(const memory_store_t *self,
     return first != NULL ? &first->row : NULL;
 }
 
+static bool memory_has_prefix(troupe_text_t key, troupe_text_t prefix)
+{
+    return key.size >= prefix.size &&
+           troupe_text_equal((troupe_text_t){key.data, prefix.size}, prefix);
+}
+
+static void memory_read_all(const memory_store_t *self, const troupe_store_query_t *query,
+                            size_t index, troupe_store_row_fn fn, void *context)
+{
+    memory_node_t *root =
+        self->roots[query->range == TROUPE_STORE_ALL_CELLS ? MEMORY_CELLS : MEMORY_LOG];
+    const troupe_store_row_t from = {.shard = query->from.shard, .key = query->from.key};
+    const memory_node_t *at = memory_seek(root, &from, true);
+    size_t rows = 0;
+    size_t size = 0;
+    while (rows < query->len_max && size < query->size_max && at != NULL &&
+           at->row.shard <= query->from.seq) {
+        if (memory_has_prefix(at->row.key, query->from.name)) {
+            fn(context, index, &at->row);
+            size += at->row.body.size;
+            rows++;
+        }
+        at = memory_seek(root, &at->row, false);
+    }
+}
+
 static void memory_read_keys(const memory_store_t *self, const troupe_store_query_t *query,
                              size_t index, troupe_store_row_fn fn, void *context)
 {
@@ -436,8 +462,7 @@ static void memory_read_keys(const memory_store_t *self, const troupe_store_quer
     const troupe_store_row_t *at = memory_next_key(self, row, false);
     for (size_t rows = 0; rows < query->len_max && at != NULL && at->shard <= query->from.seq;) {
         row = (troupe_store_row_t){.shard = at->shard, .key = at->key};
-        if (row.key.size >= prefix.size &&
-            troupe_text_equal((troupe_text_t){row.key.data, prefix.size}, prefix)) {
+        if (memory_has_prefix(row.key, prefix)) {
             fn(context, index, &row);
             rows++;
         }
@@ -453,8 +478,9 @@ static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_
                                             [TROUPE_STORE_DUE] = MEMORY_DUE};
     for (size_t i = 0; i < len; i++) {
         const troupe_store_query_t *query = &queries[i];
-        if (query->range == TROUPE_STORE_KEYS) {
-            memory_read_keys((memory_store_t *)store, query, i, fn, context);
+        if (query->range >= TROUPE_STORE_KEYS) {
+            (query->range == TROUPE_STORE_KEYS ? memory_read_keys : memory_read_all)(
+                (memory_store_t *)store, query, i, fn, context);
             continue;
         }
         memory_node_t *root = ((memory_store_t *)store)->roots[tables[query->range]];
@@ -524,7 +550,7 @@ troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store)
                                   .look = memory_look,
                                   .end = memory_end,
                                   .destroy = memory_destroy,
-                                  .range_max = TROUPE_STORE_KEYS,
+                                  .range_max = TROUPE_STORE_ALL_LOGS,
                                   .swap = memory_swap};
     *ret_store = &self->base;
     return TROUPE_OK;

@@ -358,7 +358,7 @@ troupe_err_t trp_store_client_create(const char *url TRP_UNUSED, troupe_store_t 
                                    .look = client_look,
                                    .end = client_end,
                                    .destroy = client_destroy,
-                                   .range_max = TROUPE_STORE_KEYS,
+                                   .range_max = TROUPE_STORE_ALL_LOGS,
                                    .swap = client_swap};
     return TROUPE_OK;
 }

@@ -12,6 +12,8 @@
 /* Without `batch_len`, a worker takes as many entries as it handles in this time. */
 #define WORKER_BATCH_NS (250 * TRP_NS_PER_MS)
 #define WORKER_BATCH_FETCHES 20u /* The time is also that of so many round trips to the store. */
+/* The largest batch with `confirm`, which has no watcher. A socket must have room for so many confirmations. */
+#define WORKER_CONFIRMED_LEN 200u
 
 troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node,
                              const troupe_consumer_options_t *options)
@@ -136,7 +138,9 @@ void trp_worker_size_next_batch(trp_worker_t *worker)
         len++;
     }
     const uint64_t by_speed = len * trp_worker_batch_ns(worker) / (worker->busy_ns + 1);
-    const uint64_t len_max = trp_min(trp_max(2 * len, worker->fetch.len), TRP_DURABLE_WATCHER_LEN);
+    const uint64_t len_max =
+        trp_min(trp_max(2 * len, worker->fetch.len),
+                worker->confirm != NULL ? WORKER_CONFIRMED_LEN : TRP_DURABLE_WATCHER_LEN);
     worker->fetch.len = trp_max(trp_min(by_speed, len_max), 1);
 }
 

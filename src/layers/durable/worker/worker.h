@@ -15,6 +15,9 @@
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
 #define TRP_WORKER_WAIT_MS 2000u
 
+/* Waits until the receiver has confirmed more of the entries that the callback has passed on, and gives their number. */
+typedef troupe_err_t (*trp_worker_confirm_fn)(void *context, uint64_t *ret_len);
+
 typedef struct trp_worker {
     trp_durable_client_t client;
     trp_durable_fetch_t fetch; /* Without its settlements. */
@@ -31,8 +34,9 @@ typedef struct trp_worker {
     bool has_batch;      /* The last answer had entries. */
     bool is_ending;
     bool is_retired; /* The node stops, or the parent moves. The child takes no more entries. */
-    troupe_inbox_t *inbox;     /* Only a thread uses these four fields. */
-    troupe_inbox_t *own_inbox; /* The same, unless the program has lent it. */
+    troupe_inbox_t *inbox;         /* Only a thread uses these five fields. */
+    troupe_inbox_t *own_inbox;     /* The same, unless the program has lent it. */
+    trp_worker_confirm_fn confirm; /* NULL: a verdict counts once the callback has returned. */
     uint64_t progress_ns;
     trp_durable_watcher_t *watcher;
     trp_buf_t batch;         /* These three are a child's: the frame that its parent is handling, */
@@ -53,9 +57,12 @@ troupe_err_t trp_worker_init(trp_worker_t *worker, troupe_node_t *node,
 troupe_err_t trp_worker_start(trp_worker_t *worker);
 void trp_worker_fini(trp_worker_t *worker);
 
-/* As troupe_consumer_run, but the worker leaves the consumer's stored options alone, and obeys the stored timeout. */
+/* As troupe_consumer_run, but the worker leaves the consumer's stored options alone, and obeys the stored timeout.
+ * With `confirm`, `fn` only passes the entries of a batch on, and their verdicts count once they are confirmed. If
+ * `confirm` fails, the others are given back, and the worker ends. */
 troupe_err_t trp_worker_run_as_stored(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                      uint32_t timeout_ms, troupe_entry_fn fn, void *context);
+                                      uint32_t timeout_ms, troupe_entry_fn fn,
+                                      trp_worker_confirm_fn confirm, void *context);
 
 /* The worker's next FETCH, which points into the worker. If the worker is ending, it asks for no entries. */
 trp_durable_frame_t trp_worker_frame(const trp_worker_t *worker, uint64_t wait_ms);

@@ -52,6 +52,24 @@ static troupe_err_t worker_await_stop(const trp_worker_t *worker, uint64_t deadl
     return err == TROUPE_ETIMEOUT ? err : TROUPE_ESTOPPED;
 }
 
+/* Drops the verdicts on the entries that the receiver does not confirm, and returns whether there are none. */
+static bool worker_await_confirmation(trp_worker_t *worker, void *context)
+{
+    trp_view_t rest = trp_buf_view(&worker->verdicts);
+    trp_durable_settlement_t verdict;
+    uint64_t len = 0;
+    while (rest.size > 0 && worker->confirm(context, &len) == TROUPE_OK) {
+        while (len > 0 && trp_durable_take_settlement(&rest, &verdict)) {
+            len--;
+        }
+        if (rest.size > 0) {
+            (void)!worker_progress(worker);
+        }
+    }
+    worker->verdicts.size -= rest.size;
+    return rest.size == 0;
+}
+
 /* A stop waits for the batch. If the worker then ends, the stop also waits until the verdicts are committed. */
 static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker,
                                                     const trp_durable_batch_t *batch,
@@ -62,7 +80,7 @@ static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker,
     trp_job_begin(worker->job, worker->fetch.serial - 1, worker->timeout_ms);
     if (trp_worker_make_receipt(worker, batch->entries, &receipt)) {
         (void)!trp_durable_client_tell(&worker->client, worker->inbox, &receipt);
-    } else if (worker->fetch.is_by_speed) {
+    } else if (worker->fetch.is_by_speed && worker->confirm == NULL) {
         trp_durable_watcher_begin(&worker->watcher, &worker->client,
                                   trp_view_from_string(worker->name), batch,
                                   2 * trp_worker_batch_ns(worker));
@@ -71,6 +89,9 @@ static trp_worker_outcome_t worker_handle_in_thread(trp_worker_t *worker,
     trp_worker_outcome_t outcome =
         trp_worker_handle(worker->client.node, batch, worker, delivery, &worker->verdicts);
     trp_durable_watcher_end(worker->watcher);
+    if (worker->confirm != NULL && !worker_await_confirmation(worker, delivery->context)) {
+        outcome = TRP_WORKER_ENDS;
+    }
     worker->busy_ns = trp_clock_now() - worker->busy_since_ns;
     trp_worker_size_next_batch(worker);
     if (outcome == TRP_WORKER_GOES_ON && trp_worker_is_node_stopping(worker)) {
@@ -96,6 +117,7 @@ static void worker_on_cancel(void *context)
     worker_give_back(thread->worker, thread->worker->inbox);
     troupe_letter_free(&thread->answer->letter);
     trp_worker_fini(thread->worker);
+    trp_inbox_handle(thread->worker->inbox)->sleeps_through = false;
     troupe_inbox_close(&thread->worker->own_inbox);
 }
 
@@ -162,7 +184,10 @@ static troupe_err_t worker_open_and_run(trp_worker_t *worker, uint32_t timeout_m
     worker->fetch.is_watched = true;
     troupe_err_t err = trp_worker_start(worker);
     if (err == TROUPE_OK) {
+        /* An idle worker would otherwise spend most of its processor time on such checks. */
+        trp_inbox_handle(worker->inbox)->sleeps_through = true;
         err = worker_run(worker, worker->inbox, timeout_ms, fn, context);
+        trp_inbox_handle(worker->inbox)->sleeps_through = false;
     }
     trp_worker_fini(worker);
     troupe_inbox_close(&worker->own_inbox);
@@ -194,10 +219,12 @@ troupe_err_t troupe_inbox_consume(troupe_inbox_t *inbox, const troupe_consumer_o
 }
 
 troupe_err_t trp_worker_run_as_stored(troupe_node_t *node, const troupe_consumer_options_t *options,
-                                      uint32_t timeout_ms, troupe_entry_fn fn, void *context)
+                                      uint32_t timeout_ms, troupe_entry_fn fn,
+                                      trp_worker_confirm_fn confirm, void *context)
 {
     trp_worker_t worker;
     TROUPE_TRY(trp_worker_init(&worker, node, options));
     worker.fetch.keeps_options = true;
+    worker.confirm = confirm;
     return worker_open_and_run(&worker, timeout_ms, fn, context);
 }

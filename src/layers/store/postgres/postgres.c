@@ -145,6 +145,21 @@ static troupe_err_t pg_schema_open(trp_pg_t *pg, bool may_create, uint64_t *id)
     " sum(length(body)) OVER (ORDER BY " order " ROWS UNBOUNDED PRECEDING) - length(body) AS size" \
     " FROM (" rows " ORDER BY " order " LIMIT $4) page) sized WHERE size < $5::int8"
 
+/* The same for the keys with the prefix $4 in the shards from $1 to $3, whose rows are ordered by `order`. Each shard
+ * takes one seek, and an empty table none. No key is as long as the bound behind the prefix. */
+#define POSTGRES_ALL(table, columns, order)                                                        \
+    "SELECT seq, time_ms, version, key, name, type,"                                               \
+    " CASE WHEN size + length(body) <= $7::int8 THEN body END, shard FROM (SELECT *,"              \
+    " sum(length(body)) OVER (ROWS UNBOUNDED PRECEDING) - length(body) AS size FROM (SELECT r.*"   \
+    " FROM generate_series((SELECT shard FROM " table " WHERE shard BETWEEN $1::int8 AND $3::int8" \
+    " ORDER BY shard, key LIMIT 1), $3) s, LATERAL (SELECT " columns " FROM " table                \
+    " WHERE shard = s AND key >= CASE WHEN s = $1 THEN greatest($2::bytea, $4::bytea) ELSE $4 END" \
+    " AND key < (SELECT $4 || decode(repeat('ff', 513), 'hex')) ORDER BY key, " order              \
+    " OFFSET 0) r"                                                                                 \
+    " LIMIT $5) page) sized WHERE size < $6::int8"
+
+static_assert(TROUPE_STORE_KEY_SIZE_MAX < 513, "see POSTGRES_ALL");
+
 /* `columns` has a letter for each parameter: shard, key, name, seQ, time_ms, tYpe, version or body; a cell's Place,
  * or a log's Floor. A capital W is the batch's writer. */
 typedef struct postgres_statement {
@@ -238,7 +253,15 @@ static const postgres_statement_t postgres_reads[] = {
          " ORDER BY shard, key LIMIT 1) ORDER BY shard, key LIMIT 1) f WHERE shard <= $3::int8) n)"
          " SELECT NULL, NULL, NULL, key, NULL, NULL, NULL, shard FROM walk"
          " WHERE key IS NOT NULL AND $6::int8 > 0 LIMIT $5"},
+    [TROUPE_STORE_ALL_CELLS] = {"all_cells", "skqn", POSTGRES_ALL("troupe_cells", "*", "name")},
+    [TROUPE_STORE_ALL_LOGS] = {"all_logs", "skqn",
+                               POSTGRES_ALL("troupe_log", "*, NULL::bytea AS name", "seq")},
 };
+
+static bool postgres_has_bodies(const troupe_store_query_t *query)
+{
+    return query->range != TROUPE_STORE_DUE && query->range != TROUPE_STORE_KEYS;
+}
 
 enum { POSTGRES_FENCE, POSTGRES_TURN, POSTGRES_LOOK };
 
@@ -632,11 +655,11 @@ static void postgres_take_page(void *context, const PGresult *result)
     postgres_reader_t *reader = context;
     const troupe_store_query_t *query = &reader->queries[reader->index];
     for (int i = 0; i < PQntuples(result) && reader->index < reader->len; i++) {
-        if (query->range <= TROUPE_STORE_LOG && PQgetisnull(result, i, 6) && reader->index > 0) {
+        if (postgres_has_bodies(query) && PQgetisnull(result, i, 6) && reader->index > 0) {
             reader->len = reader->index;
             break;
         }
-        const troupe_store_row_t row = {.shard = query->range == TROUPE_STORE_KEYS
+        const troupe_store_row_t row = {.shard = query->range >= TROUPE_STORE_KEYS
                                                      ? trp_pg_number(result, i, 7)
                                                      : query->from.shard,
                                         .seq = trp_pg_number(result, i, 0),
@@ -671,7 +694,7 @@ static troupe_err_t postgres_read_some(troupe_store_t *store, const troupe_store
     postgres_reader_t reader = {queries, 0, *len, fn, context};
     size_t pages_len = 0;
     for (size_t i = 0; i < *len; i++) {
-        pages_len += queries[i].range <= TROUPE_STORE_LOG;
+        pages_len += postgres_has_bodies(&queries[i]);
     }
     /* All queries are sent at once, so each page gets an equal share. */
     const uint64_t share = trp_min(size / trp_max(pages_len, 1), INT64_MAX);
@@ -687,7 +710,7 @@ static troupe_err_t postgres_read_some(troupe_store_t *store, const troupe_store
         postgres_add_columns(self, &params, &from, statement->columns);
         trp_pg_add_number(&params, queries[i].len_max);
         trp_pg_add_number(&params, queries[i].size_max);
-        if (queries[i].range <= TROUPE_STORE_LOG) {
+        if (postgres_has_bodies(&queries[i])) {
             trp_pg_add_number(&params, i == 0 || size == SIZE_MAX ? INT64_MAX : share);
         }
         postgres_execute(&self->pg, statement, &params);
@@ -860,7 +883,7 @@ troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
                                   .look = postgres_look,
                                   .end = postgres_end,
                                   .destroy = postgres_destroy,
-                                  .range_max = TROUPE_STORE_KEYS,
+                                  .range_max = TROUPE_STORE_ALL_LOGS,
                                   .schema = trp_pg_schema_script,
                                   .interrupt = postgres_interrupt,
                                   .set_url = postgres_set_url,

@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "base/file_path.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "store/engine.h"
 #include "store/rows.h"
@@ -590,53 +591,123 @@ static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batc
     return err;
 }
 
-/* Seeks each key, so that the cost does not depend on how many rows a key has. */
-static troupe_err_t sqlite_read_keys(sqlite_store_t *self, const troupe_store_query_t *query,
-                                     size_t index, troupe_store_row_fn fn, void *context)
+/* 0 if the key begins with the prefix. Otherwise the sign says on which side of such keys it lies. */
+static int sqlite_compare_prefix(troupe_text_t key, troupe_text_t prefix)
+{
+    const size_t common = key.size < prefix.size ? key.size : prefix.size;
+    const int order = common > 0 ? memcmp(key.data, prefix.data, common) : 0;
+    return order == 0 && common < prefix.size ? -1 : order;
+}
+
+/* A walk over the keys of one table. */
+typedef struct sqlite_keys {
+    sqlite_statement_t which;
+    bool is_open;
+    bool is_over;
+    troupe_store_row_t at;                      /* Valid until the statement's next step. */
+    char sought[TROUPE_STORE_KEY_SIZE_MAX + 1]; /* The statement borrows its parameter. */
+} sqlite_keys_t;
+
+static bool sqlite_is_before(const troupe_store_row_t *a, const troupe_store_row_t *b)
+{
+    return a->shard != b->shard ? a->shard < b->shard : sqlite_compare_prefix(a->key, b->key) < 0;
+}
+
+static troupe_err_t sqlite_step_keys(sqlite_store_t *self, sqlite_keys_t *keys)
+{
+    sqlite3_stmt *statement = self->statements[keys->which];
+    keys->is_over = sqlite3_step(statement) != SQLITE_ROW;
+    if (keys->is_over) {
+        return sqlite_check(self, sqlite3_reset(statement));
+    }
+    keys->at = (troupe_store_row_t){.shard = sqlite_number(statement, 0),
+                                    .key = sqlite_text(statement, 1)};
+    return TROUPE_OK;
+}
+
+/* Moves to the first key that is not below `from`. A step is cheapest, but a key may have any number of rows. */
+static troupe_err_t sqlite_seek_keys(sqlite_store_t *self, sqlite_keys_t *keys,
+                                     const troupe_store_row_t *from)
+{
+    if (keys->is_open && !keys->is_over && sqlite_is_before(&keys->at, from)) {
+        TROUPE_TRY(sqlite_step_keys(self, keys));
+    }
+    if (keys->is_over || (keys->is_open && !sqlite_is_before(&keys->at, from))) {
+        return TROUPE_OK;
+    }
+    TROUPE_TRY(sqlite_check(self, sqlite3_reset(self->statements[keys->which])));
+    const size_t size = trp_min(from->key.size, sizeof(keys->sought));
+    if (size > 0) {
+        memcpy(keys->sought, from->key.data, size);
+    }
+    (void)sqlite_bind(self, keys->which, 0,
+                      &(troupe_store_row_t){.shard = from->shard, .key = {keys->sought, size}});
+    keys->is_open = true;
+    return sqlite_step_keys(self, keys);
+}
+
+/* Merges the keys of the cells and of the log. */
+static troupe_err_t sqlite_merge_keys(sqlite_store_t *self, const troupe_store_query_t *query,
+                                      size_t index, troupe_store_row_fn fn, void *context,
+                                      sqlite_keys_t tables[2])
 {
     char after[TROUPE_STORE_KEY_SIZE_MAX + 1];
     const troupe_text_t prefix = query->from.name;
-    troupe_store_row_t row = {.shard = query->from.shard, .key = query->from.key};
-    troupe_err_t err = TROUPE_OK;
-    for (size_t rows = 0;
-         err == TROUPE_OK && rows < query->len_max && row.shard <= query->from.seq;) {
-        sqlite3_stmt *statement = sqlite_bind(self, SQLITE_SQL_NEXT_KEY, 0, &row);
-        if (sqlite3_step(statement) != SQLITE_ROW ||
-            sqlite_number(statement, 0) > query->from.seq) {
-            return sqlite_check(self, sqlite3_reset(statement));
+    troupe_store_row_t from = {.shard = query->from.shard, .key = query->from.key};
+    for (size_t rows = 0; rows < query->len_max && from.shard <= query->from.seq;) {
+        TROUPE_TRY(sqlite_seek_keys(self, &tables[0], &from));
+        TROUPE_TRY(sqlite_seek_keys(self, &tables[1], &from));
+        const bool is_second =
+            tables[0].is_over ||
+            (!tables[1].is_over && sqlite_is_before(&tables[1].at, &tables[0].at));
+        const troupe_store_row_t *row = &tables[is_second].at;
+        if (tables[is_second].is_over || row->shard > query->from.seq) {
+            break;
         }
-        const troupe_text_t key = sqlite_text(statement, 1);
-        row = (troupe_store_row_t){.shard = sqlite_number(statement, 0), .key = {after, key.size}};
-        if (key.size > 0 && key.size < sizeof(after)) {
-            memcpy(after, key.data, key.size);
-        }
-        err = sqlite_check(self, sqlite3_reset(statement));
-        if (key.size >= sizeof(after)) {
+        if (row->key.size >= sizeof(after)) {
             return trp_engine_fail(&self->base, TROUPE_EBODY, "a stored key is too long");
         }
-        const size_t common = key.size < prefix.size ? key.size : prefix.size;
-        const int order = common > 0 ? memcmp(after, prefix.data, common) : 0;
-        if (order == 0 && common == prefix.size) {
-            fn(context, index, &row);
+        const int order = sqlite_compare_prefix(row->key, prefix);
+        from = (troupe_store_row_t){.shard = row->shard + (order > 0), .key = prefix};
+        if (order == 0) {
+            fn(context, index, row);
             rows++;
-            after[row.key.size++] = '\0';
-        } else {
-            row.shard += order > 0;
-            row.key = prefix;
+            if (row->key.size > 0) {
+                memcpy(after, row->key.data, row->key.size);
+            }
+            after[row->key.size] = '\0';
+            from.key = (troupe_text_t){after, row->key.size + 1};
         }
     }
+    return TROUPE_OK;
+}
+
+static troupe_err_t sqlite_read_keys(sqlite_store_t *self, const troupe_store_query_t *query,
+                                     size_t index, troupe_store_row_fn fn, void *context)
+{
+    sqlite_keys_t tables[2] = {{.which = SQLITE_SQL_CELL_KEYS}, {.which = SQLITE_SQL_LOG_KEYS}};
+    const troupe_err_t err = sqlite_merge_keys(self, query, index, fn, context, tables);
+    (void)sqlite3_reset(self->statements[SQLITE_SQL_CELL_KEYS]);
+    (void)sqlite3_reset(self->statements[SQLITE_SQL_LOG_KEYS]);
     return err;
 }
 
+static_assert(SQLITE_SQL_ALL_LOGS - SQLITE_SQL_CELLS == TROUPE_STORE_ALL_LOGS - TROUPE_STORE_CELLS);
+
+/* In a range of many keys, a key without the prefix makes it seek the prefix in this shard or the next. */
 static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_query_t *query,
                                      size_t index, troupe_store_row_fn fn, void *context)
 {
-    sqlite3_stmt *statement =
-        sqlite_bind(self, SQLITE_SQL_CELLS + (query->range - TROUPE_STORE_CELLS), 0, &query->from);
-    for (size_t rows = 0, size = 0;
-         rows < query->len_max && size < query->size_max && sqlite3_step(statement) == SQLITE_ROW;
-         rows++) {
-        const troupe_store_row_t row = {.shard = query->from.shard,
+    const unsigned which = SQLITE_SQL_CELLS + (query->range - TROUPE_STORE_CELLS);
+    const bool has_many_keys = query->range > TROUPE_STORE_KEYS;
+    troupe_store_row_t from = query->from;
+    sqlite3_stmt *statement = sqlite_bind(self, which, 0, &from);
+    size_t rows = 0;
+    size_t size = 0;
+    while (rows < query->len_max && size < query->size_max &&
+           sqlite3_step(statement) == SQLITE_ROW) {
+        const troupe_store_row_t row = {.shard = has_many_keys ? sqlite_number(statement, 7)
+                                                               : from.shard,
                                         .seq = sqlite_number(statement, 0),
                                         .time_ms = sqlite_number(statement, 1),
                                         .version = sqlite_number(statement, 2),
@@ -644,8 +715,19 @@ static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_qu
                                         .name = sqlite_text(statement, 4),
                                         .type = sqlite_text(statement, 5),
                                         .body = sqlite_text(statement, 6)};
-        fn(context, index, &row);
-        size += row.body.size;
+        const int order = has_many_keys ? sqlite_compare_prefix(row.key, from.name) : 0;
+        if (order == 0) {
+            fn(context, index, &row);
+            size += row.body.size;
+            rows++;
+        } else if (order > 0 && row.shard == from.seq) {
+            break;
+        } else {
+            from.shard = row.shard + (order > 0);
+            from.key = from.name;
+            TROUPE_TRY(sqlite_check(self, sqlite3_reset(statement)));
+            statement = sqlite_bind(self, which, 0, &from);
+        }
     }
     return sqlite_check(self, sqlite3_reset(statement));
 }
@@ -804,7 +886,7 @@ troupe_err_t troupe_sqlite_create(const char *url, troupe_store_t **ret_store)
                                   .look = sqlite_look,
                                   .end = sqlite_end,
                                   .destroy = sqlite_destroy,
-                                  .range_max = TROUPE_STORE_KEYS};
+                                  .range_max = TROUPE_STORE_ALL_LOGS};
     self->base.backup = sqlite_backup;
     self->file = TRP_SQLITE_FILE_INIT;
     *ret_store = &self->base;

@@ -33,7 +33,10 @@ typedef enum sqlite_statement {
     SQLITE_SQL_CELLS = TROUPE_STORE_FREE + 1,
     SQLITE_SQL_LOG,
     SQLITE_SQL_DUE,
-    SQLITE_SQL_NEXT_KEY,
+    SQLITE_SQL_CELL_KEYS,
+    SQLITE_SQL_ALL_CELLS,
+    SQLITE_SQL_ALL_LOGS,
+    SQLITE_SQL_LOG_KEYS,
     SQLITE_SQL_TURN,
     SQLITE_SQL_ADD_WRITER,
     SQLITE_SQL_END,
@@ -89,11 +92,16 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
     [SQLITE_SQL_DUE] = "SELECT seq, time_ms, version, key, name, NULL, NULL FROM troupe_cells"
                        " WHERE shard = ?2 AND time_ms <> 0 AND (time_ms, key, name) >= (?4, ?6, ?7)"
                        " ORDER BY time_ms, key, name",
-    [SQLITE_SQL_NEXT_KEY] =
-        "SELECT * FROM (SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (?2, ?6)"
-        " ORDER BY shard, key LIMIT 1) UNION ALL"
-        " SELECT * FROM (SELECT shard, key FROM troupe_log WHERE (shard, key) >= (?2, ?6)"
-        " ORDER BY shard, key LIMIT 1) ORDER BY shard, key LIMIT 1",
+    [SQLITE_SQL_CELL_KEYS] =
+        "SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (?2, ?6) ORDER BY shard, key",
+    [SQLITE_SQL_LOG_KEYS] =
+        "SELECT shard, key FROM troupe_log WHERE (shard, key) >= (?2, ?6) ORDER BY shard, key",
+    [SQLITE_SQL_ALL_CELLS] =
+        "SELECT seq, time_ms, version, key, name, type, body, shard FROM troupe_cells"
+        " WHERE (shard, key) >= (?2, ?6) AND shard <= ?3 ORDER BY shard, key, name",
+    [SQLITE_SQL_ALL_LOGS] =
+        "SELECT seq, time_ms, version, key, NULL, type, body, shard FROM troupe_log"
+        " WHERE (shard, key) >= (?2, ?6) AND shard <= ?3 ORDER BY shard, key, seq",
     [SQLITE_SQL_TURN] = "SELECT coalesce(max(turn), 0) FROM troupe_writers WHERE id = ?1",
     [SQLITE_SQL_ADD_WRITER] = "INSERT INTO troupe_writers VALUES (?1, ?5, 1)",
     [SQLITE_SQL_END] = "DELETE FROM troupe_writers WHERE id = ?1 AND turn = ?3",

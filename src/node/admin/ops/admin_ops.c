@@ -63,6 +63,7 @@ void trp_admin_session_run(trp_node_t *node, int fd, int stop_fd)
     session.stop_fd = stop_fd;
     trp_buf_init(&session.in, TRP_ADMIN_REQUEST_SIZE_MAX);
     trp_buf_init(&session.out, TRP_ADMIN_REPLY_SIZE_MAX);
+    trp_buf_init(&session.held, 4 * (size_t)TRP_ADMIN_PAGE_SIZE);
     trp_buf_init(&session.parts, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {
@@ -76,5 +77,6 @@ void trp_admin_session_run(trp_node_t *node, int fd, int stop_fd)
     trp_buf_fini(&session.parts);
     trp_map_fini(&session.fetched);
     trp_buf_fini(&session.in);
+    trp_buf_fini(&session.held);
     trp_buf_fini(&session.out);
 }
