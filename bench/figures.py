@@ -71,7 +71,7 @@ def command_words(program: str, command: str) -> list[str]:
     if first in ("cpp", "patterns"):
         return [f"{program}-{first}", *rest]
     scripts = {"peers": "peers/topics/compare.py", "nats": "peers/nats/compare.py", "edges": "edges/bystander.py",
-               "python": "peers/python/compare.py"}
+               "python": "peers/python/compare.py", "interfaces": "peers/interfaces/compare.py"}
     if first not in scripts:
         return [program, first, *rest]
     script = os.path.join(HERE, scripts[first])

@@ -18,6 +18,7 @@ CASES = {
     "one": ("fan 1 2000000", "ns of processor time for a message to 1 subscriber"),
     "ten": ("fan 10 400000", "ns of processor time for a delivery to 1 of 10"),
     "requests": ("request 64 100000", "ns of processor time for a request, 64 in flight"),
+    "turns": ("request 1 10000", "ns of processor time for a request, one at a time"),
     "trip": ("trip 1 5000", "ns for the round trip of a request, p50"),
     "connect": ("connect 11 4000", "ns of processor time to connect and subscribe 11 times"),
     "idle": ("idle 1 10000", "bytes for each of 10,000 idle clients"),
