@@ -206,7 +206,7 @@ def states(stage: Stage, is_postgres: bool) -> tuple[Measure, Measure]:
                     f"-L{stage.programs}", f"-Wl,-rpath,{stage.programs}", "-ltroupe"], check=True)
     url, database, script = "./store.db", [], SOURCE / "examples/orders/postgres.sh"
     if is_postgres:
-        stage.callback(subprocess.run, [script, "stop", stage.folder / "pg"])
+        stage.callback(lambda: subprocess.run([script, "stop", stage.folder / "pg"]))
         url = subprocess.check_output([script, "start", stage.folder / "pg"], text=True).strip()
         database = [int((stage.folder / "pg/a/postmaster.pid").read_text().split()[0])]
     node = stage.node(url, ["./carts"])

@@ -25,8 +25,12 @@ def await_acknowledgements(node: Any) -> None:
 
 
 def on_threads(node: Any) -> None:
+    def handle(_: object) -> None:
+        if next(numbers) == COUNT:
+            is_done.set()
+
     numbers, is_done = itertools.count(1), threading.Event()
-    node.consume(TOPIC, "c", lambda _: next(numbers) == COUNT and is_done.set(), workers=WORKERS)
+    node.consume(TOPIC, "c", handle, workers=WORKERS)
     is_done.wait()
     await_acknowledgements(node)
 
