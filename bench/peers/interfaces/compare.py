@@ -278,8 +278,7 @@ def compare(case: str, arguments: argparse.Namespace) -> dict[str, Any]:
 
 
 def main() -> None:
-    listed = "Cases, with Troupe's side and the peer's:\n" + "".join(
-        f"  {case:16} {summary}\n" for case, (summary, _) in CASES.items())
+    listed = "Cases:\n" + "".join(f"  {case:16} {summary}\n" for case, (summary, _) in CASES.items())
     parser = argparse.ArgumentParser(description=__doc__, epilog=listed, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--programs", required=True, type=lambda path: Path(path).resolve(), help="the build folder")
     parser.add_argument("--python", default="/usr/bin/python3", help="an interpreter that has Celery")
