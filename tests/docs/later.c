@@ -15,6 +15,61 @@
 
 #include "later.inc"
 
+/* The guide shows the handler that asks. This one offloads its work instead. */
+
+typedef struct search {
+    uint32_t number;
+    uint16_t limit; /* What a client may ask for is bounded. */
+    unsigned found;
+} search_t;
+
+/* Runs on a pool thread, and touches only its context. */
+static troupe_err_t search_work(void *context)
+{
+    search_t *search = context;
+    for (unsigned n = 2; n <= search->limit; n++) {
+        unsigned divisor = 2;
+        while (n % divisor != 0) {
+            divisor++;
+        }
+        if (divisor == n) {
+            search->found = n;
+        }
+    }
+    return TROUPE_OK;
+}
+
+/* Runs in the session. If the session has ended, `self` is NULL. */
+static troupe_err_t search_done(troupe_actor_t *self, void *state, troupe_err_t result,
+                                void *context)
+{
+    search_t *search = context;
+    troupe_err_t err = result;
+    (void)state;
+    if (self != NULL && err == TROUPE_OK) {
+        char text[32];
+        snprintf(text, sizeof(text), "%u", search->found);
+        err = answer(self, search->number, text, strlen(text));
+    }
+    free(search);
+    return err;
+}
+
+static troupe_err_t on_largest_prime(troupe_incoming_t *in) /* .body_size_min = 6 */
+{
+    search_t *search = calloc(1, sizeof(*search));
+    if (search == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memcpy(&search->number, in->body, sizeof(search->number));
+    memcpy(&search->limit, (const char *)in->body + sizeof(search->number), sizeof(search->limit));
+    troupe_err_t err = troupe_offload(in->self, search_work, search_done, search);
+    if (err != TROUPE_OK) { /* TROUPE_EFULL: the pool's queue is full. */
+        free(search);
+    }
+    return err;
+}
+
 static void must(bool ok, const char *what)
 {
     if (!ok) {
